@@ -1,8 +1,8 @@
 //! The laboratory in headless Chromium without a graphics card: the work of a frame while a cluster runs, and how soon
 //! dragging through time and stepping back answer.
 //!
-//! `make bench-web` runs it on the built page. `cargo bench --bench laboratory -- travel` runs only that part, and
-//! `frames` only the other. `make soak` tells whether a page that is left running grows.
+//! `make bench-web` runs it on the built page. `cargo bench --bench laboratory -- travel` runs only that part; the
+//! others are `frames` and `speed`. `make soak` tells whether a page that is left running grows.
 
 #![allow(clippy::unwrap_used, reason = "a measurement that cannot read its page has failed")]
 
@@ -33,6 +33,9 @@ fn main() {
     if is_wanted("travel") {
         travel(&page);
     }
+    if is_wanted("speed") {
+        speed(&page);
+    }
 }
 
 /// Clusters of several sizes in each picture.
@@ -52,23 +55,47 @@ fn run(page: &Page) {
 
 /// Dragging through ten minutes, and going back event by event.
 fn travel(page: &Page) {
-    for (target, name) in [("ingester", "100 ingesters"), ("all", "100 whole Lokis with clients")] {
-        open_target(page, 100, target, "cluster", 600);
-        report(&format!("{name}, anywhere in 10 minutes"), &scrub(page, 600));
+    for (nodes, target, name) in [
+        (100, "ingester", "100 ingesters"),
+        (100, "all", "100 whole Lokis with clients"),
+        (1000, "ingester", "1000 ingesters"),
+    ] {
+        open_target(page, nodes, target, "cluster", 600);
+        report(
+            &format!("{name}, anywhere in 10 minutes"),
+            &scrub(page, 600, if nodes < 1000 { 39 } else { 9 }),
+        );
         report(&format!("{name}, one event back"), &step_back(page));
+    }
+}
+
+/// How fast the page runs ahead to the moment of a link, with its checkpoints and all that it writes down.
+fn speed(page: &Page) {
+    let now = || page.eval("return Date.now() / 1000", &[]).as_f64().unwrap();
+    for (nodes, seconds) in [(100, 590), (300, 300), (1000, 60)] {
+        let [near, far] = [1, 1 + seconds].map(|second| {
+            let began = now();
+            open_target(page, nodes, "ingester", "cluster", second);
+            now() - began
+        });
+        let speed = seconds as f64 / (far - near);
+        let _ = writeln!(
+            std::io::stdout(),
+            "{nodes} ingesters open in {near:.1} s, and run {speed:.0} s a second"
+        );
     }
 }
 
 /// Opens a cluster that is well, with one picture, at a second.
 fn open(page: &Page, nodes: u32, picture: &str, second: u64) {
-    open_target(page, nodes, "all", picture, second);
+    open_target(page, nodes, if nodes < 1000 { "all" } else { "ingester" }, picture, second);
 }
 
 /// The same with pods that run only one of Loki's targets. Clients need more than ingesters.
 fn open_target(page: &Page, nodes: u32, target: &str, picture: &str, second: u64) {
     let scenario = json!({
         "name": format!("bench-{nodes}"), "title": "A cluster to measure", "until": "10m",
-        "options": { "groups": [{ "name": "loki", "count": nodes, "target": target }] },
+        "options": { "settled": true, "groups": [{ "name": "loki", "count": nodes, "target": target }] },
         "steps": [{ "at": "30s", "do": { "workload": { "pushes_per_second": 20, "queries_per_second": 2 } } }],
     });
     let scenario = Scenario::parse(&scenario.to_string()).unwrap();
@@ -77,11 +104,10 @@ fn open_target(page: &Page, nodes: u32, target: &str, picture: &str, second: u64
     page.go("?bench=1#/");
     page.go(&format!("?bench=1#/simulate?{}", shared.to_link().unwrap()));
     let there = format!("{:02}:{:02}.000", second / 60, second % 60);
-    // A thousand nodes that all join take minutes.
     let is_there =
         || page.eval("return document.querySelector('[data-testid=now]')?.innerText ?? ''", &[]) == there;
     while !is_there() {
-        thread::sleep(Duration::from_millis(200));
+        thread::sleep(Duration::from_millis(20));
     }
 }
 
@@ -97,7 +123,7 @@ fn sorted(times: &Value) -> Vec<f64> {
 }
 
 /// Puts the cursor here and there, and gives the milliseconds until the page shows it.
-fn scrub(page: &Page, seconds: u64) -> Vec<f64> {
+fn scrub(page: &Page, seconds: u64, jumps: u64) -> Vec<f64> {
     let script = "
         const bar = document.querySelector('[data-testid=scrubber]'), now = document.querySelector('[data-testid=now]');
         const shown = () => now.textContent.split(':').reduce((sum, part) => sum * 60 + Number(part), 0) * 1000;
@@ -115,7 +141,7 @@ fn scrub(page: &Page, seconds: u64) -> Vec<f64> {
             return times;
         };
         return run();";
-    let places = (1..40_u64).map(|step| step * 7_919_003 % (seconds * 1000));
+    let places = (1..=jumps).map(|step| step * 7_919_003 % (seconds * 1000));
     sorted(&page.eval(script, &[places.collect()]))
 }
 

@@ -14,7 +14,7 @@ use clusters::{options, warm};
 fn run(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");
     group.sample_size(10);
-    for (nodes, seconds) in [(10, 20), (100, 5), (300, 1)] {
+    for (nodes, seconds) in [(10, 20), (100, 5), (300, 1), (1000, 1)] {
         let cluster = warm(nodes);
         group.bench_function(format!("{seconds} s of {nodes} nodes"), |b| {
             b.iter_batched(
@@ -25,6 +25,22 @@ fn run(c: &mut Criterion) {
                 },
                 BatchSize::PerIteration,
             );
+        });
+    }
+    group.finish();
+}
+
+fn join(c: &mut Criterion) {
+    let mut group = c.benchmark_group("the first 20 seconds");
+    group.sample_size(10);
+    for nodes in [100, 300, 1000] {
+        let begin = || Simulation::new(options(nodes), 1).ok();
+        let run = |mut cluster: Option<Simulation>| {
+            cluster.iter_mut().for_each(|it| it.run_until(Instant::START + Duration::from_secs(20)));
+            cluster
+        };
+        group.bench_function(format!("{nodes} nodes"), |b| {
+            b.iter_batched(begin, run, BatchSize::PerIteration)
         });
     }
     group.finish();
@@ -75,5 +91,5 @@ fn seek(c: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, run, open, checkpoint, seek);
+criterion_group!(benches, run, join, open, checkpoint, seek);
 criterion_main!(benches);

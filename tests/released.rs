@@ -2,6 +2,7 @@
 //! whatever moves inside: what it needs stays, if only as a re-export or a thin wrapper.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 
 use ringside::base::go::duration;
@@ -20,8 +21,10 @@ use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::scene::Scene;
 use ringside::draw::svg::{self, Colours};
+use ringside::dskit::kv::{Clock, Edit, Key, KvMessage, MemberlistKv, RingBroadcast};
 use ringside::dskit::lifecycle::RingKind;
-use ringside::dskit::ring::{Operation, Ring, RingConfig, ShownState};
+use ringside::dskit::memberlist::Delegate as _;
+use ringside::dskit::ring::{InstanceDesc, Operation, Ring, RingConfig, ShownState};
 use ringside::lab::figure::{Figure, Opening};
 use ringside::lab::share::Shared;
 use ringside::lab::whatif::{Asked, QUESTIONS};
@@ -138,6 +141,53 @@ fn a_simulated_cluster_runs_is_shared_and_drawn() {
     let table = palette::of_theme(false);
     let drawn = svg::write(&scene, size, &figure.sentence(), Colours::Table(&table));
     assert!(drawn.starts_with("<svg"));
+}
+
+#[test]
+fn stores_gossip_without_a_simulation() {
+    let clock = Clock { epoch: WallTime::from_unix_secs(1_000), offset: 0 };
+    let mut nodes = [(); 3].map(|()| MemberlistKv::new(1, Duration::from_secs(300), 4, clock));
+    let ids: [Arc<str>; 3] = ["a", "b", "c"].map(Arc::from);
+    for timestamp in 1_000..1_100 {
+        for (node, id) in nodes.iter_mut().zip(&ids) {
+            node.cas(
+                Key(0),
+                Edit::put(id, InstanceDesc { timestamp, ..InstanceDesc::default() }),
+                Instant::START,
+            );
+        }
+        for from in [0, 1, 2, 0] {
+            let batch = nodes[from].get_broadcasts(3, 1 << 20).unwrap();
+            assert_eq!(batch.messages().next().unwrap().change.ingesters[&ids[from]].timestamp, timestamp);
+            nodes[(from + 1) % 3].notify_msg(Instant::START, &batch);
+        }
+    }
+    for node in &mut nodes {
+        node.store.catch_up_all();
+        let value = node.store.get(Key(0)).unwrap();
+        assert_eq!(Vec::from_iter(value.heartbeats().map(|(.., timestamp)| timestamp)), [1_099; 3]);
+        assert_eq!(node.queued().count(), 3);
+    }
+    let whole = nodes[0].store.get(Key(0)).unwrap().desc().clone();
+    let all = RingBroadcast::new(Arc::new(KvMessage::new(Key(0), whole, 0)), 2);
+    let one = RingBroadcast::new(Arc::new(nodes[0].queued().next().unwrap().0.clone()), 1);
+    assert!(all.invalidates(&one) && !one.invalidates(&all));
+}
+
+#[test]
+fn the_store_of_a_simulated_process_can_be_read_and_written() {
+    let mut simulation = Simulation::of(&catalog::find("six-ingesters").unwrap()).unwrap();
+    simulation.run_until(Instant::START + Duration::from_secs(30));
+    while simulation.pods[0].process.as_ref().unwrap().kv.queued_gossip() == 0 {
+        simulation.step();
+    }
+    let now = simulation.now();
+    let kv = &mut simulation.pods[0].process.as_mut().unwrap().kv;
+    assert_eq!(kv.queued().count(), kv.queued_local() + kv.queued_gossip());
+    let entry = InstanceDesc { timestamp: 1, ..InstanceDesc::default() };
+    kv.cas(Key(0), Edit::put(&"guest".into(), entry), now);
+    simulation.run_until(now + Duration::from_secs(2));
+    assert!(simulation.pods[5].process.as_ref().unwrap().kv.store.get(Key(0)).unwrap().has("guest"));
 }
 
 #[test]

@@ -22,6 +22,22 @@ impl Bits {
         }
     }
 
+    /// Writes those of `numbers` that it doesn't have to the front of `missing`, and returns how many they are.
+    #[inline]
+    pub(crate) fn missing(&self, numbers: &[u32], missing: &mut Vec<u32>) -> usize {
+        if missing.len() < numbers.len() {
+            missing.resize(numbers.len(), 0);
+        }
+        let (words, missing, mut count) = (self.0.as_slice(), missing.as_mut_slice(), 0);
+        // Without a branch on the answer, which no processor can guess.
+        for &number in numbers {
+            let word = if (number as usize / 64) < words.len() { words[number as usize / 64] } else { 0 };
+            missing[count] = number;
+            count += (!word >> (number % 64) & 1) as usize;
+        }
+        count
+    }
+
     /// The numbers from 64 times `place` on, as bits.
     #[inline]
     pub(crate) fn word(&self, place: usize) -> u64 {

@@ -10,6 +10,10 @@ mod table;
 
 pub use pod::ListedPod;
 
+/// How version 0.1.0 ended the reason for a pod that isn't running.
+#[deprecated = "a `ListedPod` says whether it is down"]
+pub const NOT_RUNNING: &str = ", says Kubernetes";
+
 /// Number of lines in which a list or a description has to begin. The command may stand before it.
 const FIRST_LINES: usize = 5;
 

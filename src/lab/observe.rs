@@ -470,9 +470,7 @@ fn agreement(simulation: &Simulation) -> (u32, u32) {
         let agrees = match RingCopy::of(process) {
             None => truth.is_empty(),
             Some(RingCopy::Watched(desc)) => View::new(desc).first_difference(truth).is_none(),
-            Some(RingCopy::Gossiped(value)) => {
-                View::new(value.desc_but_heartbeats()).first_difference(truth).is_none()
-            }
+            Some(RingCopy::Gossiped(value)) => View::of(value).first_difference(truth).is_none(),
         };
         (agreeing + u32::from(agrees), all + 1)
     })

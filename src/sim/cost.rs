@@ -6,6 +6,8 @@
 
 use std::time::Duration;
 
+use crate::dskit::memberlist::Memberlist;
+
 use super::event::{Event, EventKind};
 use super::{Command, Options, OptionsError, Pod, Scenario, Simulation, Span, Target, TimedCommand};
 
@@ -13,14 +15,19 @@ use super::{Command, Options, OptionsError, Pod, Scenario, Simulation, Span, Tar
 const MOST_AT_ONCE: u128 = 25_000;
 /// The most work for one simulated second.
 const MOST_A_SECOND: u128 = 5_000_000;
-/// The most memory of a run. A browser gives a page eight times as much, of which checkpoints take their part.
-pub const MOST_MEGABYTES: u64 = 500;
+/// The most memory of a run. A browser gives a page six times as much, of which checkpoints take their part.
+pub const MOST_MEGABYTES: u64 = 600;
 /// The most tokens in a ring: every process that looks up streams sorts them.
 const MOST_TOKENS: u128 = 600_000;
 
-/// What one pod takes at most by itself, and by knowing of another one.
+/// What one pod takes at most by itself.
 const POD_BYTES: u128 = 18 << 10;
-const PAIR_BYTES: u128 = 244;
+/// What a process keeps of another member, and of an entry in one of its rings: its heartbeat, and where the rest is.
+const MEMBER_BYTES: u128 = 36;
+const HEARTBEAT_BYTES: u128 = 2;
+const ENTRY_BYTES: u128 = 8;
+/// How many times as much pods take while they join, with all that they tell each other.
+const JOINING: u128 = 2;
 /// What a process keeps of each token in its ring.
 const TOKEN_BYTES: u128 = 12;
 /// What the books keep of a pushed stream, and each of its ingesters besides.
@@ -120,6 +127,11 @@ impl Options {
         self.groups.iter().filter(|group| is_one(group.target)).map(|group| group.count as u128).sum()
     }
 
+    /// How many rings there are besides that of the ingesters, at most.
+    fn other_rings(&self) -> u128 {
+        self.lifecycler.rings.len().min(6) as u128
+    }
+
     fn tokens(&self) -> u128 {
         self.ingesters() * self.lifecycler.num_tokens as u128
     }
@@ -140,7 +152,7 @@ impl Options {
 
     fn work_a_second(&self, pods: u128, ingesters: u128) -> Vec<Part> {
         let (memberlist, workload) = (&self.memberlist, &self.workload);
-        let rings = 1 + self.lifecycler.rings.len().min(6) as u128;
+        let rings = 1 + self.other_rings();
         let packets = a_second(pods * pods.min(memberlist.gossip_nodes as u128), memberlist.gossip_interval);
         let heartbeats = a_second(pods * rings, self.lifecycler.heartbeat_period);
         let exchanges =
@@ -158,7 +170,7 @@ impl Options {
             part(
                 "lifecycler.heartbeat_period",
                 format!("{heartbeats} heartbeats a second, each to {pods} pods,"),
-                heartbeats * pods,
+                heartbeats * pods / 4,
             ),
             part(
                 "memberlist.pull_push_interval",
@@ -189,12 +201,15 @@ impl Options {
             a_second(pods * pods.min(self.memberlist.gossip_nodes as u128), self.memberlist.gossip_interval);
         let way = (self.network.latency_max.0 + self.network.latency_between_zones.0).min(until.0);
         let under_way = packets * way.as_millis() / 1_000;
+        let entries =
+            self.ingesters() + self.pods_of(|target| target != Target::Ingester) * self.other_rings();
+        let tables = pods * (pods * MEMBER_BYTES + entries * (HEARTBEAT_BYTES + ENTRY_BYTES));
         let part = |field, what: String, amount| Part { field, what, amount };
         vec![
             part(
                 "groups",
                 format!("{pods} pods that know each other"),
-                pods * POD_BYTES + pods * pods * PAIR_BYTES,
+                pods * POD_BYTES + tables * if self.settled { 1 } else { JOINING },
             ),
             part(
                 "lifecycler.num_tokens",
@@ -267,26 +282,39 @@ fn a_second(times: u128, period: Span) -> u128 {
 }
 
 impl Simulation {
-    /// About how many bytes the cluster takes as it is now, and so each of its checkpoints.
+    /// About how many bytes the cluster takes as it is now.
     pub fn bytes(&self) -> u64 {
-        /// A process, another one that it knows, and an entry in one of its rings.
-        const PROCESS_BYTES: u128 = 7 << 10;
-        const MEMBER_BYTES: u128 = 50;
-        const ENTRY_BYTES: u128 = 66;
+        self.bytes_of_a_copy() + self.bytes_of_tables(None)
+    }
+
+    /// About how many bytes each copy of it takes, such as a checkpoint. Copies share their tables until these change.
+    pub(super) fn bytes_of_a_copy(&self) -> u64 {
+        const PROCESS_BYTES: u128 = 5 << 10;
 
         let processes = self.pods.iter().filter_map(|pod| pod.process.as_deref());
         let entries = processes.map(|process| process.kv.store.entries()).sum::<usize>() as u128;
-        let pods = self.pods.len() as u128;
         let copies = self.pods.iter().map(Pod::records).sum::<usize>() as u128;
-        let records = self.world.ledger.len() as u128;
-        let planned = self.world.scheduler.planned() as u128;
-        let bytes = pods * PROCESS_BYTES
-            + pods * pods * MEMBER_BYTES
-            + entries * ENTRY_BYTES
-            + records * RECORD_BYTES
+        let bytes = self.pods.len() as u128 * PROCESS_BYTES
+            + entries * HEARTBEAT_BYTES
+            + self.world.ledger.len() as u128 * RECORD_BYTES
             + copies * COPY_BYTES
-            + planned * MESSAGE_BYTES;
+            + self.world.scheduler.planned() as u128 * MESSAGE_BYTES;
         u64::try_from(bytes).unwrap_or(u64::MAX)
+    }
+
+    /// About how many bytes its tables of members and entries take, without those that it shares with an earlier copy.
+    pub(super) fn bytes_of_tables(&self, earlier: Option<&Self>) -> u64 {
+        let own = self.pods.iter().enumerate().filter_map(|(place, pod)| {
+            let now = pod.process.as_deref()?;
+            let before = earlier.and_then(|earlier| earlier.pods.get(place)?.process.as_deref());
+            let is_own = |swim: &&Memberlist| {
+                !before.and_then(|it| it.swim.as_ref()).is_some_and(|before| swim.shares_members(before))
+            };
+            let members = now.swim.as_ref().filter(is_own).map_or(0, Memberlist::estimated_nodes);
+            let entries = now.kv.store.entries_beside(before.map(|before| &before.kv.store));
+            Some(members as u64 * MEMBER_BYTES as u64 + entries as u64 * ENTRY_BYTES as u64)
+        });
+        own.sum()
     }
 
     /// About how much work an event is.
@@ -323,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_with_ringside_and_300_ingesters_are_allowed() {
+    fn what_comes_with_ringside_and_3000_ingesters_are_allowed() {
         for (count, pushes) in [(3, 5_000), (300, 500), (1000, 0)] {
             let json = format!(
                 r#"{{"name": "x", "until": "15m", "options": {{"groups": [{{"count": {count}}}],
@@ -332,6 +360,9 @@ mod tests {
             );
             Scenario::parse(&json).unwrap();
         }
+        let json = r#"{"name": "x", "until": "1m", "options": {"settled": true,
+            "groups": [{"count": 3000, "target": "ingester"}]}}"#;
+        Scenario::parse(json).unwrap();
         catalog::all().for_each(|scenario| scenario.check().unwrap());
         (0..500).for_each(|seed| swarm::scenario(seed).check().unwrap());
     }

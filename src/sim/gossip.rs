@@ -42,6 +42,7 @@ impl Process {
         std::mem::swap(&mut self.kv.updates, &mut world.updates);
         act(swim, &mut self.kv, &mut out);
         std::mem::swap(&mut self.kv.updates, &mut world.updates);
+        self.kv.end_round();
         let left = self.carry_out_all(&mut out, world);
         if self.kv.store.has_transitions() {
             self.note_transitions(world);

@@ -285,7 +285,7 @@ impl Process {
 
     fn write(&mut self, key: Key, edit: Edit, world: &mut World) -> Attempt {
         if let Some((id, entry)) = &edit.put {
-            let held = self.kv.store.get(key).and_then(|value| value.desc_but_heartbeats().ingesters.get(id));
+            let held = self.kv.store.get(key).and_then(|value| value.entry_but_heartbeat(id));
             if held.is_none_or(|held| held.tokens != entry.tokens) {
                 world.claim(key, id, &entry.tokens);
             }

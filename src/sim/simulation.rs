@@ -271,8 +271,8 @@ impl Simulation {
         }
     }
 
-    /// Lets processes whose copies of a ring differ only in heartbeats share their memory, as a checkpoint needs little.
-    pub(super) fn share_rings(&mut self) {
+    /// Lets processes whose copies of a ring differ only in heartbeats share their list of entries, which then stays in the cache.
+    fn share_rings(&mut self) {
         let mut known = Vec::new();
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
             process.kv.store.share(&mut known);
@@ -297,6 +297,7 @@ impl Simulation {
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
             process.kv.keep_known(&needed);
         }
+        self.share_rings();
     }
 
     /// Runs exactly one event. Returns its pod, or [`u32::MAX`] if it concerns none; `None` if nothing is planned.

@@ -137,7 +137,7 @@ impl Process {
     /// What its memberlist is made of; `name` is its own from now on.
     pub(super) fn node_parts(&self, name: &str, pod: &Pod, world: &mut World) -> NodeParts {
         NodeParts {
-            config: Arc::new(swim_config(&world.options, pod)),
+            config: world.shared_config(swim_config(&world.options, pod)),
             name: world.take_name(name, self.pod, self.epoch),
             address: pod.advertised(world),
             prng: Prng::stream(world.seed, "memberlist", u64::from(pod.index) << 32 | u64::from(pod.epoch)),

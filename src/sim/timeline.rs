@@ -20,10 +20,11 @@ pub struct Timeline {
     checkpoints: Vec<Arc<Simulation>>,
 }
 
-/// How many checkpoints of so many bytes are kept: as many as take up to 256 MB, two at least, 256 at most.
-fn most_checkpoints(bytes: u64) -> usize {
-    const MEMORY: u64 = 256 << 20;
+/// What all checkpoints may take.
+const MEMORY: u64 = 256 << 20;
 
+/// How many checkpoints of so many bytes are kept: two at least, 256 at most.
+fn most_checkpoints(bytes: u64) -> usize {
     (MEMORY / bytes.max(1)).clamp(2, 256) as usize
 }
 
@@ -40,8 +41,8 @@ fn least_spacing(bytes: u64) -> u64 {
     /// In copies of one.
     const COPIES: u64 = 3;
     /// Of a cluster as large as this only a few are kept, and each holds up the page.
-    const LARGE: u64 = 64 << 20;
-    const COPIES_OF_LARGE: u64 = 15;
+    const LARGE: u64 = 4 << 20;
+    const COPIES_OF_LARGE: u64 = 60;
 
     (copying(bytes) * if bytes < LARGE { COPIES } else { COPIES_OF_LARGE }).max(1_000)
 }
@@ -88,7 +89,7 @@ impl Timeline {
         let mut left = budget;
         loop {
             // Counted once: with many pods that takes as long as a tenth of a slice.
-            let bytes = self.present.bytes();
+            let bytes = self.present.bytes_of_a_copy();
             let due = self.next_checkpoint(bytes);
             let before = self.present.work();
             let result = self.present.advance(until, left.min(due.saturating_sub(before)));
@@ -105,7 +106,7 @@ impl Timeline {
 
     /// Executes exactly one event.
     pub fn step(&mut self) {
-        if self.next_checkpoint(self.present.bytes()) <= self.present.work() {
+        if self.next_checkpoint(self.present.bytes_of_a_copy()) <= self.present.work() {
             self.keep();
         }
         self.present.step();
@@ -131,7 +132,7 @@ impl Timeline {
         while self.present.steps() < steps && self.present.work() < enough {
             // A reader who goes back by one event often continues, so a copy pays off soon.
             if self.present.steps() + CLOSE == steps {
-                self.keep_after(copying(self.present.bytes()) / 2);
+                self.keep_after(copying(self.present.bytes_of_a_copy()) / 2);
             }
             if self.present.step().is_none() {
                 return true;
@@ -148,7 +149,7 @@ impl Timeline {
 
     /// Goes to the nearest instant up to `to` that takes no running: [`Self::advance`] does the rest.
     pub fn rewind(&mut self, to: Instant) {
-        let worth = self.present.work() + copying(self.present.bytes());
+        let worth = self.present.work() + copying(self.present.bytes_of_a_copy());
         let kept_on_the_way = self.checkpoints.iter().any(|past| past.work() > worth && past.now() <= to);
         if to < self.present.now() || kept_on_the_way {
             self.restore(|past| past.now() <= to);
@@ -219,7 +220,7 @@ impl Timeline {
 
     /// Keeps a checkpoint here unless the last one is close, for a reader who is about to go back and forth.
     pub fn keep_close(&mut self) {
-        self.keep_after(least_spacing(self.present.bytes()));
+        self.keep_after(least_spacing(self.present.bytes_of_a_copy()));
     }
 
     /// Keeps a checkpoint here if there was so much work since the last one.
@@ -231,17 +232,28 @@ impl Timeline {
 
     fn keep(&mut self) {
         let mut past = self.present.clone();
-        past.share_rings();
+        past.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()).for_each(|it| it.kv.store.shrink());
         past.world.journal.forget_before(past.now().before(REMEMBERED));
-        let new = self.place();
+        let mut new = self.place();
         self.checkpoints.insert(new, Arc::new(past));
-        let most = most_checkpoints(self.present.bytes());
-        while self.checkpoints.len() > most {
+        let bytes = self.present.bytes_of_a_copy();
+        while self.checkpoints.len() > most_checkpoints(bytes + self.changes_between_checkpoints()) {
             let gap = |place: &usize| self.checkpoints[place + 1].work() - self.checkpoints[place - 1].work();
             let last = self.checkpoints.len() - 1;
             let least_missed = (1..last).filter(|place| *place != new).min_by_key(gap);
-            self.checkpoints.remove(least_missed.unwrap_or(last));
+            let goes = least_missed.unwrap_or(last);
+            self.checkpoints.remove(goes);
+            new -= usize::from(goes < new);
         }
+    }
+
+    /// The bytes of the tables that a checkpoint doesn't share with the one before, as a mean over some of them.
+    fn changes_between_checkpoints(&self) -> u64 {
+        const LOOKED_AT: usize = 16;
+
+        let pairs = self.checkpoints.windows(2).step_by(self.checkpoints.len().div_ceil(LOOKED_AT));
+        let count = pairs.len().max(1) as u64;
+        pairs.map(|pair| pair[1].bytes_of_tables(Some(&pair[0]))).sum::<u64>() / count
     }
 
     /// Goes back to the newest checkpoint that `fits`, with the current commands.
@@ -341,7 +353,7 @@ mod tests {
     fn checkpoints_are_spread_over_the_work_and_do_not_grow_without_end() {
         let mut timeline = timeline();
         timeline.seek(at(3 * 3_600));
-        let most = most_checkpoints(timeline.present().bytes());
+        let most = most_checkpoints(timeline.present().bytes_of_a_copy());
         assert!((most / 2..=most).contains(&timeline.checkpoints.len()), "{}", timeline.checkpoints.len());
         let works = Vec::from_iter(timeline.checkpoints.iter().map(|past| past.work()));
         let widest = works.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();

@@ -6,7 +6,7 @@ use crate::base::logfmt::LogLine;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::{Clock, Contested, Key, MemberlistKv, Updates};
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::{Address, Name, Output};
+use crate::dskit::memberlist::{Address, Config, Name, Output};
 
 use super::addresses::Addresses;
 use super::event::{Event, EventKind};
@@ -54,6 +54,8 @@ pub struct World {
     pub contested: Contested,
     /// The first owner of each token, in all rings.
     claims: Arc<BTreeMap<(Key, u32), Arc<str>>>,
+    /// The different configurations of memberlist.
+    configs: Vec<Arc<Config>>,
     by_ip: Addresses,
     /// The pod and process of each name.
     owners: Vec<(u32, u32)>,
@@ -119,7 +121,7 @@ impl World {
     /// Whether what is sent has the heartbeat that is followed.
     pub(super) fn carries_followed(&mut self, carrier: Carrier<'_>) -> bool {
         let Some(heartbeat) = &mut self.followed else { return false };
-        let carries = carrier.has(heartbeat, &self.updates);
+        let carries = carrier.has(heartbeat);
         if carries {
             heartbeat.sent.get_or_insert(self.now);
         }
@@ -139,7 +141,7 @@ impl World {
             hosts: Vec::new(),
             ledger: Ledger::default(),
             traffic: Traffic::default(),
-            updates: Box::default(),
+            updates: Box::new(Updates::common()),
             watch_packets: options.journal_packets,
             followed: None,
             news: Vec::new(),
@@ -149,6 +151,7 @@ impl World {
             outbox: Outbox::default(),
             contested: Contested::default(),
             claims: Arc::default(),
+            configs: Vec::new(),
             by_ip: Addresses::default(),
             owners: Vec::new(),
             fingerprint: seed,
@@ -245,6 +248,16 @@ impl World {
     #[inline]
     pub fn plan(&mut self, at: Instant, pod: u32, epoch: u32, what: EventKind) {
         self.scheduler.plan(at, Event { pod, epoch, what });
+    }
+
+    /// A configuration of memberlist, shared with the nodes that have the same: every round of gossip reads it.
+    pub(super) fn shared_config(&mut self, config: Config) -> Arc<Config> {
+        let known = self.configs.iter().find(|known| ***known == config).cloned();
+        known.unwrap_or_else(|| {
+            let config = Arc::new(config);
+            self.configs.push(Arc::clone(&config));
+            config
+        })
     }
 
     /// Gives a memberlist name to a process of a pod, and returns the number of the name.
@@ -349,7 +362,7 @@ impl World {
     pub(super) fn hear(&mut self, (from, to): (u32, u32), id: u64, carrier: Carrier<'_>) {
         if let Some(heartbeat) = &self.followed
             && !self.has_heard(to)
-            && carrier.has(heartbeat, &self.updates)
+            && carrier.has(heartbeat)
         {
             self.news.push(News { id, from, to, heard: self.now });
         }

@@ -11,7 +11,7 @@ pub struct View<'a>(Source<'a>);
 #[derive(Debug, Clone, Copy)]
 enum Source<'a> {
     Desc(&'a Desc),
-    /// A node's copy. Its latest heartbeats are beside the ring, and written into it only for those who read all of it.
+    /// A node's copy. It is put together as a whole only for those who read all of it.
     Value(&'a Value),
 }
 
@@ -69,17 +69,25 @@ impl<'a> View<'a> {
         entry.filter(|entry| entry.state != InstanceState::Left)
     }
 
-    /// All instances, by ID, each with its heartbeat in Unix seconds. The entries themselves may have an older one: that
-    /// makes it cheap.
-    pub fn heartbeats(self) -> impl Iterator<Item = (&'a Arc<str>, &'a InstanceDesc, i64)> {
-        let (desc, value) = match self.0 {
-            Source::Desc(desc) => (desc, None),
-            Source::Value(value) => (value.desc_but_heartbeats(), Some(value)),
+    /// The instance with this ID, with any of its heartbeats.
+    pub(crate) fn get_but_heartbeat(self, id: &str) -> Option<&'a InstanceDesc> {
+        let entry = match self.0 {
+            Source::Desc(desc) => desc.ingesters.get(id),
+            Source::Value(value) => value.entry_but_heartbeat(id),
         };
-        let living = desc.ingesters.iter().enumerate().filter(|(_, (_, it))| it.state != InstanceState::Left);
-        living.map(move |(place, (id, entry))| {
-            (id, entry, value.map_or(entry.timestamp, |value| value.heartbeat_at(place, entry)))
-        })
+        entry.filter(|entry| entry.state != InstanceState::Left)
+    }
+
+    /// All instances, by ID, each with its heartbeat in Unix seconds. The entries themselves may have another one: that
+    /// makes it cheap.
+    pub fn heartbeats(self) -> impl Iterator<Item = (&'a Arc<str>, &'a InstanceDesc, i64)> + Clone {
+        let (whole, shared) = match self.0 {
+            Source::Desc(desc) => (desc.ingesters.as_slice(), None),
+            Source::Value(value) => (&[][..], Some(value)),
+        };
+        let whole = whole.iter().map(|(id, entry)| (id, entry, entry.timestamp));
+        let all = whole.chain(shared.into_iter().flat_map(Value::entries));
+        all.filter(|(_, entry, _)| entry.state != InstanceState::Left)
     }
 
     /// All instances, by ID.
@@ -88,18 +96,24 @@ impl<'a> View<'a> {
     }
 
     pub fn len(self) -> usize {
-        self.iter().count()
+        self.heartbeats().count()
     }
 
     /// Whether there are no instances.
     pub fn is_empty(self) -> bool {
-        self.iter().next().is_none()
+        self.heartbeats().next().is_none()
     }
 
     /// The first instance in which two copies of a ring differ, or one that only one of them has. Heartbeats do not
     /// count: they are always on their way.
     pub fn first_difference(self, other: View<'a>) -> Option<&'a Arc<str>> {
-        let (mut ours, mut theirs) = (self.iter(), other.iter());
+        if let (Source::Value(ours), Source::Value(theirs)) = (self.0, other.0)
+            && ours.shares_entries(theirs)
+        {
+            return None;
+        }
+        let [mut ours, mut theirs] =
+            [self, other].map(|view| view.heartbeats().map(|(id, entry, _)| (id, entry)));
         loop {
             match (ours.next(), theirs.next()) {
                 (None, None) => return None,
@@ -113,7 +127,7 @@ impl<'a> View<'a> {
 
     /// Whether two copies have the same of one instance, as [`Self::first_difference`] sees it.
     pub fn agrees_on(self, other: View<'_>, id: &str) -> bool {
-        match (self.get(id), other.get(id)) {
+        match (self.get_but_heartbeat(id), other.get_but_heartbeat(id)) {
             (Some(mine), Some(theirs)) => is_alike(mine, theirs),
             (mine, theirs) => mine.is_none() && theirs.is_none(),
         }

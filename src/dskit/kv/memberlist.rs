@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use crate::base::bits::Bits;
 use crate::base::time::Instant;
-use crate::dskit::memberlist::{Delegate, Sent, TransmitLimitedQueue};
+use crate::dskit::memberlist::Delegate;
 use crate::dskit::ring::{Desc, InstanceState};
 
-use super::message::tag;
-use super::updates::Update;
+use super::queue::{Batch, Queue, Sent};
+use super::updates::{NO_MESSAGE, Scratch, Table, Turn, Update};
 use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
 
 /// One node's store, its queues, and its counters.
@@ -21,18 +21,18 @@ pub struct MemberlistKv {
     pub store: Store,
     /// Counters, as the process's metrics show them.
     pub counters: KvCounters,
-    /// All messages of the cluster, lent to this node while it acts.
+    /// Gives its messages their numbers. A simulated cluster lends it its own while it acts.
     pub(crate) updates: Box<Updates>,
+    /// The messages that the numbers in its queues stand for.
+    table: Arc<Table>,
     /// The numbers of messages that would change nothing here if they came again.
     known: Bits,
-    local: TransmitLimitedQueue<u32>,
-    gossip: TransmitLimitedQueue<u32>,
+    local: Queue,
+    gossip: Queue,
     clock: Clock,
     /// Number of alive and suspect members, for the retransmission limit.
     members: usize,
     broadcasts_local_updates: bool,
-    /// When each key changed last.
-    changed_at: Vec<Instant>,
 }
 
 /// The counters of the metrics `loki_memberlist_client_*`.
@@ -54,13 +54,6 @@ pub struct KvCounters {
     pub state_pushes_bytes: u64,
 }
 
-/// Messages for one peer, by their numbers in [`Updates`]: this node's own first, then forwarded ones.
-#[derive(Debug, Clone)]
-pub struct Batch {
-    local: Option<Sent<u32>>,
-    gossip: Option<Sent<u32>>,
-}
-
 /// The result of one attempt to write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Attempt {
@@ -72,49 +65,49 @@ pub enum Attempt {
 impl MemberlistKv {
     /// An empty store for `keys` keys.
     pub fn new(keys: usize, left_ingesters_timeout: Duration, retransmit_mult: u32, clock: Clock) -> Self {
+        let updates = Box::new(Updates::new(false));
         Self {
             store: Store::new(keys, left_ingesters_timeout),
             counters: KvCounters::default(),
-            updates: Box::default(),
+            table: Arc::clone(&updates.table),
+            updates,
             known: Bits::default(),
-            local: TransmitLimitedQueue::new(retransmit_mult),
-            gossip: TransmitLimitedQueue::new(retransmit_mult),
+            local: Queue::new(retransmit_mult),
+            gossip: Queue::new(retransmit_mult),
             clock,
             members: 1,
             broadcasts_local_updates: true,
-            changed_at: vec![Instant::START; keys],
         }
     }
 
     /// Goes on from what a node had that was in its cluster before the run began: rings, and the messages that it still
     /// passes on, its own and others', oldest first, with how often it has sent each.
-    pub fn resume(
+    pub(crate) fn resume(
         &mut self,
         rings: impl Iterator<Item = (Key, Value)>,
         [own, others]: [&[(u32, u32)]; 2],
-        retransmit_mult: u32,
     ) {
         rings.for_each(|(key, value)| self.store.put(key, value));
-        let updates = &self.updates;
-        let queue = |messages: &[(u32, u32)]| {
-            let queued = messages.iter().filter_map(|(number, sent)| {
-                let update = updates.get(*number)?;
-                Some((*number, update.bytes as usize, update.digest.name().unwrap_or_default(), *sent))
-            });
-            TransmitLimitedQueue::holding(retransmit_mult, queued)
-        };
-        (self.local, self.gossip) = (queue(own), queue(others));
+        self.follow_table();
+        for (queue, messages) in [(&mut self.local, own), (&mut self.gossip, others)] {
+            messages
+                .iter()
+                .for_each(|&(number, sent)| queue.turns.push(number, self.table.bytes(number), sent));
+        }
     }
 
     /// Makes one attempt to write `edit`, and queues the change for gossip.
     pub fn cas(&mut self, key: Key, edit: Edit, now: Instant) -> Attempt {
         let message = self.store.edit(key, edit, self.clock.at(now));
         self.is_set_back();
+        self.follow_table();
         let Some(message) = message else { return Attempt::NoChange };
         self.note_change(key, now);
         if self.broadcasts_local_updates {
             let number = self.add(message);
-            queue(&mut self.local, &self.updates, number);
+            if let Some(update) = self.table.get(number) {
+                self.local.push(number, update, &self.updates);
+            }
         }
         Attempt::Written
     }
@@ -136,24 +129,33 @@ impl MemberlistKv {
 
     /// Number of this node's own messages waiting to be sent.
     pub fn queued_local(&self) -> usize {
-        self.local.len()
+        self.local.turns.len()
     }
 
     /// Number of forwarded messages waiting to be sent.
     pub fn queued_gossip(&self) -> usize {
-        self.gossip.len()
+        self.gossip.turns.len()
     }
 
     /// The messages waiting to be sent, own ones first, with how often each has been sent.
-    pub fn queued<'a>(&'a self, updates: &'a Updates) -> impl Iterator<Item = (&'a KvMessage, u32)> {
-        let all = self.local.iter().chain(self.gossip.iter());
-        all.filter_map(|(number, sent)| Some((&*updates.get(*number)?.message, sent)))
+    pub fn queued(&self) -> impl Iterator<Item = (&KvMessage, u32)> {
+        let size = |number: &u32| self.table.bytes(*number);
+        let all = self.local.turns.in_order(size).chain(self.gossip.turns.in_order(size));
+        all.filter_map(|(number, sent)| Some((&*self.table.get(*number)?.message, sent)))
     }
 
     /// Adds the numbers of the messages that it still passes on.
     pub(crate) fn mark_queued(&self, needed: &mut Bits) {
-        let numbers = self.local.messages().iter().chain(self.gossip.messages());
-        numbers.for_each(|number| needed.insert(*number as usize));
+        for queue in [&self.local, &self.gossip] {
+            queue.turns.messages().iter().for_each(|number| needed.insert(*number as usize));
+        }
+    }
+
+    /// A round of gossip is over, so the next packet won't share its list with the last.
+    #[inline]
+    pub(crate) fn end_round(&mut self) {
+        self.local.forget_pick();
+        self.gossip.forget_pick();
     }
 
     /// Of the messages that it knows, remembers only those that are needed.
@@ -163,86 +165,157 @@ impl MemberlistKv {
 
     /// Total size of the messages waiting to be sent.
     pub fn queued_bytes(&self) -> usize {
-        self.local.bytes() + self.gossip.bytes()
+        self.local.turns.bytes() + self.gossip.turns.bytes()
     }
 
     /// When a key's value last changed here; the start of the run if it never did.
     pub fn changed_at(&self, key: Key) -> Instant {
-        self.changed_at.get(usize::from(key.0)).copied().unwrap_or_default()
+        self.store.get(key).map_or(Instant::START, |value| value.changed_at)
     }
 
     fn note_change(&mut self, key: Key, now: Instant) {
-        if let Some(at) = self.changed_at.get_mut(usize::from(key.0)) {
-            *at = now;
+        if let Some(value) = self.store.get_mut(key) {
+            value.changed_at = now;
         }
     }
 
-    /// Handles those of the first messages that it does not know, and returns the rest.
+    /// Goes on with the table that numbers come from now.
     #[inline]
-    fn hear_some<'a>(&mut self, sent: &'a [u32], now: Instant) -> &'a [u32] {
-        let (some, rest) = sent.split_at(sent.len().min(AT_ONCE));
-        let is_unknown = |number: &u32| u64::from(!self.known.has(*number as usize));
-        let unknown = some.iter().rev().fold(0, |bits, number| bits << 1 | is_unknown(number));
-        // A first look at all of them, as a processor fetches many things from memory as fast as one.
-        let is_later =
-            |number: u32| self.updates.get(number).is_some_and(|it| self.store.is_later(&it.digest));
-        let later = ones(unknown).fold(0, |bits, place| bits | u64::from(is_later(some[place])) << place);
-        for place in ones(unknown) {
-            if self.hear(some[place], later >> place & 1 != 0, now) {
-                return &sent[place + 1..];
+    fn follow_table(&mut self) {
+        if !Arc::ptr_eq(&self.table, &self.updates.table) {
+            self.change_table();
+        }
+    }
+
+    #[cold]
+    fn change_table(&mut self) {
+        let Self { table, updates, local, gossip, known, .. } = self;
+        // It is used on its own after it was part of a simulated cluster, or the other way round.
+        if table.is_common != updates.table.is_common {
+            for queue in [local, gossip] {
+                queue.renumber(|old| {
+                    table.get(old).map_or(NO_MESSAGE, |it| updates.add(Arc::clone(&it.message)))
+                });
+            }
+            known.clear();
+        }
+        *table = Arc::clone(&updates.table);
+    }
+
+    /// Gives a message its number.
+    fn add(&mut self, message: Arc<KvMessage>) -> u32 {
+        if !self.table.is_common && self.updates.is_full() {
+            let mut needed = Bits::default();
+            self.mark_queued(&mut needed);
+            self.updates.keep(&needed);
+        }
+        let number = self.updates.add(message);
+        self.follow_table();
+        number
+    }
+
+    /// Handles what one queue of a peer has sent.
+    #[inline]
+    fn hear_all(&mut self, sent: &Sent, now: Instant) {
+        if !(self.table.is_common && sent.table().is_common) || self.updates.looks_at_all {
+            return self.hear_each(sent, sent.as_handled(), now);
+        }
+        let mut scratch = std::mem::take(&mut self.updates.scratch);
+        let Scratch { unknown, turns } = &mut scratch;
+        let count = self.known.missing(sent.numbers(), unknown);
+        match self.sift(&mut unknown[..count]) {
+            (news, true) => self.take_heartbeats(news, now),
+            (news, false) => {
+                self.table.sort(news, turns);
+                self.hear_in_order(sent, turns, now);
             }
         }
-        rest
+        self.updates.scratch = scratch;
     }
 
-    /// Handles a message that may be new, and is not if it is no heartbeat after the one that is known. Returns whether a
-    /// ring has forgotten something by it, so that it may not know others any more.
+    /// Leaves out the messages that would change nothing, and remembers them. Returns the rest, and whether all of these are
+    /// heartbeats, whose order doesn't matter.
     #[inline]
-    fn hear(&mut self, number: u32, is_later: bool, now: Instant) -> bool {
-        let Some(update) = self.updates.get(number) else { return false };
-        let Some(is_new) = self.store.take_compared(&update.digest, is_later) else {
-            return self.merge(number, now);
-        };
-        if is_new {
+    fn sift<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a [u32], bool) {
+        let (table, mut left, mut are_heartbeats) = (&*self.table, 0, true);
+        for place in 0..numbers.len() {
+            let number = numbers[place];
+            let mut stays = true;
+            if let Some(Update { digest, message, .. }) = table.get(number) {
+                let value = self.store.get(digest.key);
+                // No branch depends on a heartbeat, so that a processor fetches all of them at once.
+                stays = value.and_then(|value| value.compare_heartbeat(digest)).unwrap_or_else(|| {
+                    let has_news = value.is_none_or(|value| value.news_in(&message.parts).next().is_some());
+                    are_heartbeats &= !has_news;
+                    has_news
+                });
+                // The others will have been handled in a moment.
+                self.known.insert(number as usize);
+            }
+            numbers[left] = number;
+            left += usize::from(stays);
+        }
+        (&numbers[..left], are_heartbeats)
+    }
+
+    /// Takes heartbeats that are known to be new.
+    #[inline]
+    fn take_heartbeats(&mut self, numbers: &[u32], now: Instant) {
+        let table = &*self.table;
+        for &number in numbers {
+            if let Some(update) = table.get(number)
+                && let Some(value) = self.store.get_mut(update.digest.key)
+            {
+                value.take_heartbeat(&update.digest);
+                value.changed_at = now;
+                self.gossip.push(number, update, &self.updates);
+            }
+        }
+    }
+
+    /// Handles some messages of a packet one after the other. If a ring forgets something on the way, that is all the rest.
+    fn hear_in_order(&mut self, sent: &Sent, turns: &[Turn], now: Instant) {
+        for &Turn { number, .. } in turns {
+            let Some(Update { digest, message, .. }) = sent.table().get(number) else { continue };
+            let news = match self.store.take_heartbeat(digest) {
+                Some(is_new) => is_new.then_some(number),
+                // Mostly all of it is new, and goes on as it came.
+                None => self
+                    .store
+                    .merge_remote(message, self.clock.at(now))
+                    .map(|news| if Arc::ptr_eq(&news, message) { number } else { self.add(news) }),
+            };
+            news.into_iter().for_each(|number| self.pass_on(number, now));
+            if self.is_set_back() {
+                return self.hear_each(sent, sent.as_handled().skip_while(|it| *it != number).skip(1), now);
+            }
+        }
+    }
+
+    /// Handles messages as dskit does, known or not. Their numbers may be those of another table.
+    fn hear_each(&mut self, sent: &Sent, numbers: impl Iterator<Item = u32>, now: Instant) {
+        for Update { digest, message, .. } in numbers.filter_map(|number| sent.table().get(number)) {
+            let news = match self.store.take_heartbeat(digest) {
+                Some(is_new) => is_new.then(|| Arc::clone(message)),
+                None => self.store.merge_remote(message, self.clock.at(now)),
+            };
+            self.take_news(news, now);
+        }
+    }
+
+    /// Passes on what a merge has found to be new, under a number of its own.
+    fn take_news(&mut self, news: Option<Arc<KvMessage>>, now: Instant) {
+        if let Some(news) = news {
+            let number = self.add(news);
             self.pass_on(number, now);
         }
-        if !self.updates.looks_at_all {
-            self.known.insert(number as usize);
-        }
-        false
+        self.is_set_back();
     }
 
-    /// Handles a message that is more than a heartbeat, or one of an instance that is not known so.
-    #[cold]
-    fn merge(&mut self, number: u32, now: Instant) -> bool {
-        let Some(update) = self.updates.get(number) else { return false };
-        if self.updates.looks_at_all || !self.store.knows(update.digest.key, &update.parts) {
-            let message = Arc::clone(&update.message);
-            if let Some(news) = self.store.merge_remote(&message, self.clock.at(now)) {
-                // Mostly all of it is new, and goes on as it came.
-                let is_same = Arc::ptr_eq(&news, &message);
-                let number = if is_same { number } else { self.add(news) };
-                self.pass_on(number, now);
-            }
-        }
-        let is_set_back = self.is_set_back();
-        if !is_set_back && !self.updates.looks_at_all {
-            self.known.insert(number as usize);
-        }
-        is_set_back
-    }
-
-    /// Gives a message that has just been merged here its number.
-    fn add(&mut self, message: Arc<KvMessage>) -> u32 {
-        let parts = self.store.parts(&message);
-        self.updates.add_parts(message, parts)
-    }
-
-    #[inline]
     fn pass_on(&mut self, number: u32, now: Instant) {
-        let Some(update) = self.updates.get(number) else { return };
+        let Some(update) = self.table.get(number) else { return };
+        self.gossip.push(number, update, &self.updates);
         self.note_change(update.digest.key, now);
-        queue(&mut self.gossip, &self.updates, number);
     }
 
     /// Whether a ring has just forgotten something. Then messages that were handled may be new once more.
@@ -256,79 +329,34 @@ impl MemberlistKv {
     }
 }
 
-impl Batch {
-    /// All messages: the sender's own first, then forwarded ones.
-    pub fn messages<'a>(&'a self, updates: &'a Updates) -> impl Iterator<Item = &'a KvMessage> {
-        self.numbers().filter_map(|number| Some(&*updates.get(number)?.message))
-    }
-
-    /// Those messages that may have news about an instance.
-    pub(crate) fn about<'a>(&'a self, id: &str, updates: &'a Updates) -> impl Iterator<Item = &'a KvMessage> {
-        let who = tag(id);
-        let all = self.numbers().filter_map(|number| updates.get(number));
-        all.filter(move |update| [0, who].contains(&update.digest.who)).map(|update| &*update.message)
-    }
-
-    /// Adds the numbers of its messages.
-    pub(crate) fn mark(&self, needed: &mut Bits) {
-        self.numbers().for_each(|number| needed.insert(number as usize));
-    }
-
-    fn numbers(&self) -> impl Iterator<Item = u32> {
-        [&self.local, &self.gossip].into_iter().flatten().flat_map(|sent| sent.iter().copied())
-    }
-}
-
-#[inline]
-fn queue(queue: &mut TransmitLimitedQueue<u32>, updates: &Updates, number: u32) {
-    let Some(Update { message, digest, bytes, parts, has_rivals, .. }) = updates.get(number) else { return };
-    // Of two messages about the same instance the later one is newer.
-    match digest.name() {
-        Some(name) if *has_rivals => queue.push(number, *bytes as usize, name),
-        Some(name) => queue.push_new(number, *bytes as usize, name),
-        None => queue.push_over(number, *bytes as usize, |older| {
-            updates.get(*older).is_some_and(|older| {
-                // Mostly it is about another instance, which its hash shows.
-                let who = older.digest.who;
-                let may_be_in = who == 0 || parts.is_empty() || parts.iter().any(|part| part.tag == who);
-                may_be_in && message.invalidates(&older.message)
-            })
-        }),
-    }
-}
-
-/// How many messages are looked up at once: one for each bit of a word.
-const AT_ONCE: usize = 64;
-
 impl Delegate for MemberlistKv {
     type Batch = Batch;
     type State = Arc<[Arc<KvMessage>]>;
 
     fn notify_msg(&mut self, now: Instant, batch: &Batch) {
-        for sent in [&batch.gossip, &batch.local].into_iter().flatten() {
-            self.counters.received_broadcasts += sent.len() as u64;
-            self.counters.received_broadcasts_bytes += sent.bytes() as u64;
-            let mut rest = sent.as_handled();
-            while !rest.is_empty() {
-                rest = self.hear_some(rest, now);
-            }
+        self.follow_table();
+        for sent in batch.parts().rev() {
+            self.counters.received_broadcasts += u64::from(sent.len);
+            self.counters.received_broadcasts_bytes += u64::from(sent.bytes);
+            self.hear_all(sent, now);
         }
     }
 
     fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Batch> {
-        let local = self.local.get_broadcasts(self.members, overhead, limit);
-        let used = local.as_ref().map_or(0, |sent| sent.bytes() + overhead * sent.len());
+        self.follow_table();
+        let local = self.local.pick(self.members, overhead, limit, &self.table);
+        let used = local.as_ref().map_or(0, |sent| sent.bytes as usize + overhead * sent.len as usize);
         let left = limit.saturating_sub(used);
         let gossip =
-            if left > overhead { self.gossip.get_broadcasts(self.members, overhead, left) } else { None };
+            if left > overhead { self.gossip.pick(self.members, overhead, left, &self.table) } else { None };
         (local.is_some() || gossip.is_some()).then_some(Batch { local, gossip })
     }
 
     fn batch_size(batch: &Batch) -> (usize, usize) {
-        [&batch.local, &batch.gossip]
-            .into_iter()
-            .flatten()
-            .fold((0, 0), |(bytes, count), sent| (bytes + sent.bytes(), count + sent.len()))
+        let size =
+            |sent: &Option<Sent>| sent.as_ref().map_or((0, 0), |it| (it.bytes as usize, it.len as usize));
+        let (local, gossip) = (size(&batch.local), size(&batch.gossip));
+        (local.0 + gossip.0, local.1 + gossip.1)
     }
 
     fn local_state(&mut self, _join: bool) -> Option<Self::State> {
@@ -341,24 +369,12 @@ impl Delegate for MemberlistKv {
     fn merge_remote_state(&mut self, now: Instant, state: &Self::State, _join: bool) {
         self.counters.state_pushes += 1;
         self.counters.state_pushes_bytes += state_bytes(state);
+        self.follow_table();
         for message in state.iter() {
-            if let Some(news) = self.store.merge_remote(message, self.clock.at(now)) {
-                let number = self.add(news);
-                self.pass_on(number, now);
-            }
-            self.is_set_back();
+            let news = self.store.merge_remote(message, self.clock.at(now));
+            self.take_news(news, now);
         }
     }
-}
-
-/// The places of the ones in a word.
-#[inline]
-fn ones(mut word: u64) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let place = (word != 0).then(|| word.trailing_zeros() as usize);
-        word &= word.wrapping_sub(1);
-        place
-    })
 }
 
 fn state_bytes(state: &[Arc<KvMessage>]) -> u64 {

@@ -1,9 +1,9 @@
 use std::sync::Arc;
 
-use xxhash_rust::xxh64::Xxh64;
-
 use crate::base::time::WallTime;
-use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
+use crate::dskit::ring::Desc;
+
+use super::head::Part;
 
 /// A key of the store. Keys are numbered by the simulated world.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -20,6 +20,8 @@ pub struct KvMessage {
     pub bytes: usize,
     /// Summary, to compare without reading the message.
     pub digest: Digest,
+    /// The same entries as receivers keep them.
+    pub(super) parts: Box<[Part]>,
 }
 
 /// A summary of a message. Most messages bring nothing new, and this shows it without reading them.
@@ -36,50 +38,63 @@ pub struct Digest {
     pub(super) key: Key,
 }
 
-/// What a node compares of one entry of a message to see whether it knows it.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Part {
-    /// Hash of the instance's ID, and its position in the sender's ring. Readers look there.
-    pub(super) tag: u64,
-    pub(super) place: u32,
-    pub(super) precedence: i64,
+/// A message in a queue (dskit kv/memberlist/broadcast.go).
+#[derive(Debug, Clone)]
+pub struct RingBroadcast {
+    pub message: Arc<KvMessage>,
+    /// The version of the value on this node after the change.
+    pub version: u64,
+    /// Summary, to compare without reading the message.
+    pub digest: Digest,
 }
 
 impl KvMessage {
     /// A message for this change. `place` is the position of its first entry in the sender's ring.
     pub fn new(key: Key, change: Desc, place: usize) -> Self {
-        let bytes = pair_bytes(&change);
-        let only = match change.ingesters.as_slice() {
-            [(id, entry)] => Some((id, entry)),
-            _ => None,
-        };
-        let who = only.map_or(0, |(id, _)| tag(id));
-        // Tombstones and impossible timestamps can only be decided by reading the message.
-        let plain = |entry: &InstanceDesc| {
-            entry.state != InstanceState::Left && entry.timestamp.checked_mul(2).is_some()
-        };
-        let (content_hash, precedence) = match only.filter(|(_, entry)| plain(entry)) {
-            Some((id, entry)) => (content_hash(id, entry), entry.precedence()),
-            None => (0, 0),
-        };
-        let digest = Digest { who, content_hash, precedence, place: place as u32, key };
-        Self { key, change, bytes, digest }
+        let parts =
+            change.ingesters.iter().zip(place..).map(|((id, entry), place)| Part::new(id, entry, place));
+        Self::with_parts(key, parts.collect(), change)
     }
 
-    /// A message with a whole ring, whose entries take so many bytes.
-    pub(super) fn whole(key: Key, desc: Desc, entry_bytes: usize) -> Self {
-        if desc.ingesters.len() == 1 {
-            return Self::new(key, desc, 0);
+    /// A message with these entries, which are in the order of their IDs.
+    pub(super) fn of(key: Key, parts: Vec<Part>) -> Self {
+        let change = parts.iter().map(Part::entry).collect();
+        Self::with_parts(key, parts.into(), change)
+    }
+
+    fn with_parts(key: Key, parts: Box<[Part]>, change: Desc) -> Self {
+        /// What the encoded pair has besides its entries. Tokens don't compress, so the value counts as one literal.
+        const AROUND: usize = 36;
+
+        let place = parts.first().map_or(0, |part| part.place as u32);
+        let mut digest = Digest { who: 0, content_hash: 0, precedence: 0, place, key };
+        if let [Part { head, heartbeat, .. }] = &*parts {
+            digest.who = head.tag;
+            // Tombstones and impossible timestamps can only be decided by reading the message.
+            if let Some(precedence) = heartbeat.checked_mul(2).filter(|_| !head.has_left()) {
+                (digest.content_hash, digest.precedence) = (head.content_hash, precedence);
+            }
         }
-        let digest = Digest { who: 0, content_hash: 0, precedence: 0, place: 0, key };
-        Self { key, change: desc, bytes: AROUND + entry_bytes, digest }
+        Self { key, change, bytes: AROUND + parts.iter().map(Part::bytes).sum::<usize>(), digest, parts }
     }
 
-    /// Whether this message makes `older` obsolete on a node that took in both: same key, no other instances (dskit
-    /// kv/memberlist/broadcast.go:18-49). A node's versions only grow, so there is no need to compare them.
-    pub(super) fn invalidates(&self, older: &Self) -> bool {
-        let (new, old) = (&self.change, &older.change);
-        self.key == older.key && old.ingesters.keys().all(|id| new.ingesters.contains_key(id))
+    /// Whether this message has every instance of `older`, in the same ring.
+    pub(super) fn covers(&self, older: &Self) -> bool {
+        let has = |old: &Part| self.parts.binary_search_by(|new| new.head.order(&old.head)).is_ok();
+        self.key == older.key && older.parts.len() <= self.parts.len() && older.parts.iter().all(has)
+    }
+}
+
+impl RingBroadcast {
+    /// A message for a change that made this version on this node.
+    pub fn new(message: Arc<KvMessage>, version: u64) -> Self {
+        Self { digest: message.digest, message, version }
+    }
+
+    /// Whether this message makes `older` obsolete: same key, no other instances, no later version (dskit
+    /// kv/memberlist/broadcast.go:18-49).
+    pub fn invalidates(&self, older: &Self) -> bool {
+        self.version >= older.version && self.message.covers(&older.message)
     }
 }
 
@@ -89,74 +104,6 @@ impl Digest {
     pub(super) fn name(&self) -> Option<u64> {
         (self.who != 0).then(|| self.who ^ u64::from(self.key.0) << 1)
     }
-}
-
-/// Hash of an instance's ID; never 0.
-pub(super) fn tag(id: &str) -> u64 {
-    xxhash_rust::xxh64::xxh64(id.as_bytes(), 0) | 1
-}
-
-/// Hash of an instance without its heartbeat; never 0.
-pub(super) fn content_hash(id: &str, entry: &InstanceDesc) -> u64 {
-    let mut hash = Xxh64::new(0);
-    for text in [id, &entry.addr, &entry.zone] {
-        hash.update(&text.len().to_le_bytes()[..4]);
-        hash.update(text.as_bytes());
-    }
-    hash.update(&[entry.state as u8, entry.read_only.into()]);
-    hash.update(&entry.registered_timestamp.to_le_bytes());
-    hash.update(&entry.read_only_updated_timestamp.to_le_bytes());
-    // Many at once, as each update has its price.
-    for tokens in entry.tokens.chunks(64) {
-        let mut bytes = [0; 256];
-        bytes
-            .chunks_exact_mut(4)
-            .zip(tokens)
-            .for_each(|(four, token)| four.copy_from_slice(&token.to_le_bytes()));
-        hash.update(&bytes[..4 * tokens.len()]);
-    }
-    hash.digest() | 1
-}
-
-/// Length of the encoded pair: key, compressed value and codec.
-///
-/// Approximate: tokens do not compress, so the block is counted as one literal.
-fn pair_bytes(change: &Desc) -> usize {
-    let entry =
-        |(id, entry): (&Arc<str>, &InstanceDesc)| entry_bytes(id, entry) + number_bytes(entry.timestamp);
-    AROUND + change.ingesters.iter().map(entry).sum::<usize>()
-}
-
-/// What a pair has besides its entries.
-const AROUND: usize = 36;
-
-/// The size of an entry without its heartbeat.
-pub(super) fn entry_bytes(id: &str, entry: &InstanceDesc) -> usize {
-    let text = |text: &str| if text.is_empty() { 0 } else { 2 + text.len() };
-    // One byte per seven bits started, without branches, as rings are mostly tokens.
-    let longer = |token: &u32, bits: u32| usize::from(token >> bits > 0);
-    let tokens: usize = entry
-        .tokens
-        .iter()
-        .map(|token| (7..32).step_by(7).map(|bits| longer(token, bits)).sum::<usize>())
-        .sum();
-    let tokens = tokens + entry.tokens.len();
-    let state = if entry.state == InstanceState::Active { 0 } else { 2 };
-    8 + 2 * text(id)
-        + text(&entry.addr)
-        + text(&entry.zone)
-        + number_bytes(entry.registered_timestamp)
-        + state
-        + tokens
-}
-
-/// The size of a field with a number, such as a heartbeat.
-pub(super) fn number_bytes(number: i64) -> usize {
-    if number == 0 { 0 } else { 1 + varint_bytes(number.unsigned_abs()) }
-}
-
-fn varint_bytes(value: u64) -> usize {
-    (64 - (value | 1).leading_zeros() as usize).div_ceil(7)
 }
 
 /// Converts virtual time to the time of one process's clock.

@@ -1,15 +1,20 @@
 //! Key-value stores for rings: dskit's store over memberlist, and central ones.
 
 mod edit;
+mod head;
 mod memberlist;
 mod message;
+mod queue;
 mod store;
+#[cfg(test)]
+mod tests;
 mod updates;
 mod value;
 
 pub use edit::{Answer, Edit, View};
-pub use memberlist::{Attempt, Batch, KvCounters, MemberlistKv, tombstones};
-pub use message::{Clock, Key, KvMessage};
+pub use memberlist::{Attempt, KvCounters, MemberlistKv, tombstones};
+pub use message::{Clock, Digest, Key, KvMessage, RingBroadcast};
+pub use queue::Batch;
 pub use store::{Contested, Store, Transition};
 pub use updates::Updates;
 pub use value::Value;

@@ -5,7 +5,9 @@ use std::time::Duration;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{Desc, InstanceState};
 
-use super::message::{Digest, Part};
+use super::head::Part;
+use super::message::Digest;
+use super::value::News;
 use super::{Edit, Key, KvMessage, Value};
 
 /// One node's copy of all keys (dskit kv/memberlist/memberlist_client.go, `KV.store`).
@@ -79,6 +81,7 @@ impl Store {
     }
 
     /// The value of a key, if there is one.
+    #[inline]
     pub fn get(&self, key: Key) -> Option<&Value> {
         self.values.get(key.0 as usize)?.as_ref()
     }
@@ -90,72 +93,63 @@ impl Store {
 
     /// How many entries all its rings have, with tombstones.
     pub fn entries(&self) -> usize {
-        self.values.iter().flatten().map(|value| value.desc_but_heartbeats().ingesters.len()).sum()
+        self.values.iter().flatten().map(Value::len).sum()
+    }
+
+    /// How many of them are in lists that it doesn't share with an earlier copy of itself.
+    pub(crate) fn entries_beside(&self, earlier: Option<&Self>) -> usize {
+        let is_own = |(key, value): &(Key, &Value)| {
+            !earlier
+                .and_then(|earlier| earlier.get(*key))
+                .is_some_and(|earlier| value.shares_entries(earlier))
+        };
+        self.keys().filter(is_own).map(|(_, value)| value.len()).sum()
     }
 
     /// Applies a message if it is only a heartbeat, without reading it. Returns whether it was new, or `None` if
     /// [`Self::merge_remote`] has to decide.
     #[inline]
     pub fn take_heartbeat(&mut self, digest: &Digest) -> Option<bool> {
-        self.take_compared(digest, self.is_later(digest))
+        let value = self.get_mut(digest.key)?;
+        let is_later = value.compare_heartbeat(digest)?;
+        if is_later {
+            value.take_heartbeat(digest);
+        }
+        Some(is_later)
     }
 
-    /// The same for a message that has been compared with [`Self::is_later`].
     #[inline]
-    pub(super) fn take_compared(&mut self, digest: &Digest, is_later: bool) -> Option<bool> {
-        self.values.get_mut(digest.key.0 as usize)?.as_mut()?.take_compared(digest, is_later)
-    }
-
-    /// Whether a heartbeat is later than the one at its place, which may be of another instance.
-    #[inline]
-    pub(super) fn is_later(&self, digest: &Digest) -> bool {
-        self.get(digest.key).is_some_and(|value| value.is_later(digest))
-    }
-
-    /// Whether a message would change nothing, as far as that can be seen without a merge.
-    #[inline]
-    pub(super) fn knows(&self, key: Key, parts: &[Part]) -> bool {
-        !parts.is_empty() && self.get(key).is_some_and(|value| value.knows(parts))
-    }
-
-    /// What others compare of a message that has just been merged here; nothing if its digest is enough.
-    pub(super) fn parts(&self, message: &KvMessage) -> Vec<Part> {
-        let value = self.get(message.key).filter(|_| message.change.ingesters.len() > 1);
-        value.map_or_else(Vec::new, |value| value.parts(&message.change))
+    pub(super) fn get_mut(&mut self, key: Key) -> Option<&mut Value> {
+        self.values.get_mut(key.0 as usize)?.as_mut()
     }
 
     /// All rings as messages.
     pub(super) fn messages(&self) -> impl Iterator<Item = KvMessage> {
-        self.keys().map(|(key, value)| value.message(key))
+        self.keys()
+            .map(|(key, value)| KvMessage::of(key, (0..value.len()).map(|at| value.part(at)).collect()))
     }
 
     /// Merges a change from another node. Returns the part that was new here, to be forwarded.
     pub fn merge_remote(&mut self, message: &Arc<KvMessage>, now: WallTime) -> Option<Arc<KvMessage>> {
-        let news = match self.values.get(message.key.0 as usize)? {
-            Some(value) => value.news_in(&message.change),
-            None => message.change.clone(),
+        let change = self.merge(message.key, &message.parts, now)?;
+        let is_same = |(ours, theirs): (&Part, &Part)| {
+            ours.head.content_hash == theirs.head.content_hash && ours.heartbeat == theirs.heartbeat
         };
-        if news.ingesters.is_empty() {
-            return None;
-        }
-        let limit = self.limit(now);
-        let value = self.values.get_mut(message.key.0 as usize)?;
-        let are_heartbeats =
-            value.as_mut().is_some_and(|value| !value.has_expired(limit) && value.take_heartbeats(&news));
-        let change = if are_heartbeats { news } else { self.merge(message.key, news, &[], now)? };
         // Forwarded unchanged, unless only a part of it was new.
-        if change == message.change {
+        if change.len() == message.parts.len() && change.iter().zip(&message.parts).all(is_same) {
             return Some(Arc::clone(message));
         }
-        let place = self.place(message.key, &change);
-        Some(Arc::new(KvMessage::new(message.key, change, place)))
+        Some(Arc::new(KvMessage::of(message.key, change)))
     }
 
     /// Prepares a key's ring, so that reading it is free until the next heartbeat.
     pub fn catch_up(&mut self, key: Key) {
-        if let Some(Some(value)) = self.values.get_mut(key.0 as usize) {
-            value.catch_up();
-        }
+        self.get_mut(key).into_iter().for_each(Value::catch_up);
+    }
+
+    /// Prepares all rings in the same way.
+    pub fn catch_up_all(&mut self) {
+        self.values.iter_mut().flatten().for_each(Value::catch_up);
     }
 
     /// Lets copies of a ring that differ only in heartbeats share their memory. `known` are those of other nodes.
@@ -170,86 +164,111 @@ impl Store {
         }
     }
 
-    /// Position of a change's first entry in this node's ring.
-    fn place(&self, key: Key, change: &Desc) -> usize {
-        let first = change.ingesters.keys().next();
-        let value = self.get(key);
-        first.zip(value).and_then(|(id, value)| value.desc_but_heartbeats().ingesters.place(id)).unwrap_or(0)
+    /// Drops what it has only put together for readers.
+    pub(crate) fn shrink(&mut self) {
+        self.values.iter_mut().flatten().for_each(Value::shrink);
     }
 
     /// Applies a write of this node. `None` if it changes nothing, for example because an entry is written twice in
     /// one second.
     pub fn edit(&mut self, key: Key, edit: Edit, now: WallTime) -> Option<Arc<KvMessage>> {
-        if let Some(answer) = self.write_heartbeat(key, &edit, now) {
-            return answer;
-        }
-        let change = self.merge(key, edit.put.into_iter().collect(), &edit.remove, now)?;
-        let place = self.place(key, &change);
-        Some(Arc::new(KvMessage::new(key, change, place)))
+        let change = match (self.get(key), &edit.put) {
+            (Some(value), Some((id, entry))) if edit.remove.is_empty() => {
+                self.merge(key, &[value.written(id, entry)], now)
+            }
+            (Some(_), _) => self.merge_rings(key, edit.put.into_iter().collect(), &edit.remove, now),
+            (None, _) => self.merge(key, &KvMessage::new(key, edit.put.into_iter().collect(), 0).parts, now),
+        };
+        Some(Arc::new(KvMessage::of(key, change?)))
     }
 
-    /// Applies a write that is only a heartbeat, without changing the ring. `None` if it is more than that.
-    fn write_heartbeat(&mut self, key: Key, edit: &Edit, now: WallTime) -> Option<Option<Arc<KvMessage>>> {
-        let (id, entry) = edit.put.as_ref().filter(|_| edit.remove.is_empty())?;
-        let limit = self.limit(now);
-        let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
-        let place = value.desc_but_heartbeats().ingesters.place(id)?;
-        if value.has_expired(limit) {
+    /// Merges entries, and returns those that were new, as they are now.
+    fn merge(&mut self, key: Key, parts: &[Part], now: WallTime) -> Option<Vec<Part>> {
+        let slot = self.values.get_mut(key.0 as usize)?;
+        let Some(value) = slot else {
+            if parts.is_empty() {
+                return None;
+            }
+            // The first value of a key is stored as received, without a merge.
+            let value = slot.insert(Value::new(parts));
+            let change = Vec::from_iter((0..parts.len()).map(|place| value.part(place)));
+            self.transitions.extend(parts.iter().map(|part| Transition::to(key, part)));
+            return self.accepted(key, change, now);
+        };
+        let news = Vec::from_iter(value.news_in(parts));
+        if news.is_empty() {
             return None;
         }
-        let change = [(Arc::clone(id), entry.clone())].into_iter().collect();
-        let message = KvMessage::new(key, change, place);
-        let is_new = value.take_heartbeat(&message.digest)?;
-        Some(is_new.then(|| Arc::new(message)))
-    }
-
-    /// Tombstones from before this time are dropped.
-    fn limit(&self, now: WallTime) -> WallTime {
-        now.offset(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX))
-    }
-
-    fn merge(&mut self, key: Key, incoming: Desc, removed: &[Arc<str>], now: WallTime) -> Option<Desc> {
-        let contested = self.contested.as_ref().map(|tokens| tokens.get(&key).map_or(&[][..], Vec::as_slice));
-        let mut lost_tokens = false;
-        let slot = self.values.get_mut(key.0 as usize)?;
-        let change = match slot {
-            Some(value) => {
-                let desc = value.desc_mut(incoming.ingesters.keys().chain(removed));
-                let state = |id: &Arc<str>| desc.ingesters.get(id).map(|entry| entry.state);
-                let touched = incoming.ingesters.keys().chain(removed);
-                let before = Vec::from_iter(touched.map(|id| (Arc::clone(id), state(id))));
-                let applied = desc.apply(incoming, removed, contested, now)?;
-                lost_tokens = applied.lost_tokens;
-                let change = applied.change;
-                for (id, before) in before {
-                    if let Some(entry) = change.ingesters.get(&id)
-                        && before != Some(entry.state)
-                    {
-                        self.transitions.push(Transition { key, id, state: entry.state });
-                    }
-                }
-                change
-            }
-            None if incoming.ingesters.is_empty() => return None,
-            None => {
-                // The first value of a key is stored as received, without a merge.
-                let change = incoming.clone();
-                let entries = change.ingesters.iter();
-                self.transitions.extend(entries.map(|(id, entry)| Transition {
-                    key,
-                    id: Arc::clone(id),
-                    state: entry.state,
-                }));
-                *slot = Some(Value::new(incoming));
-                change
-            }
+        let contested = contested_in(self.contested.as_ref(), key);
+        if news.iter().any(|news| may_lose_tokens(news, value, contested)) {
+            let incoming = news.iter().map(|(part, _)| part.entry()).collect();
+            return self.merge_rings(key, incoming, &[], now);
+        }
+        let is_transition = |(part, found): &&News<'_>| {
+            !found.is_ok_and(|place| value.entry_at(place).state == part.head.entry.state)
         };
-        let limit = self.limit(now);
+        self.transitions.extend(news.iter().filter(is_transition).map(|(part, _)| Transition::to(key, part)));
+        let change = value.take(&news);
+        self.accepted(key, change, now)
+    }
+
+    /// The same as dskit does it, with the whole ring. That is needed where entries are removed, or tokens may change hands.
+    #[cold]
+    fn merge_rings(
+        &mut self,
+        key: Key,
+        incoming: Desc,
+        removed: &[Arc<str>],
+        now: WallTime,
+    ) -> Option<Vec<Part>> {
+        let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
+        let mut desc = value.desc().clone();
+        value.shrink();
+        let touched = incoming.ingesters.keys().chain(removed);
+        let before = touched.map(|id| (Arc::clone(id), desc.ingesters.get(id).map(|entry| entry.state)));
+        let before = Vec::from_iter(before);
+        let change = desc.apply(incoming, removed, contested_in(self.contested.as_ref(), key), now)?.change;
+        for (id, before) in before {
+            if let Some(entry) = change.ingesters.get(&id)
+                && before != Some(entry.state)
+            {
+                self.transitions.push(Transition { key, id, state: entry.state });
+            }
+        }
+        // An entry that is removed gets the time of this clock, which may be behind.
+        self.is_set_back |= !removed.is_empty();
+        let change = value.take_ring(&desc, &change);
+        self.accepted(key, change, now)
+    }
+
+    /// Ends a merge, at which tombstones that have expired are dropped.
+    fn accepted(&mut self, key: Key, change: Vec<Part>, now: WallTime) -> Option<Vec<Part>> {
+        let limit = now.offset(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX));
         let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
         let dropped_before = value.tombstones_removed;
-        let rest = value.accepted(change, lost_tokens, limit);
-        // Who is removed gets the time of this clock, which may be behind.
-        self.is_set_back |= !removed.is_empty() || value.tombstones_removed != dropped_before;
+        let rest = value.accepted(change, limit);
+        self.is_set_back |= value.tombstones_removed != dropped_before;
         rest
     }
+}
+
+impl Transition {
+    fn to(key: Key, part: &Part) -> Self {
+        Self { key, id: Arc::clone(&part.head.id), state: part.head.entry.state }
+    }
+}
+
+/// The tokens of a ring that may be claimed twice; `None` if any may be.
+fn contested_in(contested: Option<&Contested>, key: Key) -> Option<&[u32]> {
+    contested.map(|tokens| tokens.get(&key).map_or(&[][..], Vec::as_slice))
+}
+
+/// Whether any instance may lose tokens by this entry. No token has two owners before it comes, since every merge sees to that.
+fn may_lose_tokens((part, found): &News<'_>, value: &Value, contested: Option<&[u32]>) -> bool {
+    let tokens = &part.head.entry.tokens;
+    if part.head.has_left() && !tokens.is_empty() {
+        return true;
+    }
+    let are_known = found.map_or(tokens.is_empty(), |place| value.entry_at(place).tokens == *tokens);
+    !are_known && contested.is_none_or(|all| all.iter().any(|token| tokens.binary_search(token).is_ok()))
 }

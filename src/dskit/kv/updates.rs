@@ -1,104 +1,179 @@
+//! Numbers for the messages about rings. Queues and packets have only these, and a node remembers by them what it knows.
+
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use crate::base::bits::Bits;
 
-use super::message::{Digest, KvMessage, Part};
+use super::message::{Digest, KvMessage};
 
-/// The messages about rings that some node still passes on, or that are on their way. Each is here once; queues and packets
-/// only have its number.
-#[derive(Debug, Clone, Default)]
+/// Gives numbers to messages, and takes them back. All nodes of a simulated cluster share one, and each borrows it while it
+/// acts; any other node has its own.
+#[derive(Debug, Clone)]
 pub struct Updates {
-    all: Vec<Option<Update>>,
+    pub(super) table: Arc<Table>,
+    /// The lowest stands last.
     free: Vec<u32>,
     /// The numbers of the messages with a name.
     named: BTreeMap<u64, Vec<u32>>,
-    /// How many there may be before it is time to look which are still needed.
-    room: usize,
-    /// Whether nodes look at every copy of a message, also where they know it. That is slower and changes nothing else.
+    /// The messages whose name another one also has.
+    rivals: Bits,
+    /// Whether nodes look at every copy of a message, one after the other. That is slower and changes nothing else.
     pub looks_at_all: bool,
+    pub(super) scratch: Scratch,
 }
 
-/// A message, with what most receivers need of it: all that fits into a line of a processor's cache.
+/// Room for the node that acts, which is in the cache because all of them use it.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Scratch {
+    pub(super) unknown: Vec<u32>,
+    pub(super) turns: Vec<Turn>,
+}
+
+/// When a receiver handles a message of a packet.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Turn {
+    /// Its size, then its place.
+    rank: u64,
+    pub(super) number: u32,
+}
+
+/// Messages by their numbers. A place is filled once, so queues and packets can read their messages at any later time; to
+/// give a number again takes a new table.
+#[derive(Debug)]
+pub(super) struct Table {
+    places: Box<[OnceLock<Update>]>,
+    /// Whether its numbers mean the same to all nodes.
+    pub(super) is_common: bool,
+}
+
+/// A message, with what most receivers need of it.
 #[derive(Debug, Clone)]
-#[repr(align(64))]
 pub(super) struct Update {
     pub(super) digest: Digest,
     pub(super) message: Arc<KvMessage>,
-    /// Its entries in short, if there are several.
-    pub(super) parts: Box<[Part]>,
-    pub(super) bytes: u32,
-    /// Whether there is another message with the same name.
-    pub(super) has_rivals: bool,
+    pub(super) bytes: usize,
 }
 
-/// Room for this many messages is always there.
-const LEAST_ROOM: usize = 64;
+/// A number that no message has.
+pub(super) const NO_MESSAGE: u32 = 0;
+
+/// A table is renewed before it is full, since a node may need several numbers at once.
+const SPARE: usize = 8;
+
+impl Table {
+    #[inline]
+    pub(super) fn get(&self, number: u32) -> Option<&Update> {
+        self.places.get(number as usize)?.get()
+    }
+
+    /// The size of a message.
+    #[inline]
+    pub(super) fn bytes(&self, number: u32) -> usize {
+        self.get(number).map_or(0, |update| update.bytes)
+    }
+
+    /// Puts messages of a packet into the order in which they are handled: stretch by stretch, each ended by [`NO_MESSAGE`], and
+    /// in each the shorter ones first.
+    pub(super) fn sort(&self, numbers: &[u32], turns: &mut Vec<Turn>) {
+        turns.clear();
+        for stretch in numbers.split(|number| *number == NO_MESSAGE) {
+            let from = turns.len();
+            let turn = |(&number, place): (&u32, u64)| Turn {
+                rank: (self.bytes(number) as u64) << 32 | place,
+                number,
+            };
+            turns.extend(stretch.iter().zip(0_u64..).map(turn));
+            turns[from..].sort_unstable_by_key(|turn| turn.rank);
+        }
+    }
+
+    /// All numbers are below this.
+    fn len(&self) -> usize {
+        self.places.len()
+    }
+}
 
 impl Updates {
-    /// Adds a message with its entries in short, and returns its number.
-    pub(super) fn add_parts(&mut self, message: Arc<KvMessage>, parts: Vec<Part>) -> u32 {
-        let number = self.free.pop().unwrap_or(self.all.len() as u32);
-        let (digest, bytes) = (message.digest, u32::try_from(message.bytes).unwrap_or(u32::MAX));
-        let mut has_rivals = false;
-        if let Some(name) = digest.name() {
-            let rivals = self.named.entry(name).or_default();
-            has_rivals = !rivals.is_empty();
-            for rival in &*rivals {
-                if let Some(rival) = &mut self.all[*rival as usize] {
-                    rival.has_rivals = true;
+    /// Numbers for all nodes of a cluster.
+    pub(crate) fn common() -> Self {
+        Self::new(true)
+    }
+
+    pub(super) fn new(is_common: bool) -> Self {
+        Self {
+            table: Arc::new(Table { places: Box::default(), is_common }),
+            free: Vec::new(),
+            named: BTreeMap::new(),
+            rivals: Bits::default(),
+            looks_at_all: false,
+            scratch: Scratch::default(),
+        }
+    }
+
+    /// Adds a message, and returns its number.
+    pub(crate) fn add(&mut self, message: Arc<KvMessage>) -> u32 {
+        let name = message.digest.name();
+        let mut update = Update { digest: message.digest, bytes: message.bytes, message };
+        let number = loop {
+            if let Some(&number) = self.free.last() {
+                match self.table.places[number as usize].set(update) {
+                    Ok(()) => break number,
+                    // A copy of the cluster, which shares the table, was here first.
+                    Err(refused) => update = refused,
                 }
             }
-            rivals.push(number);
-        }
-        let update = Some(Update { digest, message, parts: parts.into(), bytes, has_rivals });
-        match self.all.get_mut(number as usize) {
-            Some(place) => *place = update,
-            None => self.all.push(update),
+            let mut taken = Bits::default();
+            (0..self.table.len()).for_each(|number| taken.insert(number));
+            self.free.iter().for_each(|number| taken.remove(*number as usize));
+            self.keep(&taken);
+        };
+        self.free.pop();
+        if let Some(name) = name {
+            let same = self.named.entry(name).or_default();
+            same.push(number);
+            if let [.., before, _] = **same {
+                self.rivals.insert(before as usize);
+                self.rivals.insert(number as usize);
+            }
         }
         number
     }
 
-    /// Adds a message about one instance, and returns its number.
-    pub fn add(&mut self, message: Arc<KvMessage>) -> u32 {
-        self.add_parts(message, Vec::new())
-    }
-
+    /// The numbers of all messages with the name of this one, if there is another.
     #[inline]
-    pub(super) fn get(&self, number: u32) -> Option<&Update> {
-        self.all.get(number as usize)?.as_ref()
+    pub(super) fn rivals(&self, number: u32) -> Option<&[u32]> {
+        if !self.rivals.has(number as usize) {
+            return None;
+        }
+        Some(self.named.get(&self.table.get(number)?.digest.name()?)?)
     }
 
-    /// Whether there are so many that [`Self::keep`] pays.
+    /// Whether it is time for [`Self::keep`].
     #[inline]
-    pub fn is_full(&self) -> bool {
-        self.all.len() - self.free.len() > self.room.max(LEAST_ROOM)
+    pub(crate) fn is_full(&self) -> bool {
+        self.free.len() < SPARE
     }
 
-    /// Forgets all messages but those that are needed.
+    /// Forgets all messages but those that are needed, and makes room for more.
     pub(crate) fn keep(&mut self, needed: &Bits) {
-        for (number, place) in self.all.iter_mut().enumerate() {
-            let Some(update) = place.take_if(|_| !needed.has(number)) else { continue };
-            self.free.push(number as u32);
-            if let Some(name) = update.digest.name()
-                && let Some(rivals) = self.named.get_mut(&name)
-            {
-                rivals.retain(|rival| *rival as usize != number);
-                if rivals.is_empty() {
-                    self.named.remove(&name);
-                }
+        let kept = |number: usize| self.table.get(number as u32).filter(|_| needed.has(number));
+        let numbers = || (0..self.table.len()).filter(|number| kept(*number).is_some());
+        let room =
+            (numbers().count() * 4 / 3 + 16 * SPARE).max(numbers().next_back().unwrap_or_default() + 1);
+        let place = |number| kept(number).cloned().map_or_else(OnceLock::new, OnceLock::from);
+        let table = Table { places: (0..room).map(place).collect(), is_common: self.table.is_common };
+        self.free.clear();
+        self.free.extend((NO_MESSAGE + 1..room as u32).rev().filter(|number| table.get(*number).is_none()));
+        self.rivals.clear();
+        self.named.retain(|_, same| {
+            same.retain(|number| table.get(*number).is_some());
+            if same.len() > 1 {
+                same.iter().for_each(|number| self.rivals.insert(*number as usize));
             }
-        }
-        let left = self.all.len() - self.free.len();
-        // A short list pays more than it costs to look for what can go.
-        self.room = left + left / 4;
-        for numbers in self.named.values() {
-            if let [only] = **numbers
-                && let Some(update) = &mut self.all[only as usize]
-            {
-                update.has_rivals = false;
-            }
-        }
+            !same.is_empty()
+        });
+        self.table = Arc::new(table);
     }
 }
 
@@ -113,18 +188,40 @@ mod tests {
         Arc::new(KvMessage::new(Key(0), [(id, entry)].into_iter().collect(), 0))
     }
 
+    fn heartbeat(updates: &Updates, number: u32) -> Option<i64> {
+        updates.table.get(number).map(|update| update.digest.precedence / 2)
+    }
+
     #[test]
-    fn a_number_is_given_again_when_its_message_is_no_longer_needed() {
-        let mut updates = Updates::default();
-        let numbers = [("a", 1), ("b", 1), ("a", 2)].map(|(id, at)| updates.add(message(id, at)));
-        assert_eq!(numbers, [0, 1, 2]);
-        let rivals = |updates: &Updates| [0, 1, 2].map(|number| updates.get(number).map(|it| it.has_rivals));
-        assert_eq!(rivals(&updates), [Some(true), Some(false), Some(true)]);
+    fn a_number_is_given_again_when_its_message_is_not_needed() {
+        let mut updates = Updates::common();
+        let numbers = [("a", 1), ("b", 2), ("a", 3)].map(|(id, at)| updates.add(message(id, at)));
+        assert_eq!(numbers, [1, 2, 3]);
+        assert_eq!(numbers.map(|number| updates.rivals(number)), [Some(&[1, 3][..]), None, Some(&[1, 3])]);
         let mut needed = Bits::default();
-        [1, 2].into_iter().for_each(|number| needed.insert(number));
+        [2, 3].into_iter().for_each(|number| needed.insert(number));
+        let before = updates.clone();
         updates.keep(&needed);
-        assert_eq!(rivals(&updates), [None, Some(false), Some(false)]);
-        assert_eq!(updates.add(message("b", 2)), 0);
-        assert_eq!(rivals(&updates), [Some(true), Some(true), Some(false)]);
+        assert_eq!(numbers.map(|number| updates.rivals(number)), [None; 3]);
+        assert_eq!(updates.add(message("b", 4)), 1);
+        assert_eq!((heartbeat(&updates, 1), heartbeat(&before, 1)), (Some(4), Some(1)));
+        assert_eq!(updates.rivals(1), Some(&[2, 1][..]));
+    }
+
+    #[test]
+    fn copies_of_a_cluster_give_the_same_number_to_different_messages() {
+        let mut one = Updates::common();
+        one.add(message("a", 1));
+        let mut other = one.clone();
+        assert_eq!((one.add(message("b", 2)), other.add(message("c", 3))), (2, 2));
+        assert_eq!([1, 2].map(|number| heartbeat(&one, number)), [Some(1), Some(2)]);
+        assert_eq!([1, 2].map(|number| heartbeat(&other, number)), [Some(1), Some(3)]);
+    }
+
+    #[test]
+    fn a_table_grows_while_all_its_messages_are_needed() {
+        let mut updates = Updates::common();
+        let numbers = Vec::from_iter((1..500).map(|at| updates.add(message("a", at))));
+        assert!(numbers.iter().map(|number| heartbeat(&updates, *number)).eq((1..500).map(Some)));
     }
 }

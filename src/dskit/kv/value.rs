@@ -1,435 +1,341 @@
+use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
-use crate::base::time::WallTime;
+use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
-use super::message::{Digest, Part, content_hash, entry_bytes, number_bytes, tag};
-use super::{Key, KvMessage};
+use super::head::{Head, Part};
+use super::message::Digest;
 
 /// One node's copy of one key.
 ///
-/// Nearly all changes to a ring are heartbeats. They are kept next to the ring in a small list that stays in the
-/// cache, and are written into the ring when it is read.
+/// Nearly all changes to a ring are heartbeats, and nodes agree on the rest. So a node has 2 bytes for each entry, and shares
+/// everything else. The ring as a whole is only put together when it is read.
 #[derive(Debug, Clone)]
 pub struct Value {
     /// Number of changes accepted here. Only meaningful on this node.
     pub version: u64,
     /// Tombstones dropped so far.
     pub tombstones_removed: u64,
-    desc: Desc,
-    /// The ring, up to date with the heartbeats after it was read.
+    /// When it changed last.
+    pub(super) changed_at: Instant,
+    /// The entries, in the order of their IDs. Nodes that agree on all of them may share the list.
+    heads: Arc<Vec<Arc<Head>>>,
+    /// The latest heartbeat of each entry, in seconds after that of its head.
+    seconds: Vec<i16>,
+    /// The ring, if it was read since the last change.
     seen: OnceLock<Desc>,
-    /// Whether the precedences have heartbeats that the ring does not have yet.
-    ahead: bool,
-    /// The precedence of each entry.
-    precedences: Vec<i64>,
-    /// What else of each entry is compared. Nodes that agree on it share it.
-    heads: Arc<Vec<Head>>,
+    /// The ring with older heartbeats, kept for a reader that comes again and again.
+    kept: Option<Desc>,
     /// Heartbeat of the oldest tombstone, or the end of time. Until it expires there is nothing to clean up.
     oldest_left: i64,
 }
 
-/// An entry without its heartbeat.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Head {
-    /// Hash of everything but the heartbeat.
-    content_hash: u64,
-    /// Hash of the instance's ID.
-    tag: u64,
-    /// Its size on the wire, without the heartbeat.
-    bytes: u32,
-}
-
-impl Head {
-    fn of(id: &str, entry: &InstanceDesc) -> Self {
-        Self { content_hash: content_hash(id, entry), tag: tag(id), bytes: entry_bytes(id, entry) as u32 }
-    }
-}
-
-/// The latest heartbeat, which may not be in the ring yet. That only happens for entries that have not left and have a
-/// plausible time.
-const fn latest(precedence: i64, entry: &InstanceDesc) -> i64 {
-    if entry.precedence() == precedence { entry.timestamp } else { precedence >> 1 }
-}
+/// An entry of a message that a merge accepts, and where it belongs: the place of the one that it replaces, or the gap for it.
+pub(super) type News<'a> = (&'a Part, Result<usize, usize>);
 
 impl Value {
-    /// A new value.
-    pub(super) fn new(desc: Desc) -> Self {
+    /// A new value with these entries.
+    pub(super) fn new(parts: &[Part]) -> Self {
         let mut value = Self {
             version: 0,
             tombstones_removed: 0,
-            desc,
+            changed_at: Instant::START,
+            heads: Arc::new(parts.iter().map(|part| Arc::clone(&part.head)).collect()),
+            seconds: vec![0; parts.len()],
             seen: OnceLock::new(),
-            ahead: false,
-            precedences: Vec::new(),
-            heads: Arc::default(),
+            kept: None,
             oldest_left: i64::MAX,
         };
-        value.rebuild_heads();
+        for (place, part) in parts.iter().enumerate() {
+            value.set_heartbeat(place, part.heartbeat);
+            value.note_tombstone(part);
+        }
         value
     }
 
     /// A ring that came about by so many changes.
     pub fn settled(desc: Desc, version: u64) -> Self {
-        Self { version, ..Self::new(desc) }
+        let entries = desc.ingesters.iter().enumerate();
+        let parts = entries.map(|(place, (id, it))| Part::new(id, it, place));
+        Self { version, ..Self::new(&Vec::from_iter(parts)) }
     }
 
     /// The same ring on a node that some heartbeats have not reached yet. For each of these: the place of its instance,
     /// which has not left, and the one before.
     #[must_use]
     pub fn behind(&self, heartbeats: impl Iterator<Item = (usize, i64)>) -> Self {
-        let mut value = self.clone();
+        let mut value = Self { seen: OnceLock::new(), ..self.clone() };
         for (place, timestamp) in heartbeats {
-            let precedence = &mut value.precedences[place];
-            *precedence = timestamp.saturating_mul(2).min(*precedence);
-            value.ahead = true;
+            value.set_heartbeat(place, timestamp.min(value.heartbeat_at(place)));
         }
         value
     }
 
     /// The ring, including tombstones.
     pub fn desc(&self) -> &Desc {
-        if !self.ahead {
-            return &self.desc;
-        }
         self.seen.get_or_init(|| {
-            let mut desc = self.desc.clone();
-            write_heartbeats(&self.precedences, &mut desc);
-            desc
+            (0..self.len()).map(|place| self.heads[place].at(self.heartbeat_at(place))).collect()
         })
     }
 
-    /// The ring with its tombstones, at no cost: heartbeats may be older than those of [`Self::desc`].
+    /// The ring with its tombstones; heartbeats may be older than those of [`Self::desc`].
     pub fn desc_but_heartbeats(&self) -> &Desc {
-        &self.desc
+        self.kept.as_ref().unwrap_or_else(|| self.desc())
     }
 
     /// All entries with state and heartbeat (Unix seconds), by ID. Free to call.
     pub fn heartbeats(&self) -> impl Iterator<Item = (&Arc<str>, InstanceState, i64)> {
-        let entries = self.desc.ingesters.iter().zip(&self.precedences);
-        entries.map(|((id, entry), precedence)| (id, entry.state, latest(*precedence, entry)))
+        self.entries().map(|(id, entry, heartbeat)| (id, entry.state, heartbeat))
     }
 
-    /// The heartbeat of the entry at a place, which may not have it yet.
-    #[inline]
-    pub(super) fn heartbeat_at(&self, place: usize, entry: &InstanceDesc) -> i64 {
-        latest(self.precedences[place], entry)
+    /// All entries by ID, each with its latest heartbeat, which the entry itself may not have.
+    pub(super) fn entries(&self) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
+        let all = self.heads.iter().zip(&self.seconds);
+        all.map(|(head, seconds)| (&head.id, &head.entry, head.after(*seconds)))
     }
 
-    /// Whether a tombstone is older than `limit`, so that the next change drops it.
-    pub(super) fn has_expired(&self, limit: WallTime) -> bool {
-        WallTime::from_unix_secs(self.oldest_left) < limit
+    /// How many entries there are, with tombstones.
+    pub(super) fn len(&self) -> usize {
+        self.seconds.len()
     }
 
     /// Whether there is an entry.
     pub fn has(&self, id: &str) -> bool {
-        self.desc.ingesters.place(id).is_some()
+        self.place(id).is_ok()
     }
 
     /// The latest heartbeat of an entry, in Unix seconds.
     pub fn heartbeat(&self, id: &str) -> Option<i64> {
-        let place = self.desc.ingesters.place(id)?;
-        let (_, entry) = &self.desc.ingesters.as_slice()[place];
-        Some(self.heartbeat_at(place, entry))
+        self.place(id).ok().map(|place| self.heartbeat_at(place))
     }
 
     /// One entry with its latest heartbeat.
     pub fn entry(&self, id: &str) -> Option<InstanceDesc> {
-        let place = self.desc.ingesters.place(id)?;
-        let (_, entry) = &self.desc.ingesters.as_slice()[place];
-        Some(InstanceDesc { timestamp: self.heartbeat_at(place, entry), ..entry.clone() })
+        self.place(id).ok().map(|place| self.heads[place].at(self.heartbeat_at(place)).1)
     }
 
-    /// The entries of a change that a merge would accept.
-    pub(super) fn news_in(&self, change: &Desc) -> Desc {
-        self.desc.news_since(change, |place, entry| self.heartbeat_at(place, entry))
+    /// One entry with any of its heartbeats.
+    pub(crate) fn entry_but_heartbeat(&self, id: &str) -> Option<&InstanceDesc> {
+        self.place(id).ok().map(|place| &self.heads[place].entry)
     }
 
-    /// The ring for changes of these entries; only they need to have their latest heartbeats. Call [`Self::accepted`]
-    /// afterwards.
-    pub(super) fn desc_mut<'a>(&mut self, touched: impl Iterator<Item = &'a Arc<str>>) -> &mut Desc {
-        /// More than that are not worth a search for each.
-        const FEW: usize = 8;
+    /// The place of an instance, or the gap for it.
+    fn place(&self, id: &str) -> Result<usize, usize> {
+        self.heads.binary_search_by(|head| (*head.id).cmp(id))
+    }
 
-        let mut touched = touched.peekable();
-        if self.ahead {
-            for id in touched.by_ref().take(FEW) {
-                if let Some(place) = self.desc.ingesters.place(id)
-                    && let Some(entry) = self.desc.ingesters.get_mut(id)
-                {
-                    entry.timestamp = latest(self.precedences[place], entry);
+    /// The same for an entry that is likely to be `near` a place.
+    fn find(&self, head: &Head, near: usize) -> Result<usize, usize> {
+        let heads = self.heads.as_slice();
+        let near = near.min(heads.len().saturating_sub(1));
+        let order = |place: usize| heads[place].order(head);
+        let mut step = 1;
+        let (from, to) = match heads.get(near).map(|known| known.order(head)) {
+            None => return Err(0),
+            Some(Ordering::Equal) => return Ok(near),
+            Some(Ordering::Less) => {
+                while near + step < heads.len() && order(near + step).is_lt() {
+                    step *= 2;
                 }
+                (near + step / 2 + 1, heads.len().min(near + step + 1))
             }
-            if touched.peek().is_some() {
-                self.catch_up();
+            Some(Ordering::Greater) => {
+                while step <= near && order(near - step).is_gt() {
+                    step *= 2;
+                }
+                (near.saturating_sub(step), near - step / 2)
             }
-            self.seen = OnceLock::new();
-        }
-        &mut self.desc
-    }
-
-    /// Writes pending heartbeats into the ring, so that reading it is free.
-    pub(super) fn catch_up(&mut self) {
-        if self.ahead {
-            match self.seen.take() {
-                Some(desc) => self.desc = desc,
-                None => write_heartbeats(&self.precedences, &mut self.desc),
-            }
-            self.ahead = false;
-        }
-    }
-
-    /// The whole ring as a message.
-    pub(super) fn message(&self, key: Key) -> KvMessage {
-        let desc = self.desc().clone();
-        let heads = self.heads.iter().map(|head| head.bytes as usize).sum::<usize>();
-        let heartbeats = desc.ingesters.values().map(|entry| number_bytes(entry.timestamp)).sum::<usize>();
-        KvMessage::whole(key, desc, heads + heartbeats)
-    }
-
-    /// What others compare of a change that this ring has just accepted. Nothing if it has an impossible heartbeat, which
-    /// only a merge can judge.
-    pub(super) fn parts(&self, change: &Desc) -> Vec<Part> {
-        if change.ingesters.values().any(|entry| entry.timestamp.checked_mul(2).is_none()) {
-            return Vec::new();
-        }
-        let places = self.desc.places(change).into_iter().zip(change.ingesters.values());
-        let part = |(place, entry): (Option<usize>, &InstanceDesc)| {
-            let place = place?;
-            let tag = self.heads[place].tag;
-            Some(Part { tag, place: place as u32, precedence: entry.precedence() })
         };
-        places.map(part).collect::<Option<_>>().unwrap_or_default()
+        heads[from..to]
+            .binary_search_by(|known| known.order(head))
+            .map(|at| from + at)
+            .map_err(|at| from + at)
     }
 
-    /// Whether a merge of these entries would change nothing. `false` if it would take a merge to know.
+    /// The entry at a place, for a message.
+    pub(super) fn part(&self, place: usize) -> Part {
+        Part { head: Arc::clone(&self.heads[place]), heartbeat: self.heartbeat_at(place), place }
+    }
+
+    /// An entry that this node writes, for a message.
+    pub(super) fn written(&self, id: &Arc<str>, entry: &InstanceDesc) -> Part {
+        match self.place(id) {
+            Ok(place) => Part { head: self.heads[place].with(entry), heartbeat: entry.timestamp, place },
+            Err(gap) => Part::new(id, entry, gap),
+        }
+    }
+
+    /// The entry at a place, with any of its heartbeats.
+    pub(super) fn entry_at(&self, place: usize) -> &InstanceDesc {
+        &self.heads[place].entry
+    }
+
+    /// The entries of a message that a merge would accept.
     #[inline]
-    pub(super) fn knows(&self, parts: &[Part]) -> bool {
-        parts.iter().all(|part| {
-            let place = part.place as usize;
-            self.heads.get(place).is_some_and(|head| head.tag == part.tag)
-                && part.precedence <= self.precedences[place]
+    pub(super) fn news_in<'a>(&self, parts: &'a [Part]) -> impl Iterator<Item = News<'a>> {
+        // What this ring has more than the sender's, so far.
+        let mut shift = 0;
+        parts.iter().filter_map(move |part| {
+            let near = part.place.saturating_add_signed(shift);
+            let is_there = self.heads.get(near).is_some_and(|head| Arc::ptr_eq(head, &part.head));
+            let found = if is_there { Ok(near) } else { self.find(&part.head, near) };
+            let (Ok(place) | Err(place)) = found;
+            shift = place as isize - part.place as isize;
+            let is_new = match found {
+                Ok(place) => part.supersedes(self.heartbeat_at(place), || self.heads[place].has_left()),
+                // An entry that is missing counts as one with heartbeat 0.
+                Err(_) => part.supersedes(0, || false),
+            };
+            is_new.then_some((part, found))
         })
     }
 
-    /// Whether a heartbeat is later than the one at its place, which may be of another instance.
-    #[inline]
-    pub(super) fn is_later(&self, digest: &Digest) -> bool {
-        self.precedences.get(digest.place as usize).is_some_and(|known| digest.precedence > *known)
+    /// Takes entries as they are, in the order of their IDs. Returns them with their places here.
+    pub(super) fn take(&mut self, news: &[News<'_>]) -> Vec<Part> {
+        let mut added = 0;
+        let take = |&(part, found): &News<'_>| {
+            let (Ok(place) | Err(place)) = found;
+            let place = place + added;
+            if found.is_err() {
+                Arc::make_mut(&mut self.heads).insert(place, Arc::clone(&part.head));
+                self.seconds.insert(place, 0);
+                self.kept = None;
+                added += 1;
+            } else if self.heads[place].content_hash != part.head.content_hash {
+                Arc::make_mut(&mut self.heads)[place] = Arc::clone(&part.head);
+                self.kept = None;
+            }
+            self.set_heartbeat(place, part.heartbeat);
+            self.note_tombstone(part);
+            Part { place, ..part.clone() }
+        };
+        let taken = news.iter().map(take).collect();
+        self.seen = OnceLock::new();
+        taken
     }
 
-    /// Applies a heartbeat without reading the ring. `Some(true)` if it was new, `Some(false)` if it was old, `None`
-    /// if the message is not just a heartbeat.
-    #[inline]
-    pub(super) fn take_heartbeat(&mut self, digest: &Digest) -> Option<bool> {
-        self.take_compared(digest, self.is_later(digest))
+    /// Becomes a ring that a merge has made of [`Self::desc`]. Returns the entries of the `change`.
+    pub(super) fn take_ring(&mut self, desc: &Desc, change: &Desc) -> Vec<Part> {
+        let parts = Vec::from_iter(desc.ingesters.iter().map(|(id, entry)| self.written(id, entry)));
+        let oldest_left = self.oldest_left;
+        self.replace(&parts);
+        self.oldest_left = self.oldest_left.min(oldest_left);
+        change.ingesters.keys().filter_map(|id| self.place(id).ok()).map(|place| self.part(place)).collect()
     }
 
-    /// The same for a message that has been compared with [`Self::is_later`].
+    fn replace(&mut self, parts: &[Part]) {
+        let Self { version, tombstones_removed, changed_at, .. } = *self;
+        *self = Self { version, tombstones_removed, changed_at, ..Self::new(parts) };
+    }
+
+    /// Ends a merge that took these entries: drops expired tombstones, also from the change, and counts it. Returns the rest
+    /// of it, if anything is left.
+    pub(super) fn accepted(&mut self, mut change: Vec<Part>, limit: WallTime) -> Option<Vec<Part>> {
+        if self.has_expired(limit) {
+            let stays =
+                |part: &Part| !part.head.has_left() || WallTime::from_unix_secs(part.heartbeat) >= limit;
+            let parts = Vec::from_iter((0..self.len()).map(|place| self.part(place)).filter(stays));
+            self.tombstones_removed += (self.len() - parts.len()) as u64;
+            self.replace(&parts);
+            change.retain(stays);
+            for part in &mut change {
+                part.place = self.find(&part.head, part.place).unwrap_or_default();
+            }
+        }
+        self.version += u64::from(!change.is_empty());
+        (!change.is_empty()).then_some(change)
+    }
+
+    /// Whether a tombstone is older than `limit`, so that the next change drops it.
+    fn has_expired(&self, limit: WallTime) -> bool {
+        WallTime::from_unix_secs(self.oldest_left) < limit
+    }
+
+    fn note_tombstone(&mut self, part: &Part) {
+        if part.head.has_left() {
+            self.oldest_left = self.oldest_left.min(part.heartbeat);
+        }
+    }
+
     #[inline]
-    pub(super) fn take_compared(&mut self, digest: &Digest, is_later: bool) -> Option<bool> {
+    fn heartbeat_at(&self, place: usize) -> i64 {
+        self.heads[place].after(self.seconds[place])
+    }
+
+    #[inline]
+    fn set_heartbeat(&mut self, place: usize, heartbeat: i64) {
+        self.seconds[place] = self.heads[place].seconds_until(heartbeat).unwrap_or_else(|| {
+            self.renew_head(place, heartbeat);
+            0
+        });
+    }
+
+    #[cold]
+    fn renew_head(&mut self, place: usize, heartbeat: i64) {
+        let (id, entry) = self.heads[place].at(heartbeat);
+        Arc::make_mut(&mut self.heads)[place] = Head::new(&id, &entry);
+    }
+
+    /// Makes reading the ring free until the next heartbeat, and cheap after it.
+    pub(super) fn catch_up(&mut self) {
+        if self.seen.get().is_none()
+            && let Some(mut desc) = self.kept.take()
+        {
+            let entries = desc.ingesters.values_mut().zip(self.entries());
+            entries.for_each(|(entry, (.., heartbeat))| entry.timestamp = heartbeat);
+            self.seen = desc.into();
+        }
+        self.kept = Some(self.desc().clone());
+    }
+
+    /// Whether a message is only a heartbeat here, and if so whether it is later than the known one.
+    #[inline]
+    pub(super) fn compare_heartbeat(&self, digest: &Digest) -> Option<bool> {
         let place = digest.place as usize;
-        if self.heads.get(place)?.content_hash != digest.content_hash {
-            return None;
-        }
-        if !is_later {
-            return Some(false);
-        }
-        self.precedences[place] = digest.precedence;
-        self.ahead = true;
+        let head = self.heads.get(place).filter(|head| head.content_hash == digest.content_hash)?;
+        Some(digest.precedence >> 1 > head.after(*self.seconds.get(place)?))
+    }
+
+    /// Takes a heartbeat that [`Self::compare_heartbeat`] has found to be later.
+    #[inline]
+    pub(super) fn take_heartbeat(&mut self, digest: &Digest) {
+        self.set_heartbeat(digest.place as usize, digest.precedence >> 1);
         if self.seen.get().is_some() {
             self.seen = OnceLock::new();
         }
         self.version += 1;
-        Some(true)
     }
 
-    /// Applies new entries if they are only heartbeats, without changing the ring. Returns whether they are.
-    pub(super) fn take_heartbeats(&mut self, news: &Desc) -> bool {
-        let places = self.desc.places(news);
-        let ours = self.desc.ingesters.as_slice();
-        let is_heartbeat = |(place, theirs): (&Option<usize>, &InstanceDesc)| {
-            place.is_some_and(|place| theirs.is_same_but_heartbeat(&ours[place].1))
-                && theirs.state != InstanceState::Left
-                && theirs.timestamp.checked_mul(2).is_some()
-        };
-        if !places.iter().zip(news.ingesters.values()).all(is_heartbeat) {
-            return false;
-        }
-        for (place, entry) in places.into_iter().flatten().zip(news.ingesters.values()) {
-            self.precedences[place] = entry.precedence();
-        }
-        self.ahead = true;
-        self.seen = OnceLock::new();
-        self.version += 1;
-        true
-    }
-
-    /// Called after the ring has accepted `change`. Updates the heads, drops expired tombstones and counts the
-    /// change. Returns the rest of it, if anything is left. With `lost_tokens`, instances outside the change may have
-    /// lost tokens.
-    pub(super) fn accepted(&mut self, mut change: Desc, lost_tokens: bool, limit: WallTime) -> Option<Desc> {
-        for (id, entry) in &change.ingesters {
-            if entry.state == InstanceState::Left {
-                self.oldest_left = self.oldest_left.min(entry.timestamp);
-            }
-            let Some(place) = self.desc.ingesters.place(id) else { continue };
-            let head = Head::of(id, entry);
-            match self.heads.get(place) {
-                Some(known) if known.tag == head.tag => {
-                    if *known != head {
-                        Arc::make_mut(&mut self.heads)[place] = head;
-                    }
-                    self.precedences[place] = entry.precedence();
-                }
-                _ => {
-                    Arc::make_mut(&mut self.heads).insert(place, head);
-                    self.precedences.insert(place, entry.precedence());
-                }
-            }
-        }
-        if lost_tokens {
-            self.catch_up();
-            self.rebuild_heads();
-        }
-        if self.has_expired(limit) {
-            self.drop_tombstones(limit);
-            change.remove_tombstones(Some(limit));
-            if change.ingesters.is_empty() {
-                return None;
-            }
-        }
-        self.version += 1;
-        Some(change)
-    }
-
-    /// Shares the memory of another copy's ring if both say the same but for heartbeats, which stay as they are. Returns
+    /// Shares the memory of another copy's entries if both say the same but for heartbeats, which stay as they are. Returns
     /// whether they do.
     pub(super) fn share(&mut self, other: &Self) -> bool {
-        if self.desc.shares_storage(&other.desc) {
+        if self.shares_entries(other) {
             return true;
         }
-        // Times at the end of the range can only be read from the ring.
-        let is_plain = |precedence: &i64| *precedence > i64::MIN + 1 && *precedence < i64::MAX;
-        let is_same =
-            self.heads == other.heads && self.precedences.iter().chain(&other.precedences).all(is_plain);
+        let rebased = |(place, theirs): (usize, &Arc<Head>)| match self.heads.get(place)? {
+            ours if Arc::ptr_eq(ours, theirs) => Some(self.seconds[place]),
+            ours if ours.content_hash == theirs.content_hash => {
+                theirs.seconds_until(self.heartbeat_at(place))
+            }
+            _ => None,
+        };
+        let seconds = || other.heads.iter().enumerate().map(rebased);
+        let is_same = self.len() == other.len() && seconds().all(|seconds| seconds.is_some());
         if is_same {
-            self.desc.clone_from(&other.desc);
+            self.seconds = seconds().map(Option::unwrap_or_default).collect();
             self.heads.clone_from(&other.heads);
-            self.seen = OnceLock::new();
-            self.ahead = true;
         }
         is_same
     }
 
-    fn drop_tombstones(&mut self, limit: WallTime) {
-        self.catch_up();
-        self.tombstones_removed += self.desc.remove_tombstones(Some(limit)).removed as u64;
-        let left = self.desc.ingesters.values().filter(|entry| entry.state == InstanceState::Left);
-        self.oldest_left = left.map(|entry| entry.timestamp).min().unwrap_or(i64::MAX);
-        self.rebuild_heads();
+    /// Whether both have the same list of entries. If so, only heartbeats differ; if not, that may still be so.
+    pub(super) fn shares_entries(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.heads, &other.heads)
     }
 
-    fn rebuild_heads(&mut self) {
-        let entries = &self.desc.ingesters;
-        self.heads = Arc::new(entries.iter().map(|(id, entry)| Head::of(id, entry)).collect());
-        self.precedences = entries.values().map(InstanceDesc::precedence).collect();
-    }
-}
-
-fn write_heartbeats(precedences: &[i64], desc: &mut Desc) {
-    for (entry, precedence) in desc.ingesters.values_mut().zip(precedences) {
-        entry.timestamp = latest(*precedence, entry);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn entry(timestamp: i64, tokens: &[u32]) -> InstanceDesc {
-        InstanceDesc { timestamp, tokens: tokens.iter().copied().collect(), ..InstanceDesc::default() }
-    }
-
-    fn digest(id: &str, entry: InstanceDesc) -> Digest {
-        KvMessage::new(Key(0), [(id, entry)].into_iter().collect(), 0).digest
-    }
-
-    #[test]
-    fn a_heartbeat_shows_in_the_ring_as_if_it_had_been_merged() {
-        let mut value = Value::new([("a", entry(10, &[1, 2]))].into_iter().collect());
-        assert_eq!(value.take_heartbeat(&digest("a", entry(12, &[1, 2]))), Some(true));
-        assert_eq!(value.take_heartbeat(&digest("a", entry(11, &[1, 2]))), Some(false));
-        assert_eq!(value.heartbeats().map(|(_, _, seconds)| seconds).collect::<Vec<_>>(), [12]);
-        assert_eq!(value.desc().ingesters["a"].timestamp, 12);
-        assert_eq!(value.take_heartbeat(&digest("a", entry(15, &[1, 2]))), Some(true));
-        assert_eq!((value.desc().ingesters["a"].timestamp, value.version), (15, 2));
-        assert_eq!(value.desc_mut([&"a".into()].into_iter()).ingesters["a"].timestamp, 15);
-    }
-
-    #[test]
-    fn a_copy_that_is_behind_shows_older_heartbeats_and_takes_the_new_ones() {
-        let newest =
-            Value::settled([("a", entry(10, &[1])), ("b", entry(20, &[2]))].into_iter().collect(), 7);
-        let mut behind = newest.behind([(1, 15)].into_iter());
-        assert_eq!(
-            (behind.desc().ingesters["a"].timestamp, behind.desc().ingesters["b"].timestamp),
-            (10, 15)
-        );
-        let mut news = digest("b", entry(20, &[2]));
-        news.place = 1;
-        assert_eq!(behind.take_heartbeat(&news), Some(true));
-        assert_eq!((behind.desc(), behind.version), (newest.desc(), 8));
-    }
-
-    #[test]
-    fn copies_that_differ_in_heartbeats_can_share_a_ring_and_keep_them() {
-        let value = |at, tokens: &[u32]| {
-            let left = InstanceDesc { state: InstanceState::Left, ..entry(at + 1, &[]) };
-            Value::new([("a", entry(at, tokens)), ("b", left)].into_iter().collect())
-        };
-        let (first, mut second) = (value(10, &[1, 2]), value(20, &[1, 2]));
-        let before = second.desc().clone();
-        assert!(second.share(&first));
-        assert_eq!(second.desc(), &before);
-        second.catch_up();
-        assert_eq!(second.desc_but_heartbeats(), &before);
-        assert_eq!(first.desc().ingesters["a"].timestamp, 10);
-        assert!(!value(20, &[1, 3]).share(&first));
-    }
-
-    #[test]
-    fn heartbeats_of_several_instances_are_taken_at_once_and_all_else_is_left_to_a_merge() {
-        let ring = |a: i64, b: i64, tokens: &[u32]| -> Desc {
-            [("a", entry(a, &[1, 2])), ("b", entry(b, tokens))].into_iter().collect()
-        };
-        let mut value = Value::new(ring(10, 10, &[3]));
-        assert!(!value.take_heartbeats(&ring(12, 12, &[4])));
-        assert_eq!((value.desc(), value.version), (&ring(10, 10, &[3]), 0));
-        assert!(value.take_heartbeats(&ring(12, 300, &[3])));
-        assert_eq!((value.desc(), value.version), (&ring(12, 300, &[3]), 1));
-        assert_eq!(value.message(Key(0)), KvMessage::new(Key(0), ring(12, 300, &[3]), 0));
-        let parts = value.parts(&ring(12, 300, &[3]));
-        assert!(value.knows(&parts));
-        assert!(!Value::new(ring(12, 299, &[3])).knows(&parts));
-        assert!(!Value::new([("b", entry(300, &[3]))].into_iter().collect()).knows(&parts));
-    }
-
-    #[test]
-    fn anything_but_a_heartbeat_has_to_be_merged() {
-        let mut value = Value::new([("a", entry(10, &[1, 2]))].into_iter().collect());
-        for other in [
-            digest("a", entry(12, &[1, 3])),
-            digest("b", entry(12, &[1, 2])),
-            digest("a", InstanceDesc { state: InstanceState::Leaving, ..entry(12, &[1, 2]) }),
-            digest("a", InstanceDesc { zone: "z".into(), ..entry(12, &[1, 2]) }),
-            digest("a", InstanceDesc { addr: "z".into(), ..entry(12, &[1, 2]) }),
-            digest("a", InstanceDesc { registered_timestamp: 1, ..entry(12, &[1, 2]) }),
-            digest("a", InstanceDesc { read_only: true, ..entry(12, &[1, 2]) }),
-            digest("a", entry(i64::MAX, &[1, 2])),
-        ] {
-            assert_eq!(value.take_heartbeat(&other), None);
-        }
-        assert_eq!(value.desc().ingesters["a"].timestamp, 10);
+    /// Drops what it has only put together for readers.
+    pub(super) fn shrink(&mut self) {
+        (self.seen, self.kept) = (OnceLock::new(), None);
     }
 }

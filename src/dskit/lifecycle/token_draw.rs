@@ -22,7 +22,7 @@ pub(super) fn top_up(own: &Tokens, missing: usize, view: Option<View<'_>>, prng:
         drawn.iter().for_each(|token| may_hit[(token >> 16) as usize] = true);
         let is_drawn = |token: &u32| may_hit[(token >> 16) as usize] && drawn.binary_search(token).is_ok();
         let known = taken.len();
-        for (_, instance) in view.iter().flat_map(|view| view.iter()) {
+        for (_, instance, _) in view.into_iter().flat_map(View::heartbeats) {
             taken.extend(instance.tokens.iter().copied().filter(is_drawn));
         }
         if taken.len() == known {

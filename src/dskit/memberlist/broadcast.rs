@@ -1,49 +1,22 @@
-//! The queue of messages to gossip, each of which is sent a limited number of times.
-//!
-//! Models ml queue.go. Differs: uses a list instead of a tree. A pick usually takes everything, and then only a counter
-//! grows and the peer shares the list. What comes between two picks is sorted by the second one.
+//! The queue of messages to gossip, in which a new message takes the place of those that it makes obsolete (ml queue.go).
 
-use std::cmp::Reverse;
-use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::formula::retransmit_limit;
+use super::turns::Turns;
 
 /// A queue that sends each message a limited number of times. Least sent messages come first, then longer ones, then
 /// newer ones.
 #[derive(Debug, Clone)]
 pub struct TransmitLimitedQueue<M> {
-    retransmit_mult: u32,
-    /// The messages as their receivers handle them: what is sent first stands last. The first `gone` have left.
-    messages: Vec<M>,
-    /// What else is known of each message.
-    labels: Vec<Label>,
-    gone: usize,
-    /// How many messages were sent equally often, in the same order; no two tiers with the same count.
-    tiers: VecDeque<Tier>,
-    /// Whether the last tier still stands in the order in which its messages came.
-    is_unsorted: bool,
-    /// How many times everything has been sent. Tiers store their count relative to this, so that raising it counts
-    /// for all of them.
-    rounds: u32,
-    next_id: u64,
-    bytes: usize,
+    turns: Turns<Queued<M>>,
     /// What the last pick took that took everything, and how many of these have left since. Nothing has come.
     picked: Option<(Arc<[M]>, usize)>,
 }
 
-#[derive(Debug, Clone, Copy)]
-struct Tier {
-    unsent_at: u32,
-    len: usize,
-    /// The total size of its messages.
-    bytes: usize,
-}
-
-#[derive(Debug, Clone, Copy)]
-struct Label {
+#[derive(Debug, Clone)]
+struct Queued<M> {
+    message: M,
     name: u64,
-    id: u64,
     bytes: u32,
 }
 
@@ -53,259 +26,104 @@ pub struct Sent<M> {
     /// What is sent first stands last.
     messages: Arc<[M]>,
     /// How many of them had left before.
-    gone: u32,
-    bytes: u32,
-}
-
-/// A single message, when a pick has to choose.
-struct Queued<M> {
-    message: M,
-    label: Label,
-    unsent_at: u32,
+    gone: usize,
+    bytes: usize,
 }
 
 impl<M: Clone> TransmitLimitedQueue<M> {
     /// An empty queue. The limit is `retransmit_mult` times the number of digits of the cluster's size.
     pub fn new(retransmit_mult: u32) -> Self {
-        Self {
-            retransmit_mult,
-            messages: Vec::new(),
-            labels: Vec::new(),
-            gone: 0,
-            tiers: VecDeque::new(),
-            is_unsorted: false,
-            rounds: 0,
-            next_id: 0,
-            bytes: 0,
-            picked: None,
-        }
+        Self { turns: Turns::new(retransmit_mult), picked: None }
     }
 
     /// A queue that holds messages already, oldest first: each with its size, its name, and how often it was sent.
     pub fn holding(retransmit_mult: u32, messages: impl Iterator<Item = (M, usize, u64, u32)>) -> Self {
         let mut queue = Self::new(retransmit_mult);
-        let entries = messages.zip(0..).map(|((message, bytes, name, sent), id)| {
-            let label = Label { name, id, bytes: saturate(bytes) };
-            Queued { message, label, unsent_at: queue.rounds.wrapping_sub(sent) }
-        });
-        let entries = Vec::from_iter(entries);
-        queue.next_id = entries.len() as u64;
-        queue.put_entries(entries);
+        for (message, bytes, name, sent) in messages {
+            let queued = Queued::new(message, name, bytes);
+            let bytes = size(&queued);
+            queue.turns.push(queued, bytes, sent);
+        }
         queue
     }
 
     /// Queues a message of `bytes` and drops those with the same `name` (ml queue.go, `NamedBroadcast`).
-    #[inline]
     pub fn push(&mut self, message: M, bytes: usize, name: u64) {
-        while let Some(old) = self.labels[self.gone..].iter().rposition(|label| label.name == name) {
-            self.remove(self.gone + old);
-        }
-        self.push_new(message, bytes, name);
+        self.replace(Queued::new(message, name, bytes), |old| old.name == name);
     }
 
     /// Queues a message of `bytes` without a name, and drops those it `invalidates`.
     pub fn push_over(&mut self, message: M, bytes: usize, invalidates: impl Fn(&M) -> bool) {
-        while let Some(old) = self.messages[self.gone..].iter().rposition(&invalidates) {
-            self.remove(self.gone + old);
-        }
-        self.push_new(message, bytes, UNNAMED);
+        self.replace(Queued::new(message, UNNAMED, bytes), |old| invalidates(&old.message));
     }
 
-    /// Queues a message of `bytes` whose `name` no other one in the queue has.
-    #[inline]
-    pub fn push_new(&mut self, message: M, bytes: usize, name: u64) {
-        let label = Label { name, id: self.next_id, bytes: saturate(bytes) };
-        match self.tiers.back_mut() {
-            Some(tier) if tier.unsent_at == self.rounds => {
-                tier.len += 1;
-                tier.bytes += label.bytes as usize;
-            }
-            _ => self.tiers.push_back(Tier { unsent_at: self.rounds, len: 1, bytes: label.bytes as usize }),
-        }
-        self.is_unsorted = true;
-        self.messages.push(message);
-        self.labels.push(label);
-        self.next_id += 1;
-        self.bytes += label.bytes as usize;
+    fn replace(&mut self, new: Queued<M>, goes: impl Fn(&Queued<M>) -> bool) {
+        self.turns.remove(goes, size);
+        let bytes = size(&new);
+        self.turns.push(new, bytes, 0);
         self.picked = None;
-    }
-
-    /// The places of the last tier's messages, as they should stand.
-    fn sorted_places(&self) -> Vec<usize> {
-        let start = self.messages.len() - self.tiers.back().map_or(0, |tier| tier.len);
-        let labels = self.labels[start..].iter().zip(0_u64..);
-        // Among equally long ones, the older one stands first already.
-        let mut keys = Vec::from_iter(labels.map(|(label, place)| u64::from(label.bytes) << 32 | place));
-        keys.sort_unstable();
-        keys.into_iter().map(|key| start + (key as u32) as usize).collect()
-    }
-
-    fn sort(&mut self) {
-        if !std::mem::take(&mut self.is_unsorted) {
-            return;
-        }
-        let places = self.sorted_places();
-        let end = self.messages.len();
-        self.messages.reserve(places.len());
-        self.labels.reserve(places.len());
-        for place in &places {
-            self.messages.push(self.messages[*place].clone());
-            self.labels.push(self.labels[*place]);
-        }
-        self.messages.drain(end - places.len()..end);
-        self.labels.drain(end - places.len()..end);
-    }
-
-    fn remove(&mut self, place: usize) {
-        let mut start = self.messages.len();
-        let tier = self.tiers.iter_mut().rev().find(|tier| {
-            start -= tier.len;
-            start <= place
-        });
-        self.messages.remove(place);
-        let bytes = self.labels.remove(place).bytes as usize;
-        if let Some(tier) = tier {
-            tier.len -= 1;
-            tier.bytes -= bytes;
-        }
-        self.bytes -= bytes;
     }
 
     /// Takes messages that fit into `limit` bytes, each with an `overhead`, and counts them as sent once. Drops those
     /// that a cluster of `nodes` has been sent often enough.
     #[inline]
     pub fn get_broadcasts(&mut self, nodes: usize, overhead: usize, limit: usize) -> Option<Sent<M>> {
-        if self.is_empty() {
-            return None;
+        if self.is_empty() { None } else { self.pick(nodes, overhead, limit) }
+    }
+
+    fn pick(&mut self, nodes: usize, overhead: usize, limit: usize) -> Option<Sent<M>> {
+        let Self { turns, picked } = self;
+        if !turns.sends_all(overhead, limit) {
+            *picked = None;
+            let taken = turns.send_fitting(nodes, overhead, limit, size);
+            let bytes = taken.iter().map(size).sum();
+            let messages: Arc<[M]> = taken.into_iter().map(|queued| queued.message).collect();
+            return (!messages.is_empty()).then_some(Sent { messages, gone: 0, bytes });
         }
-        self.sort();
-        let transmit_limit = retransmit_limit(self.retransmit_mult, nodes);
-        if self.bytes + overhead * self.len() < limit {
-            Some(self.take_all(transmit_limit))
-        } else {
-            self.take_fitting(transmit_limit, overhead, limit)
+        let (messages, gone) = picked.get_or_insert_with(|| {
+            turns.sort(size);
+            (turns.messages().iter().map(|queued| queued.message.clone()).collect(), 0)
+        });
+        let sent = Sent { messages: Arc::clone(messages), gone: *gone, bytes: turns.bytes() };
+        *gone += turns.send_all(nodes).messages;
+        if turns.len() == 0 {
+            // The news of many members comes once, when they join.
+            turns.shrink();
+            *picked = None;
         }
+        Some(sent)
     }
 
     /// Number of waiting messages.
+    #[inline]
     pub fn len(&self) -> usize {
-        self.messages.len() - self.gone
+        self.turns.len()
     }
 
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
     /// Total size of the waiting messages.
     pub fn bytes(&self) -> usize {
-        self.bytes
+        self.turns.bytes()
     }
 
     /// The waiting messages in sending order, with how often each has been sent.
     pub fn iter(&self) -> impl Iterator<Item = (&M, u32)> {
-        let unsorted = if self.is_unsorted { self.sorted_places() } else { Vec::new() };
-        let mut end = self.messages.len() - unsorted.len();
-        let sorted = self.tiers.iter().rev().skip(usize::from(self.is_unsorted)).flat_map(move |tier| {
-            let start = end - tier.len;
-            let messages = self.messages[start..end].iter().rev();
-            end = start;
-            messages.map(move |message| (message, self.rounds.wrapping_sub(tier.unsent_at)))
-        });
-        unsorted.into_iter().rev().map(|place| (&self.messages[place], 0)).chain(sorted)
+        self.turns.in_order(size).map(|(queued, sent)| (&queued.message, sent))
     }
+}
 
-    /// The waiting messages in no order.
-    pub fn messages(&self) -> &[M] {
-        &self.messages[self.gone..]
+impl<M> Queued<M> {
+    fn new(message: M, name: u64, bytes: usize) -> Self {
+        Self { message, name, bytes: u32::try_from(bytes).unwrap_or(u32::MAX) }
     }
+}
 
-    fn take_all(&mut self, transmit_limit: u32) -> Sent<M> {
-        let waiting = &self.messages[self.gone..];
-        let (messages, gone) = self.picked.get_or_insert_with(|| (waiting.into(), 0));
-        let sent = Sent { messages: Arc::clone(messages), gone: *gone as u32, bytes: saturate(self.bytes) };
-        self.rounds = self.rounds.wrapping_add(1);
-        let (mut leaves, mut leaving_bytes) = (0, 0);
-        while let Some(most_sent) = self.tiers.front()
-            && self.rounds.wrapping_sub(most_sent.unsent_at) >= transmit_limit
-        {
-            leaves += most_sent.len;
-            leaving_bytes += most_sent.bytes;
-            self.tiers.pop_front();
-        }
-        *gone += leaves;
-        self.bytes -= leaving_bytes;
-        self.gone += leaves;
-        if self.is_empty() {
-            self.picked = None;
-        }
-        if self.gone > self.messages.len() / 2 {
-            self.messages.drain(..self.gone);
-            self.labels.drain(..self.gone);
-            self.gone = 0;
-        }
-        sent
-    }
-
-    /// From each tier takes the largest message that still fits. Room only shrinks within a tier, so anything too
-    /// large stays too large.
-    fn take_fitting(&mut self, transmit_limit: u32, overhead: usize, limit: usize) -> Option<Sent<M>> {
-        let rounds = self.rounds;
-        let transmits = |entry: &Queued<M>| rounds.wrapping_sub(entry.unsent_at);
-        let (mut messages, mut used, mut bytes) = (Vec::new(), 0, 0);
-        let mut kept = Vec::with_capacity(self.len());
-        let mut entries = self.take_entries().into_iter().rev();
-        for mut entry in entries.by_ref() {
-            let free = limit.saturating_sub(used + overhead);
-            if free == 0 {
-                kept.push(entry);
-                break;
-            }
-            let length = entry.label.bytes as usize;
-            if length <= free {
-                used += overhead + length;
-                bytes += length;
-                messages.push(entry.message.clone());
-                if transmits(&entry).saturating_add(1) >= transmit_limit {
-                    continue;
-                }
-                entry.unsent_at = entry.unsent_at.wrapping_sub(1);
-            }
-            kept.push(entry);
-        }
-        kept.extend(entries);
-        self.put_entries(kept);
-        messages.reverse();
-        (!messages.is_empty()).then(|| Sent { messages: messages.into(), gone: 0, bytes: saturate(bytes) })
-    }
-
-    fn take_entries(&mut self) -> Vec<Queued<M>> {
-        let tiers = std::mem::take(&mut self.tiers);
-        let unsent_at = tiers.into_iter().flat_map(|tier| std::iter::repeat_n(tier.unsent_at, tier.len));
-        let gone = std::mem::take(&mut self.gone);
-        let entries = self.messages.drain(..).zip(self.labels.drain(..)).skip(gone).zip(unsent_at);
-        let entry = |((message, label), unsent_at)| Queued { message, label, unsent_at };
-        entries.map(entry).collect()
-    }
-
-    /// Fills the queue, which is empty.
-    fn put_entries(&mut self, mut entries: Vec<Queued<M>>) {
-        let transmits = |entry: &Queued<M>| self.rounds.wrapping_sub(entry.unsent_at);
-        entries.sort_by_key(|entry| (Reverse(transmits(entry)), entry.label.bytes, entry.label.id));
-        self.picked = None;
-        self.bytes = entries.iter().map(|entry| entry.label.bytes as usize).sum();
-        for Queued { message, label, unsent_at } in entries {
-            let bytes = label.bytes as usize;
-            match self.tiers.back_mut().filter(|tier| tier.unsent_at == unsent_at) {
-                Some(tier) => {
-                    tier.len += 1;
-                    tier.bytes += bytes;
-                }
-                None => self.tiers.push_back(Tier { unsent_at, len: 1, bytes }),
-            }
-            self.messages.push(message);
-            self.labels.push(label);
-        }
-    }
+fn size<M>(queued: &Queued<M>) -> usize {
+    queued.bytes as usize
 }
 
 /// The name of messages without one.
@@ -315,17 +133,11 @@ impl<M> Sent<M> {
     /// The messages in sending order.
     #[inline]
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &M> {
-        self.messages[self.gone as usize..].iter().rev()
-    }
-
-    /// The same in the order in which a receiver handles them.
-    #[inline]
-    pub fn as_handled(&self) -> &[M] {
-        &self.messages[self.gone as usize..]
+        self.messages[self.gone..].iter().rev()
     }
 
     pub fn len(&self) -> usize {
-        self.messages.len() - self.gone as usize
+        self.messages.len() - self.gone
     }
 
     /// Whether it is empty, which a pick never returns.
@@ -335,18 +147,15 @@ impl<M> Sent<M> {
 
     /// Total size without overhead.
     pub fn bytes(&self) -> usize {
-        self.bytes as usize
+        self.bytes
     }
-}
-
-fn saturate(bytes: usize) -> u32 {
-    u32::try_from(bytes).unwrap_or(u32::MAX)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::base::prng::Prng;
+    use crate::dskit::memberlist::formula::retransmit_limit;
 
     fn queue(messages: &[(&'static str, usize)]) -> TransmitLimitedQueue<&'static str> {
         let mut queue = TransmitLimitedQueue::new(4);

@@ -1,3 +1,4 @@
+use std::sync::Arc;
 use std::time::Duration;
 
 use crate::base::prng::Prng;
@@ -28,9 +29,12 @@ impl NodeState {
 /// The member table, in the random order in which members are probed.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Members {
-    nodes: Vec<NodeState>,
+    /// Copies of a cluster share it until it changes, which is rare.
+    nodes: Arc<Vec<NodeState>>,
     /// Positions in `nodes`, by the number of the name; [`NOWHERE`] for others.
-    places: Vec<u32>,
+    places: Arc<Vec<u32>>,
+    /// How many there are: most events ask only that, and need not fetch the table for it.
+    len: usize,
     not_gone: usize,
 }
 
@@ -40,7 +44,8 @@ impl Members {
     /// A table of these nodes, in random order.
     pub(super) fn of(nodes: &[NodeState], prng: &mut Prng) -> Self {
         let not_gone = nodes.iter().filter(|node| !node.dead_or_left()).count();
-        let mut members = Self { nodes: nodes.to_vec(), places: Vec::new(), not_gone };
+        let mut members =
+            Self { nodes: nodes.to_vec().into(), places: Arc::default(), len: nodes.len(), not_gone };
         members.shuffle(prng);
         members
     }
@@ -50,7 +55,12 @@ impl Members {
     }
 
     pub(super) fn len(&self) -> usize {
-        self.nodes.len()
+        self.len
+    }
+
+    /// Whether a copy still has the same memory.
+    pub(super) fn shares_storage(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.nodes, &other.nodes)
     }
 
     /// Number of alive and suspect members.
@@ -68,16 +78,16 @@ impl Members {
 
     /// Changes everything but the state, which also updates a count.
     pub(super) fn update(&mut self, place: usize, incarnation: u32, address: Address, meta: Meta) {
-        let node = &mut self.nodes[place];
+        let node = &mut Arc::make_mut(&mut self.nodes)[place];
         (node.incarnation, node.address, node.meta) = (incarnation, address, meta);
     }
 
     pub(super) fn set_incarnation(&mut self, place: usize, incarnation: u32) {
-        self.nodes[place].incarnation = incarnation;
+        Arc::make_mut(&mut self.nodes)[place].incarnation = incarnation;
     }
 
     pub(super) fn set_state(&mut self, place: usize, state: State, now: Instant) -> State {
-        let node = &mut self.nodes[place];
+        let node = &mut Arc::make_mut(&mut self.nodes)[place];
         let before = node.state;
         self.not_gone -= usize::from(!node.dead_or_left());
         (node.state, node.state_change) = (state, now);
@@ -90,11 +100,11 @@ impl Members {
         let last = self.nodes.len();
         let place = prng.index(last);
         self.not_gone += usize::from(!node.dead_or_left());
-        self.nodes.push(node);
-        self.nodes.swap(place, last);
-        for moved in [place, last] {
-            self.note_place(moved);
-        }
+        let nodes = Arc::make_mut(&mut self.nodes);
+        nodes.push(node);
+        nodes.swap(place, last);
+        self.len += 1;
+        self.note_places([place, last].into_iter());
         place
     }
 
@@ -106,28 +116,32 @@ impl Members {
         prng: &mut Prng,
         mut reaped: impl FnMut(Name),
     ) {
-        self.nodes.retain(|node| {
+        Arc::make_mut(&mut self.nodes).retain(|node| {
             let stays = !node.dead_or_left() || now.since(node.state_change) <= keep;
             if !stays {
                 reaped(node.name);
             }
             stays
         });
+        self.len = self.nodes.len();
         self.shuffle(prng);
     }
 
     fn shuffle(&mut self, prng: &mut Prng) {
-        prng.shuffle(&mut self.nodes);
-        self.places.fill(NOWHERE);
-        (0..self.nodes.len()).for_each(|place| self.note_place(place));
+        prng.shuffle(Arc::make_mut(&mut self.nodes).as_mut_slice());
+        self.places = Arc::new(vec![NOWHERE; self.places.len()]);
+        self.note_places(0..self.nodes.len());
     }
 
-    fn note_place(&mut self, place: usize) {
-        let name = self.nodes[place].name.0 as usize;
-        if name >= self.places.len() {
-            self.places.resize(name + 1, NOWHERE);
+    fn note_places(&mut self, moved: impl Iterator<Item = usize>) {
+        let places = Arc::make_mut(&mut self.places);
+        for place in moved {
+            let name = self.nodes[place].name.0 as usize;
+            if name >= places.len() {
+                places.resize(name + 1, NOWHERE);
+            }
+            places[name] = place as u32;
         }
-        self.places[name] = place as u32;
     }
 }
 

@@ -31,6 +31,7 @@ mod suspicion;
 mod tests;
 mod tickers;
 mod transitions;
+pub(crate) mod turns;
 mod zones;
 
 pub use awareness::Awareness;

@@ -183,6 +183,9 @@ impl Memberlist {
         if let Some(head) = packet.head {
             self.handle_head(now, from, head, delegate, out);
         }
+        // While a large cluster joins, most of the work is to wait for these entries. This fetches all of them at once.
+        let entries = packet.rumours.iter().filter_map(|rumour| self.members.get(rumour.name()));
+        std::hint::black_box(entries.fold(0, |sum, node| sum ^ node.incarnation));
         for rumour in packet.rumours.iter().rev() {
             if let Rumour::Alive { name, address, incarnation, meta } = *rumour {
                 self.alive_node(now, Announcement { name, address, incarnation, meta }, out);
@@ -283,6 +286,11 @@ impl Memberlist {
         self.members.as_slice()
     }
 
+    /// Whether a copy of the node still shares its table.
+    pub(crate) fn shares_members(&self, other: &Self) -> bool {
+        self.members.shares_storage(&other.members)
+    }
+
     /// What it knows about `name`.
     pub fn member(&self, name: Name) -> Option<&NodeState> {
         self.members.get(name)
@@ -318,12 +326,18 @@ impl Memberlist {
         self.queue.iter()
     }
 
+    /// Whether any update waits to be sent.
+    pub(crate) fn has_rumours(&self) -> bool {
+        !self.queue.is_empty()
+    }
+
     /// When a timeout set now will expire.
     pub(super) fn after(&mut self, now: Instant, timeout: Duration) -> Instant {
         now + timeout + tickers::lag(&mut self.prng)
     }
 
     /// Reports once that the leave message has left the queue.
+    #[inline]
     fn tell_left<D: Delegate>(&mut self, out: &mut Vec<Output<D>>) {
         let is_goodbye = |rumour: &Rumour| match *rumour {
             Rumour::Dead { name, from, .. } => name == self.name && from == self.name,

@@ -53,15 +53,10 @@ impl Memberlist {
 
     fn choose_listeners<D: Delegate>(&mut self, now: Instant, out: &mut Vec<Output<D>>) -> Vec<u32> {
         let patience = self.config.gossip_to_the_dead_time;
-        // Mostly no member is gone. Then there is no need to fetch those who are drawn from a large table.
-        let all_hear = self.members.not_gone() == self.members.len();
-        let hears = |node: &NodeState| match all_hear {
-            true => true,
-            false => match node.state {
-                State::Alive | State::Suspect => true,
-                State::Dead => now.since(node.state_change) <= patience,
-                State::Left => false,
-            },
+        let hears = |node: &NodeState| match node.state {
+            State::Alive | State::Suspect => true,
+            State::Dead => now.since(node.state_change) <= patience,
+            State::Left => false,
         };
         self.choose_peers(self.config.gossip_nodes, hears, out)
     }
@@ -143,8 +138,8 @@ impl Memberlist {
     ) -> Vec<u32> {
         let mut chosen = std::mem::take(&mut self.targets);
         let nodes = self.members.as_slice();
-        let own = self.members.place(self.name);
-        let excluded = |place: u32| own == Some(place as usize) || !eligible(&nodes[place as usize]);
+        let excluded =
+            |place: u32| nodes[place as usize].name == self.name || !eligible(&nodes[place as usize]);
         let prng = &mut self.prng;
         let by_zone = self.config.zone_aware_routing.filter(|routing| routing.zone != Zone::default());
         let selected = by_zone.map(|routing| self.selection.select(routing, nodes, prng));

@@ -88,17 +88,12 @@ impl Desc {
 
     /// The entries of `other` that a merge would accept. Merging only these has the same effect.
     pub fn news_in(&self, other: &Self) -> Self {
-        self.news_since(other, |_, ours| ours.timestamp)
-    }
-
-    /// The same for a ring whose entries have other heartbeats than it says: `heartbeat` knows them by place.
-    pub(crate) fn news_since(&self, other: &Self, heartbeat: impl Fn(usize, &InstanceDesc) -> i64) -> Self {
         let entries = self.ingesters.as_slice();
         let mut cursor = Cursor::default();
         let news = other.ingesters.iter().filter(|(id, theirs)| match cursor.find(&self.ingesters, id) {
             Some(place) => {
                 let ours = &entries[place].1;
-                supersedes(theirs, heartbeat(place, ours), ours.state)
+                supersedes(theirs, ours.timestamp, ours.state)
             }
             None => supersedes(theirs, 0, InstanceState::default()),
         });
@@ -161,17 +156,6 @@ impl Desc {
             }
         }
         Some(Applied { change: Self { ingesters: change.into_iter().collect() }, lost_tokens })
-    }
-
-    /// For each entry of `other` its place here, if it is here.
-    pub(crate) fn places(&self, other: &Self) -> Vec<Option<usize>> {
-        let mut cursor = Cursor::default();
-        other.ingesters.keys().map(|id| cursor.find(&self.ingesters, id)).collect()
-    }
-
-    /// Whether both share the same memory. If so, they are equal; if not, they may still be.
-    pub(crate) fn shares_storage(&self, other: &Self) -> bool {
-        self.ingesters.shares_storage(&other.ingesters)
     }
 
     /// IDs that are active here but missing in `other`.

@@ -80,10 +80,6 @@ impl InstanceMap {
         self.into_iter()
     }
 
-    pub(super) fn shares_storage(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
-    }
-
     /// Position of the entry with this ID in [`Self::as_slice`].
     pub fn place(&self, id: &str) -> Option<usize> {
         self.search(id).ok()

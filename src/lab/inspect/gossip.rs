@@ -99,7 +99,7 @@ fn queues(section: &mut Section, process: &Process, swim: &Memberlist, simulatio
     section.fact("Ring updates to send", queued);
     let limit = retransmit_limit(mult, swim.num_members());
     let left = |sent: u32| plain_plural(limit.saturating_sub(sent) as usize, "transmit");
-    let texts = kv.queued(&simulation.world.updates).map(|(message, sent)| {
+    let texts = kv.queued().map(|(message, sent)| {
         let ring = simulation.world.rings.get(usize::from(message.key.0)).map_or("?", |kind| kind.name());
         let text = match message.change.ingesters.as_slice() {
             [(id, entry)] => format!("{ring}: {id} {}", entry.state),

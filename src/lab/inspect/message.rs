@@ -243,7 +243,7 @@ fn packet(section: &mut Section, arrival: &Arrival, to: u32, simulation: &Simula
         sections.push(news);
     }
     if let Some(batch) = &packet.batch {
-        sections.push(rings(batch.messages(&simulation.world.updates), to, simulation));
+        sections.push(rings(batch.messages(), to, simulation));
     }
     sections
 }

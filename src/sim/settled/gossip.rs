@@ -69,7 +69,7 @@ pub(super) fn go_on(veterans: &mut [Veteran], rings: &[KnownRing], pods: &mut [P
         let rings = rings.map(|((ring, value), behind)| (ring.key, value.behind(behind.into_iter())));
         let Veteran { process, gossips, .. } = &mut veterans[*place];
         std::mem::swap(&mut process.kv.updates, &mut world.updates);
-        process.kv.resume(rings, [&own, &others], options.memberlist.retransmit_factor);
+        process.kv.resume(rings, [&own, &others]);
         std::mem::swap(&mut process.kv.updates, &mut world.updates);
         (process.kv.counters, process.writers.counters) = usual.counters(*place, *gossips);
         process.carry_out(out, world);

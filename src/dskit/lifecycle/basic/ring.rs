@@ -18,7 +18,8 @@ impl BasicLifecycler {
         fx: &mut Vec<Effect>,
     ) -> (InstanceDesc, Answer) {
         let id = &self.identity.id;
-        let found = view.and_then(|view| view.get(id));
+        let found = view.and_then(|view| view.entry(id));
+        let found = found.as_ref();
         let text =
             if found.is_some() { "instance found in the ring" } else { "instance not found in the ring" };
         let caller = if found.is_some() { "basic_lifecycler.go:322" } else { "basic_lifecycler.go:324" };

@@ -66,9 +66,9 @@ impl AutoForget {
         self.forget_list.clear();
         let Some(view) = view else { return Answer::Unchanged };
         let health = HeartbeatHealth::at(ctx.wall, config.heartbeat_timeout);
-        let unhealthy = || view.iter().filter(|(_, instance)| !health.covers(instance.timestamp));
+        let unhealthy = || view.heartbeats().filter(|(.., heartbeat)| !health.covers(*heartbeat));
         let mut warn = |caller, text: String| fx.push(config.kind.line(Level::Warn, caller, text).into());
-        if unhealthy().any(|(id, _)| *id == own.id) {
+        if unhealthy().any(|(id, ..)| *id == own.id) {
             let text = format!(
                 "autoforget has seen our ID `{}` as unhealthy in the ring, network may be partitioned, \
                  skip forgeting ingesters this round",
@@ -89,7 +89,7 @@ impl AutoForget {
         if bad == 0 {
             return Answer::Unchanged;
         }
-        self.forget_list.extend(unhealthy().map(|(id, _)| Arc::clone(id)));
+        self.forget_list.extend(unhealthy().map(|(id, ..)| Arc::clone(id)));
         Answer::Edit(Edit { put: None, remove: self.forget_list.clone() })
     }
 

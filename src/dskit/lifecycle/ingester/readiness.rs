@@ -63,22 +63,28 @@ impl IngesterLifecycler {
         }
         let own = ctx.watched.entry(&self.identity.id);
         let own = own.ok_or_else(|| format!("instance {} not found in the ring", self.identity.id))?;
-        instance_is_ready(&own, HeartbeatHealth::at(ctx.wall, timeout)).map_err(|error| error.to_string())
+        instance_is_ready(&own, own.timestamp, HeartbeatHealth::at(ctx.wall, timeout))
+            .map_err(|error| error.to_string())
     }
 }
 
 /// `Desc.IsReady`, for the instances in `view`.
 fn ring_is_ready(view: View<'_>, now: WallTime, timeout: Duration) -> Result<(), NotReady> {
     let health = HeartbeatHealth::at(now, timeout);
-    view.iter().try_for_each(|(_, instance)| instance_is_ready(instance, health))?;
-    let has_tokens = view.iter().any(|(_, instance)| !instance.tokens.is_empty());
+    view.heartbeats()
+        .try_for_each(|(_, instance, heartbeat)| instance_is_ready(instance, heartbeat, health))?;
+    let has_tokens = view.heartbeats().any(|(_, instance, _)| !instance.tokens.is_empty());
     if has_tokens { Ok(()) } else { Err(NotReady::NoTokens) }
 }
 
 /// `InstanceDesc.IsReady`.
-fn instance_is_ready(instance: &InstanceDesc, health: HeartbeatHealth) -> Result<(), NotReady> {
+fn instance_is_ready(
+    instance: &InstanceDesc,
+    heartbeat: i64,
+    health: HeartbeatHealth,
+) -> Result<(), NotReady> {
     let addr = || instance.addr.clone();
-    if !health.covers(instance.timestamp) {
+    if !health.covers(heartbeat) {
         return Err(NotReady::PastHeartbeatTimeout { addr: addr() });
     }
     match instance.state {

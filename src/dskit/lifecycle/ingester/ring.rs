@@ -1,7 +1,5 @@
 //! The changes that an ingester's lifecycler makes to the ring: the callbacks of its compare-and-swaps.
 
-use std::collections::BTreeSet;
-
 use crate::base::logfmt::Level;
 use crate::base::time::WallTime;
 use crate::dskit::kv::{Answer, Edit, View};
@@ -19,7 +17,7 @@ impl IngesterLifecycler {
         ctx: &mut Context<'_>,
         fx: &mut Vec<Effect>,
     ) -> Answer {
-        let Some(found) = view.and_then(|view| view.get(&self.identity.id)) else {
+        let Some(found) = &view.and_then(|view| view.entry(&self.identity.id)) else {
             return self.init_new(view, ctx, fx);
         };
         self.registered_at = found.registered_timestamp;
@@ -199,30 +197,38 @@ impl IngesterLifecycler {
     }
 
     /// `updateCounters` for the ring in `view`, with `own` as its own entry.
-    pub(super) fn count(
-        &self,
-        view: Option<View<'_>>,
-        own: Option<&InstanceDesc>,
+    pub(super) fn count<'a>(
+        &'a self,
+        view: Option<View<'a>>,
+        own: Option<&'a InstanceDesc>,
         now: WallTime,
     ) -> RingCounts {
         let health = HeartbeatHealth::at(now, self.config.heartbeat_timeout);
-        let entries = view.into_iter().flat_map(View::heartbeats);
-        let others = entries.filter(|(id, ..)| **id != self.identity.id);
-        let others = others.map(|(_, instance, heartbeat)| (instance, heartbeat));
+        let stored = view.and_then(|view| view.get_but_heartbeat(&self.identity.id));
         let mut counts = RingCounts::default();
-        let mut zones = BTreeSet::new();
-        let mut last_zone = None;
-        for (instance, heartbeat) in others.chain(own.map(|own| (own, own.timestamp))) {
+        // The first one is its own.
+        let (mut zones, mut has_own_zone) = (vec![&*self.identity.zone], false);
+        let mut count = |instance: &'a InstanceDesc, heartbeat: i64| {
+            // Every heartbeat counts all instances, and a call to compare two short texts would be most of that.
+            let zone = zones
+                .iter()
+                .position(|zone| zone.len() == instance.zone.len() && zone.bytes().eq(instance.zone.bytes()));
+            if zone.is_none() {
+                zones.push(&instance.zone);
+            }
+            has_own_zone |= zone == Some(0);
             counts.instances += 1;
             if Operation::WRITE.is_healthy(instance.state) && health.covers(heartbeat) {
                 counts.healthy_instances += 1;
-                counts.healthy_instances_in_zone += usize::from(instance.zone == self.identity.zone);
+                counts.healthy_instances_in_zone += usize::from(zone == Some(0));
             }
-            if last_zone.replace(&*instance.zone) != Some(&*instance.zone) {
-                zones.insert(&*instance.zone);
-            }
-        }
-        counts.zones = zones.len();
+        };
+        let entries = view.into_iter().flat_map(View::heartbeats);
+        let others =
+            entries.filter(|(_, instance, _)| !stored.is_some_and(|own| std::ptr::eq(own, *instance)));
+        others.for_each(|(_, instance, heartbeat)| count(instance, heartbeat));
+        own.into_iter().for_each(|own| count(own, own.timestamp));
+        counts.zones = zones.len() - usize::from(!has_own_zone);
         counts
     }
 }
