@@ -27,6 +27,17 @@ fn small_clusters_converge_like_real_ones() {
 }
 
 #[test]
+fn clusters_that_begin_settled_converge_like_real_ones() {
+    let reference = Reference::parse(SAMPLES).unwrap();
+    let case = reference.cases.iter().max_by_key(|case| case.nodes).unwrap();
+    let samples = convergence::run_settled(&Config::dskit(), case.nodes, 1, 0..100);
+    for metric in Metric::ALL {
+        let comparison = Comparison::new(samples.of(metric), case.of(metric));
+        assert!(comparison.agrees(), "{} nodes, {metric:?}: {comparison:#?}", case.nodes);
+    }
+}
+
+#[test]
 fn the_comparison_sees_a_protocol_that_gossips_less() {
     let config = Config { gossip_nodes: 2, ..Config::dskit() };
     let differs = |nodes| {

@@ -31,10 +31,9 @@ pub(super) static HEARTBEATS: Question = Question {
 
 pub(super) static SIZE: Question = Question {
     name: "size",
-    title: "the cluster has 200 nodes?",
-    knobs: &[
-        Knob::new("nodes", "nodes", Choice::Number(3, 200), "200").offering(&["3", "10", "30", "100", "200"])
-    ],
+    title: "the cluster has hundreds of nodes?",
+    knobs: &[Knob::new("nodes", "nodes", Choice::Number(3, 1000), "200")
+        .offering(&["3", "10", "30", "100", "200", "1000"])],
     runs: 20,
     jobs: |asked| {
         let job = |nodes: &String| Job { run: Work::Spread { nodes: nodes.parse().unwrap_or(3) } };
@@ -115,7 +114,11 @@ fn watch_death(nodes: usize, lifecycler: Value, seconds: f64) -> Option<String> 
 /// One cluster of this size: seconds until half and until all have a message, then until a death is suspected, first known,
 /// known to all.
 pub(super) fn spread(nodes: usize, seed: u64, run: u32) -> Vec<f64> {
-    let samples = convergence::run(&Config::dskit(), nodes, seed, run..run + 1);
+    /// Larger clusters begin settled.
+    const MOST_JOINING: usize = 200;
+
+    let measure = if nodes <= MOST_JOINING { convergence::run } else { convergence::run_settled };
+    let samples = measure(&Config::dskit(), nodes, seed, run..run + 1);
     let seconds = |metric| samples.of(metric).first().map_or(0.0, Duration::as_secs_f64);
     Metric::ALL.map(seconds).to_vec()
 }

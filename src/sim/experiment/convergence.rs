@@ -100,11 +100,27 @@ impl Samples {
 /// Runs the `trials` of these numbers, each with a cluster of its own of `nodes` (at least 2): one message, and
 /// when it has spread, one death.
 pub fn run(config: &Config, nodes: usize, seed: u64, trials: Range<u32>) -> Samples {
+    measure(config, nodes, seed, trials, Cluster::joined)
+}
+
+/// The same with clusters that begin settled. Joining one by one takes many times the work of a trial once there are
+/// hundreds of nodes.
+pub fn run_settled(config: &Config, nodes: usize, seed: u64, trials: Range<u32>) -> Samples {
+    measure(config, nodes, seed, trials, Cluster::settled)
+}
+
+fn measure(
+    config: &Config,
+    nodes: usize,
+    seed: u64,
+    trials: Range<u32>,
+    begin: fn(&Arc<Config>, usize, &mut Prng) -> Cluster,
+) -> Samples {
     let mut samples = Samples::default();
     let config = Arc::new(config.clone());
     for trial in trials {
         let mut prng = Prng::stream(seed, "convergence", (nodes as u64) << 32 | u64::from(trial));
-        let mut cluster = Cluster::settled(&config, nodes, &mut prng);
+        let mut cluster = begin(&config, nodes, &mut prng);
         spread_message(&mut cluster, &mut prng, &mut samples);
         kill_one(&mut cluster, &mut prng, &mut samples);
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::{
-    Address, Config, Delegate, Memberlist, Name, Note, Output, Packet, Sent, State, Timer,
+    Address, Config, Delegate, Memberlist, Name, NodeState, Note, Output, Packet, Sent, State, Timer,
     TransmitLimitedQueue,
 };
 
@@ -57,11 +57,10 @@ struct Messages {
 }
 
 impl Cluster {
-    /// Starts and joins the nodes one by one, and lets the cluster settle.
-    pub(super) fn settled(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
-        let mut cluster = Self {
+    fn new() -> Self {
+        Self {
             now: Instant::START,
-            nodes: Vec::with_capacity(nodes),
+            nodes: Vec::new(),
             timers: BinaryHeap::new(),
             timers_set: 0,
             mail: VecDeque::new(),
@@ -71,14 +70,17 @@ impl Cluster {
             unaware: 0,
             first_suspicion: None,
             first_death: None,
-        };
+        }
+    }
+
+    /// Starts and joins the nodes one by one, and lets the cluster settle.
+    pub(super) fn joined(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
+        let mut cluster = Self::new();
         for index in 0..nodes {
             cluster.run_for(prng.between(Duration::ZERO, START_GAP));
             let own = Prng::stream(prng.next_u64(), "node", index as u64);
             let list = Memberlist::new(config.clone(), Name(index as u32), address_of(index), own);
-            let queue = TransmitLimitedQueue::new(config.retransmit_mult);
-            let messages = Messages { queue, has_message: false, num_members: 1 };
-            cluster.nodes.push(Node { list, messages, quiet_until: None });
+            cluster.add(list);
             let now = cluster.now;
             cluster.with(index, |node, out| node.list.start(now, out));
             if index > 0 {
@@ -88,6 +90,32 @@ impl Cluster {
         }
         cluster.run_for(SETTLE);
         cluster
+    }
+
+    /// A cluster whose nodes have joined in the same way, without running that.
+    pub(super) fn settled(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
+        let members = Vec::from_iter((0..nodes).map(|index| NodeState {
+            name: Name(index as u32),
+            address: address_of(index),
+            meta: config.meta(),
+            incarnation: 1,
+            state: State::Alive,
+            state_change: Instant::START,
+        }));
+        let (mut cluster, mut ran) = (Self::new(), SETTLE);
+        for (index, &NodeState { name, address, .. }) in members.iter().enumerate() {
+            ran += prng.between(Duration::ZERO, START_GAP);
+            let (own, mut timers) = (Prng::stream(prng.next_u64(), "node", index as u64), Vec::new());
+            cluster.add(Memberlist::settled(config.clone(), name, address, own, &members, ran, &mut timers));
+            cluster.with(index, |_, out| out.append(&mut timers));
+        }
+        cluster
+    }
+
+    fn add(&mut self, list: Memberlist) {
+        let queue = TransmitLimitedQueue::new(list.config().retransmit_mult);
+        let messages = Messages { queue, has_message: false, num_members: 1 };
+        self.nodes.push(Node { list, messages, quiet_until: None });
     }
 
     pub(super) fn now(&self) -> Instant {
@@ -234,7 +262,7 @@ impl Cluster {
 
 impl Node {
     fn is_quiet(&self) -> bool {
-        self.messages.queue.is_empty() && self.list.queued_rumours().next().is_none()
+        self.messages.queue.is_empty() && !self.list.has_rumours()
     }
 
     /// Catches up on the ticks of gossip until now. With nothing to send, a tick only sets the next one.
