@@ -15,7 +15,11 @@ const BATCH = 4;
 const COUNT = Math.max(1, Math.min(8, (navigator.hardwareConcurrency ?? 2) - 1));
 
 let workers;
-const start = () => (workers ??= Promise.all(Array.from({ length: COUNT }, open)));
+const start = () =>
+  (workers ??= Promise.all(Array.from({ length: COUNT }, open)).catch((error) => {
+    workers = undefined; // The next question tries again.
+    throw error;
+  }));
 
 /** Values of the link that their fields can't hold. Until such a field changes, its value stays in the question, which says why it is refused. */
 const unfit = new Map();
@@ -182,7 +186,11 @@ const change = () => {
   for (const slider of form.querySelectorAll("[type=range]")) slider.previousElementSibling.value = slider.value;
   for (const size of form.querySelectorAll(".sizes button")) size.setAttribute("aria-pressed", size.value === numberOf(size).value);
   history.replaceState(null, "", `?${new URLSearchParams([...looks, ...Object.entries(settings())])}`);
-  compute().catch((error) => {
+  const computing = compute();
+  const mine = turn;
+  computing.catch((error) => {
+    // What was wrong with an earlier question says nothing about this one.
+    if (mine !== turn) return;
     element("progress").textContent = "";
     element("stop").hidden = true;
     element("refused").textContent = error.message;
@@ -300,7 +308,7 @@ for (const [key, value] of given) {
 // The page opens with the answer to the usual settings.
 if (ignored || unfit.size || JSON.stringify(settings()) !== JSON.stringify(shown.settings)) change();
 // Readers of an answer often want another one, so the program loads when the page is idle; in a frame, when a reader comes near.
-else addEventListener(isEmbedded ? "pointermove" : "load", () => (globalThis.requestIdleCallback ?? setTimeout)(() => start().catch(() => (workers = undefined))), { once: true });
+else addEventListener(isEmbedded ? "pointermove" : "load", () => (globalThis.requestIdleCallback ?? setTimeout)(() => start().catch(() => {})), { once: true });
 
 // In a frame, links lead out of it. The page around it makes room, and can change the colours.
 if (isEmbedded) {

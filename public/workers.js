@@ -10,13 +10,22 @@ export const open = async () => {
     module = undefined; // The next attempt fetches it again.
     throw error;
   });
-  return new Promise((done, fail) => {
+  // A browser drops its requests whenever the network changes.
+  return started(compiled).catch(() => started(compiled));
+};
+
+const started = (compiled) =>
+  new Promise((done, fail) => {
     const worker = new Worker("../worker.js", { type: "module" });
-    worker.onerror = (event) => fail(new Error(event.message));
-    worker.onmessage = ({ data: [word, why] }) => (word === "ready" ? done(worker) : fail(new Error(why)));
+    const failed = (why) => {
+      worker.terminate();
+      fail(new Error(`The simulator didn\u2019t start: ${why}. Change something to try again.`));
+    };
+    // If its script can't be fetched, the event has no message.
+    worker.onerror = (event) => failed(event.message ?? "its script couldn\u2019t be loaded");
+    worker.onmessage = ({ data: [word, why] }) => (word === "ready" ? done(worker) : failed(why));
     worker.postMessage([new URL(js, document.baseURI).href, compiled]);
   });
-};
 
 /** A worker answers one request after the other, even if the answer is no longer needed. */
 export const ask = (worker, request) => {

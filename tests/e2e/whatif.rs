@@ -125,6 +125,23 @@ fn what_can_t_be_answered_says_why_and_the_page_goes_on() {
 }
 
 #[test]
+fn a_worker_that_can_t_be_loaded_is_named_and_tried_again() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESK);
+    let source = "window.isOffline = true;
+        window.Worker = class extends Worker {
+            constructor(address, options) { super(isOffline ? 'nothing.js' : address, options); }
+        };";
+    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
+    page.go("whatif/lose-ingesters.html");
+    turn(&page, "ingesters", "30");
+    page.sees("#refused", "The simulator didn\u{2019}t start");
+    page.eval("isOffline = false", &[]);
+    turn(&page, "ingesters", "31");
+    page.sees("#headline", "Lose 2 of 31 ingesters");
+}
+
+#[test]
 fn arrow_keys_on_the_chart_say_the_numbers_of_a_group() {
     let site = Site::start();
     let page = Page::open(&format!("{}whatif/lose-ingesters.html", site.address), Screen::PHONE);
