@@ -115,9 +115,10 @@ fn replay(it: &mut Sketch) {
     }
     it.alert = second + it.between(30, 50);
     it.title = format!("{} replayed their write-ahead logs", list(&killed));
-    it.about = "Their own logs say `recovering from checkpoint`. They join the ring when that is done. A restart would \
-                begin it again. Afterwards, give them more memory."
-        .into();
+    it.about =
+        "Their own logs say `recovering from checkpoint`. They reject pushes until that is done. A restart \
+                would begin it again. Afterwards, give them more memory."
+            .into();
 }
 
 /// Two of three hang.
@@ -160,8 +161,8 @@ fn cut(it: &mut Sketch) {
     it.halve(BEGINS);
     it.alert = BEGINS + it.between(70, 95);
     it.title = "The network was cut in 2".into();
-    it.about = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. The logs still say `i/o \
-                timeout`, so the cut goes on. Restarts don\u{2019}t repair a network."
+    it.about = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. Connections between them \
+                time out, so the cut goes on. Restarts don\u{2019}t repair a network."
         .into();
 }
 
@@ -217,8 +218,9 @@ fn parted(it: &mut Sketch) {
     it.at(healed, Command::Heal {}, "The network worked again. Neither half noticed.");
     it.alert = healed + it.between(75, 110);
     it.title = "The network worked again, but there were still 2 rings".into();
-    it.about = "Each half has the other one as UNHEALTHY on `/ring`, but the last `i/o timeout` is more than a minute old: \
-                the network works. Each half had given the other one up. A pod that restarts joins both."
+    it.about = "Each half has the other one as UNHEALTHY on `/ring`, but port 7946 is open between them. Each half had given \
+                the other one up, and stopped trying. A pod that restarts joins both; `memberlist.rejoin_interval` does that \
+                by itself."
         .into();
 }
 

@@ -1,5 +1,5 @@
-//! What a person on call can see of a drill: the alert, log lines, the list of pods, and ring pages. Nothing else may
-//! give the incident away.
+//! What a person on call can see of a drill: the alert, log lines, the list of pods, ring pages, and which pods reach
+//! each other. Nothing else may give the incident away.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use crate::base::logfmt::{Level, LogLine};
 use crate::base::text::short_percent;
 use crate::base::time::{Instant, WallTime, age_text};
 use crate::cluster::ring_page;
-use crate::sim::{self, Exit, JournalEvent, Pod};
+use crate::sim::{self, Dial, Exit, JournalEvent, Pod};
 
 use super::Drill;
 
@@ -53,6 +53,15 @@ pub struct Entry {
     pub state: &'static str,
     /// Since its last heartbeat.
     pub heard: Duration,
+}
+
+/// What comes of a connection from one pod to the gossip port of each other one.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Reach {
+    pub open: Vec<String>,
+    pub refused: Vec<String>,
+    /// No answer comes.
+    pub silent: Vec<String>,
 }
 
 /// How far back the errors of the whole cluster go.
@@ -222,6 +231,23 @@ impl Drill {
             }
         }
         line
+    }
+
+    /// Tries the network from a pod, if it is running. Logs can't replace that: a pod stops dialling those that it has given up.
+    pub fn reach(&self, from: u32) -> Option<Reach> {
+        let world = &self.simulation.world;
+        self.simulation.pods.get(from as usize).filter(|pod| pod.is_up())?;
+        // A copy, since each connection draws its latency.
+        let (mut network, mut reach) = (world.network.clone(), Reach::default());
+        for pod in self.pods().into_iter().filter(|pod| pod.index != from) {
+            let host = &world.hosts[pod.index as usize];
+            match network.dial(from, pod.index, true, Duration::MAX) {
+                Dial::Open { .. } if host.gossips && !host.dark => reach.open.push(pod.name),
+                Dial::Open { .. } | Dial::Refused(_) if !host.dark => reach.refused.push(pod.name),
+                _ => reach.silent.push(pod.name),
+            }
+        }
+        Some(reach)
     }
 
     /// What `/ring` on a pod lists; an error if the pod doesn't answer.

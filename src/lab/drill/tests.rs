@@ -37,6 +37,21 @@ fn pods_are_listed_as_kubernetes_lists_them() {
 }
 
 #[test]
+fn a_connection_shows_a_cut_and_a_dead_pod() {
+    let kill = r#"{"at": "60s", "do": {"kill": {"pod": "loki-1"}}}"#;
+    let mut drill = cluster(63, kill);
+    drill.simulation.world.network.cut(0, 2);
+    let reach = drill.reach(0).unwrap();
+    assert_eq!(
+        (reach.open.len(), reach.refused, reach.silent),
+        (0, vec!["loki-1".into()], vec!["loki-2".into()])
+    );
+    assert_eq!(drill.reach(1), None);
+    drill.simulation.world.network.heal();
+    assert_eq!(drill.reach(0).unwrap().open, ["loki-2"]);
+}
+
+#[test]
 fn a_pod_says_for_how_long_it_had_run() {
     let drill = cluster(90, r#"{"at": "60s", "do": {"terminate": {"pod": "loki-1"}}}"#);
     let log = drill.log_of(1);
@@ -82,7 +97,7 @@ fn look_first(drill: &mut Drill) -> Deed {
         let is_it = |deed: &Deed| matches!(deed, Deed::Forget { id, .. } if *id == orphan.id);
         return drill.deeds().into_iter().find(is_it).unwrap();
     }
-    if says("7946: i/o timeout", 1) {
+    if pods.iter().filter_map(|pod| drill.reach(pod.index)).any(|reach| !reach.silent.is_empty()) {
         return Deed::Heal;
     }
     let active =

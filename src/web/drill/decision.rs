@@ -30,8 +30,8 @@ pub(super) fn Decision() -> impl IntoView {
             <section class="drill-decision" aria-label="Your decision">
                 <h2>"What do you do?"</h2>
                 <div class="drill-calls">
-                    {call(Call::Harmless, "nothing is wrong")}
-                    {call(Call::Wait, "it ends by itself")}
+                    {call(Call::Harmless, "nothing fails")}
+                    {call(Call::Wait, "it needs no help now")}
                     {call(Call::Act, "it needs you")}
                 </div>
                 <Show when=move || session.stage.with(|stage| *stage == Stage::Acting)><Deeds /></Show>

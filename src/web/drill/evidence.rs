@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::base::text::short_list;
-use crate::lab::drill::seen::{Entry, Line, PodRow, short_age};
+use crate::lab::drill::seen::{Entry, Line, PodRow, Reach, short_age};
 
 use super::session::DrillSession;
 
@@ -30,10 +30,10 @@ fn lines(lines: Vec<Line>) -> AnyView {
     }
     let line = |line: Line| {
         let (time, level) = (line.time(), line.level.name());
-        let times = (line.times > 1).then(|| format!("\u{d7} {}", line.times));
+        let times = (line.times > 1).then(|| format!(" \u{b7} the last of {}", line.times));
         view! {
             <li>
-                <p class="soft"><time>{time}</time>" "<bdi>{short_list(&line.pods, 3)}</bdi>" "{level}" "{times}</p>
+                <p class="soft"><time>{time}</time>" "{level}" \u{b7} "<bdi>{short_list(&line.pods, 3)}</bdi>{times}</p>
                 <p><bdi>{line.text}</bdi></p>
             </li>
         }
@@ -75,15 +75,23 @@ fn Closer() -> impl IntoView {
         view! { <button type="button" class="chip" aria-pressed=move || is_it().to_string() on:click=look>{name}</button> }
     };
     view! {
-        <h2 id="drill-closer">"Look closer: ring page and log of a pod"</h2>
+        <h2 id="drill-closer">"Look closer: ring page, connections and log of a pod"</h2>
         <div class="chips" role="group" aria-labelledby="drill-closer">{move || names.get().into_iter().map(choice).collect_view()}</div>
-        {move || session.looked_at.get().and_then(|pod| session.look(pod)).map(|(ring, log)| view! {
+        {move || session.looked_at.get().and_then(|pod| session.look(pod)).map(|(ring, reach, log)| view! {
             <div class="drill-closer" aria-live="polite">
                 <h3><code>"/ring"</code></h3>
                 {match ring {
                     Ok(entries) => ring_page(entries).into_any(),
                     Err(why) => view! { <p class="bad">{why}</p> }.into_any(),
                 }}
+                {reach.map(|Reach { open, refused, silent }| view! {
+                    <h3><code>"nc -z POD 7946"</code></h3>
+                    <p id="drill-reach">
+                        {[("open", open), ("refused", refused), ("timed out", silent)].map(|(result, pods)| {
+                            (!pods.is_empty()).then(|| view! { <bdi>{short_list(&pods, 6)}</bdi>": "{result}<br /> })
+                        })}
+                    </p>
+                })}
                 <h3>"Log"</h3>
                 {lines(log)}
             </div>

@@ -6,7 +6,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use crate::lab::drill::progress::Progress;
-use crate::lab::drill::seen::{Alert, Entry, Line, PodRow};
+use crate::lab::drill::seen::{Alert, Entry, Line, PodRow, Reach};
 use crate::lab::drill::{Bookmark, Call, Deed, Drill, Invitation, Outcome, Review, Trial};
 
 use super::super::browser;
@@ -238,9 +238,9 @@ impl DrillSession {
     }
 
     /// The ring page and the log of a pod.
-    pub(super) fn look(self, pod: u32) -> Option<(RingPage, Vec<Line>)> {
+    pub(super) fn look(self, pod: u32) -> Option<(RingPage, Option<Reach>, Vec<Line>)> {
         let look = |open: &mut Option<Open>| {
-            open.as_mut().map(|open| (open.drill.ring(pod), open.drill.log_of(pod)))
+            open.as_mut().map(|open| (open.drill.ring(pod), open.drill.reach(pod), open.drill.log_of(pod)))
         };
         self.open.try_update_value(look).flatten()
     }
