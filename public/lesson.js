@@ -32,13 +32,25 @@ const isNarrow = matchMedia("(max-width: 900px)");
 const sight = new IntersectionObserver(
   (seen) => {
     const step = seen.findLast((one) => one.isIntersecting)?.target;
-    if (!step) return;
+    // On a high screen, the second step is in the middle from the start.
+    if (!step || scrollY === 0) return;
     // Scrolling past a step should not start its figure.
     clearTimeout(soon);
     soon = setTimeout(follow, 150, step);
   },
   { rootMargin: isNarrow.matches ? "-62% 0px -30% 0px" : "-42% 0px -48% 0px" },
 );
+// At the top of the page is the first step. On leaving it, the observer looks anew.
+let isAtTop = scrollY === 0;
+if (isAtTop) follow(steps[0]);
+addEventListener("scroll", () => {
+  if (isAtTop === (scrollY === 0)) return;
+  isAtTop = !isAtTop;
+  clearTimeout(soon);
+  if (isAtTop) return follow(steps[0]);
+  sight.disconnect();
+  steps.forEach((step) => sight.observe(step));
+});
 for (const step of steps) {
   sight.observe(step);
   // A reader who uses a step is there, wherever it is on the screen.
