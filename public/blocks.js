@@ -197,6 +197,8 @@ const linesOf = (block) => {
 const made = new Map();
 
 const scan = () => {
+  // Docusaurus is still taking over the page, and refuses one that has been changed.
+  if (document.documentElement.dataset.hasHydrated === "false") return;
   for (const [block, result] of made) {
     if (block.isConnected) continue;
     result.remove();
@@ -222,7 +224,9 @@ const scan = () => {
 // Some tools change pages without loading them, and some take over the page's elements once it has loaded.
 const start = () => {
   scan();
-  new MutationObserver(scan).observe(document.body, { childList: true, subtree: true });
+  const changes = new MutationObserver(scan);
+  changes.observe(document.body, { childList: true, subtree: true });
+  changes.observe(document.documentElement, { attributeFilter: ["data-has-hydrated"] });
 };
 if (document.readyState === "complete") start();
 else addEventListener("load", start);

@@ -6,6 +6,7 @@ use super::Figure;
 use super::question::{Question, QuestionError};
 use crate::base::text::plain_plural;
 use crate::base::time::Instant;
+use crate::sim::Command;
 
 /// An answer that the run has to give: `queries fail`, `state loki-1 UNHEALTHY`, or `queries work in 2 steps`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,6 +25,8 @@ pub enum GoalError {
     Question(#[from] QuestionError),
     #[error("\"{0}\" has no answer to wait for, as \"queries fail\" and \"state loki-1 UNHEALTHY\" have")]
     NoAnswer(String),
+    #[error("the cluster has no pod \"{0}\"")]
+    NoPod(String),
 }
 
 /// How far a reader has come.
@@ -153,6 +156,20 @@ impl Figure {
         self.pursue();
     }
 
+    /// Reads a goal for this cluster.
+    pub fn goal(&self, text: &str) -> Result<Goal, GoalError> {
+        let goal: Goal = text.parse()?;
+        let may_grow = self.run().steps().iter().any(|step| matches!(step.command, Command::Scale { .. }));
+        match &goal.question {
+            Question::State(name) | Question::Owns(name) | Question::Ready(name)
+                if self.simulation().pod(name).is_none() && !may_grow =>
+            {
+                Err(GoalError::NoPod(name.clone()))
+            }
+            _ => Ok(goal),
+        }
+    }
+
     /// The goal, and how far the reader has come.
     pub fn pursuit(&self) -> Option<&Pursuit> {
         self.pursuit.as_ref()
@@ -249,6 +266,14 @@ mod tests {
         figure.seek(figure.now() + Duration::from_secs(90));
         figure.finish();
         assert_eq!(said(&figure), "Goal reached in 1 step: the ring shows loki-1 as UNHEALTHY.");
+    }
+
+    #[test]
+    fn a_goal_about_a_pod_that_never_comes_is_refused() {
+        let goal = |scenario, text| begun(scenario, "queries fail").goal(text).map(drop);
+        assert_eq!(goal("healthy-3", "state loki-2 UNHEALTHY"), Ok(()));
+        assert_eq!(goal("healthy-3", "state loki-9 UNHEALTHY"), Err(GoalError::NoPod("loki-9".into())));
+        assert_eq!(goal("scale-3-to-6", "ready loki-5 yes"), Ok(()));
     }
 
     #[test]

@@ -394,7 +394,7 @@ impl Inner {
         if !self.has_begun || self.running.pursuit().map_or("", |pursuit| &pursuit.goal.text) == text.trim() {
             return;
         }
-        let goal = (!text.trim().is_empty()).then(|| text.parse()).transpose();
+        let goal = (!text.trim().is_empty()).then(|| self.running.goal(&text)).transpose();
         let wrong = goal.as_ref().err().map(|error| format!("This goal can\u{2019}t be reached: {error}."));
         self.running.aim(goal.ok().flatten());
         self.goal = wrong.unwrap_or_default();
