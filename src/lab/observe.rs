@@ -466,11 +466,18 @@ fn agreement(simulation: &Simulation) -> (u32, u32) {
     let live = simulation.pods.iter().filter(|pod| !pod.foreign && !pod.paused);
     let processes = live.filter_map(|pod| pod.process.as_deref());
     let observers = processes.filter(|process| process.slot(RingKind::Ingester).is_some());
+    // Most copies share their entries, and so the answer.
+    let mut last: Option<(&Value, bool)> = None;
     observers.fold((0, 0), |(agreeing, all), process| {
         let agrees = match RingCopy::of(process) {
             None => truth.is_empty(),
             Some(RingCopy::Watched(desc)) => View::new(desc).first_difference(truth).is_none(),
-            Some(RingCopy::Gossiped(value)) => View::of(value).first_difference(truth).is_none(),
+            Some(RingCopy::Gossiped(value)) => {
+                let known = last.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
+                let agrees = known.unwrap_or_else(|| View::of(value).first_difference(truth).is_none());
+                last = Some((value, agrees));
+                agrees
+            }
         };
         (agreeing + u32::from(agrees), all + 1)
     })

@@ -18,13 +18,16 @@ pub struct Timeline {
     present: Simulation,
     /// Copies of the past, oldest first; the first is the beginning.
     checkpoints: Vec<Arc<Simulation>>,
+    /// What one more takes, and what it takes besides for tables that have changed since the one before, as a running mean. To
+    /// count them takes longer than a slice of a large run, so that is only done for a new checkpoint.
+    bytes: u64,
+    changed_bytes: u64,
 }
 
-/// What all checkpoints may take.
-const MEMORY: u64 = 256 << 20;
-
-/// How many checkpoints of so many bytes are kept: two at least, 256 at most.
+/// How many checkpoints of so many bytes are kept: as many as take up to 256 MB, two at least, 256 at most.
 fn most_checkpoints(bytes: u64) -> usize {
+    const MEMORY: u64 = 256 << 20;
+
     (MEMORY / bytes.max(1)).clamp(2, 256) as usize
 }
 
@@ -39,7 +42,7 @@ const fn copying(bytes: u64) -> u64 {
 /// The least work between two checkpoints of so many bytes.
 fn least_spacing(bytes: u64) -> u64 {
     /// In copies of one.
-    const COPIES: u64 = 3;
+    const COPIES: u64 = 10;
     /// Of a cluster as large as this only a few are kept, and each holds up the page.
     const LARGE: u64 = 4 << 20;
     const COPIES_OF_LARGE: u64 = 60;
@@ -57,7 +60,8 @@ impl Timeline {
     /// A scenario at its beginning.
     pub fn new(scenario: Scenario) -> Result<Self, SimulationError> {
         let present = Simulation::of(&scenario)?;
-        Ok(Self { checkpoints: vec![Arc::new(present.clone())], present, scenario })
+        let (bytes, checkpoints) = (present.bytes_of_a_copy(), vec![Arc::new(present.clone())]);
+        Ok(Self { scenario, present, checkpoints, bytes, changed_bytes: 0 })
     }
 
     /// The cluster as it is now.
@@ -88,15 +92,13 @@ impl Timeline {
     pub fn advance(&mut self, until: Instant, budget: u64) -> Advance {
         let mut left = budget;
         loop {
-            // Counted once: with many pods that takes as long as a tenth of a slice.
-            let bytes = self.present.bytes_of_a_copy();
-            let due = self.next_checkpoint(bytes);
+            let due = self.next_checkpoint();
             let before = self.present.work();
             let result = self.present.advance(until, left.min(due.saturating_sub(before)));
             left -= (self.present.work() - before).min(left);
-            if self.next_checkpoint(bytes) <= self.present.work() {
+            if self.next_checkpoint() <= self.present.work() {
                 self.keep();
-                left = left.saturating_sub(copying(bytes));
+                left = left.saturating_sub(copying(self.bytes));
             }
             if result == Advance::Reached || left == 0 {
                 return result;
@@ -106,7 +108,7 @@ impl Timeline {
 
     /// Executes exactly one event.
     pub fn step(&mut self) {
-        if self.next_checkpoint(self.present.bytes_of_a_copy()) <= self.present.work() {
+        if self.next_checkpoint() <= self.present.work() {
             self.keep();
         }
         self.present.step();
@@ -132,7 +134,7 @@ impl Timeline {
         while self.present.steps() < steps && self.present.work() < enough {
             // A reader who goes back by one event often continues, so a copy pays off soon.
             if self.present.steps() + CLOSE == steps {
-                self.keep_after(copying(self.present.bytes_of_a_copy()) / 2);
+                self.keep_after(copying(self.bytes) / 2);
             }
             if self.present.step().is_none() {
                 return true;
@@ -149,7 +151,7 @@ impl Timeline {
 
     /// Goes to the nearest instant up to `to` that takes no running: [`Self::advance`] does the rest.
     pub fn rewind(&mut self, to: Instant) {
-        let worth = self.present.work() + copying(self.present.bytes_of_a_copy());
+        let worth = self.present.work() + copying(self.bytes);
         let kept_on_the_way = self.checkpoints.iter().any(|past| past.work() > worth && past.now() <= to);
         if to < self.present.now() || kept_on_the_way {
             self.restore(|past| past.now() <= to);
@@ -187,7 +189,7 @@ impl Timeline {
         let mut present = if stays(&self.present) { &self.present } else { newest }.clone();
         present.replace_commands(&scenario.steps);
         present.world.watch_as(&self.present.world);
-        Ok(Self { scenario, present, checkpoints })
+        Ok(Self { scenario, present, checkpoints, ..*self })
     }
 
     /// A branch from here.
@@ -200,11 +202,11 @@ impl Timeline {
         self.scenario.clone()
     }
 
-    /// After how much work since the beginning the next checkpoint of so many bytes is due. They are evenly spread over the
+    /// After how much work since the beginning the next checkpoint is due. They are evenly spread over the
     /// work, not over time: a cluster that starts does in a second what it does in a minute later.
-    fn next_checkpoint(&self, bytes: u64) -> u64 {
-        let most = most_checkpoints(bytes) as u64;
-        let spacing = (self.present.work() / most).max(least_spacing(bytes));
+    fn next_checkpoint(&self) -> u64 {
+        let most = self.most_checkpoints() as u64;
+        let spacing = (self.present.work() / most).max(least_spacing(self.bytes));
         let place = self.place();
         let before = self.checkpoints[place - 1].work();
         match self.checkpoints.get(place) {
@@ -220,7 +222,7 @@ impl Timeline {
 
     /// Keeps a checkpoint here unless the last one is close, for a reader who is about to go back and forth.
     pub fn keep_close(&mut self) {
-        self.keep_after(least_spacing(self.present.bytes_of_a_copy()));
+        self.keep_after(least_spacing(self.bytes));
     }
 
     /// Keeps a checkpoint here if there was so much work since the last one.
@@ -235,9 +237,11 @@ impl Timeline {
         past.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()).for_each(|it| it.kv.store.shrink());
         past.world.journal.forget_before(past.now().before(REMEMBERED));
         let mut new = self.place();
+        self.bytes = past.bytes_of_a_copy();
+        self.changed_bytes =
+            (3 * self.changed_bytes + past.bytes_of_tables(Some(&self.checkpoints[new - 1]))) / 4;
         self.checkpoints.insert(new, Arc::new(past));
-        let bytes = self.present.bytes_of_a_copy();
-        while self.checkpoints.len() > most_checkpoints(bytes + self.changes_between_checkpoints()) {
+        while self.checkpoints.len() > self.most_checkpoints() {
             let gap = |place: &usize| self.checkpoints[place + 1].work() - self.checkpoints[place - 1].work();
             let last = self.checkpoints.len() - 1;
             let least_missed = (1..last).filter(|place| *place != new).min_by_key(gap);
@@ -247,13 +251,8 @@ impl Timeline {
         }
     }
 
-    /// The bytes of the tables that a checkpoint doesn't share with the one before, as a mean over some of them.
-    fn changes_between_checkpoints(&self) -> u64 {
-        const LOOKED_AT: usize = 16;
-
-        let pairs = self.checkpoints.windows(2).step_by(self.checkpoints.len().div_ceil(LOOKED_AT));
-        let count = pairs.len().max(1) as u64;
-        pairs.map(|pair| pair[1].bytes_of_tables(Some(&pair[0]))).sum::<u64>() / count
+    fn most_checkpoints(&self) -> usize {
+        most_checkpoints(self.bytes + self.changed_bytes)
     }
 
     /// Goes back to the newest checkpoint that `fits`, with the current commands.
@@ -353,7 +352,7 @@ mod tests {
     fn checkpoints_are_spread_over_the_work_and_do_not_grow_without_end() {
         let mut timeline = timeline();
         timeline.seek(at(3 * 3_600));
-        let most = most_checkpoints(timeline.present().bytes_of_a_copy());
+        let most = timeline.most_checkpoints();
         assert!((most / 2..=most).contains(&timeline.checkpoints.len()), "{}", timeline.checkpoints.len());
         let works = Vec::from_iter(timeline.checkpoints.iter().map(|past| past.work()));
         let widest = works.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();

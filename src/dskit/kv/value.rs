@@ -330,7 +330,7 @@ impl Value {
     }
 
     /// Whether both have the same list of entries. If so, only heartbeats differ; if not, that may still be so.
-    pub(super) fn shares_entries(&self, other: &Self) -> bool {
+    pub(crate) fn shares_entries(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.heads, &other.heads)
     }
 
