@@ -103,7 +103,7 @@ fn open_target(page: &Page, nodes: u32, target: &str, picture: &str, second: u64
     let shared = Shared { at, picture: picture.to_owned(), ..Shared::new(scenario) };
     page.go("?bench=1#/");
     page.go(&format!("?bench=1#/simulate?{}", shared.to_link().unwrap()));
-    let there = format!("{:02}:{:02}.000", second / 60, second % 60);
+    let there = at.on_watch(3);
     let is_there =
         || page.eval("return document.querySelector('[data-testid=now]')?.innerText ?? ''", &[]) == there;
     while !is_there() {

@@ -321,13 +321,13 @@ impl Simulation {
             let ip = self.free_address(address)?;
             self.world.move_host(index, ip);
         }
-        let pod = &mut self.pods[index as usize];
         if let Some(name) = rename {
-            pod.name = name.into();
+            self.rename(index, name);
+            let pod = &mut self.pods[index as usize];
             pod.tokens.clear();
             self.world.ledger.abandon(&std::mem::take(&mut pod.wal));
         }
-        pod.start(&mut self.world);
+        self.pods[index as usize].start(&mut self.world);
         Ok(())
     }
 

@@ -20,6 +20,8 @@ pub struct Simulation {
     pub pods: Vec<Pod>,
     /// Everything the pods share.
     pub world: World,
+    /// Their numbers in the order of their names.
+    by_name: Vec<u32>,
     pub(super) commands: Vec<TimedCommand>,
     pub(super) rollouts: Vec<Rollout>,
     pub(super) groups: Vec<Members>,
@@ -108,6 +110,7 @@ impl Simulation {
         let rings: Arc<[RingKind]> = enabled_rings(&options).into();
         let mut simulation = Self {
             pods: Vec::new(),
+            by_name: Vec::new(),
             commands: Vec::new(),
             rollouts: Vec::new(),
             groups: vec![Members::default(); options.groups.len()],
@@ -220,7 +223,21 @@ impl Simulation {
             probe_failures: 0,
         });
         self.groups[group].pods.push(index);
+        self.sort_in(index);
         index
+    }
+
+    /// Gives a pod another name.
+    pub(super) fn rename(&mut self, pod: u32, name: &str) {
+        self.pods[pod as usize].name = name.into();
+        self.by_name.retain(|other| *other != pod);
+        self.sort_in(pod);
+    }
+
+    fn sort_in(&mut self, pod: u32) {
+        let key = |pod: u32| (&self.pods[pod as usize].name, pod);
+        let place = self.by_name.partition_point(|other| key(*other) < key(pod));
+        self.by_name.insert(place, pod);
     }
 
     /// How many pods of a group should run now.
@@ -259,7 +276,11 @@ impl Simulation {
 
     /// The pod of this name, or of this name once.
     pub fn pod(&self, name: &str) -> Option<&Pod> {
-        self.pods.iter().find(|pod| *pod.name == *name)
+        let pod = |number: &u32| self.pods.get(*number as usize);
+        let place = self.by_name.partition_point(|number| pod(number).is_some_and(|pod| *pod.name < *name));
+        let is_it = |pod: &&Pod| *pod.name == *name;
+        // The list of pods is public, and may have been changed.
+        self.by_name.get(place).and_then(pod).filter(is_it).or_else(|| self.pods.iter().find(is_it))
     }
 
     /// What a pod's `/ready` would say, asked without consequences: status and body; status 0 if there is no answer.
@@ -291,8 +312,9 @@ impl Simulation {
                 batch.mark(&mut needed);
             }
         }
-        let processes = || self.pods.iter().filter_map(|pod| pod.process.as_deref());
-        processes().for_each(|process| process.kv.mark_queued(&mut needed));
+        for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
+            process.kv.mark_queued(&mut needed);
+        }
         self.world.updates.keep(&needed);
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
             process.kv.keep_known(&needed);

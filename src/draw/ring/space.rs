@@ -75,10 +75,26 @@ impl Space {
 
     /// How many points of a line keep clear of all discs but its own, before the first that does not.
     pub(super) fn free_points(&self, line: &[Point], own: usize) -> usize {
-        let others = || self.discs.iter().enumerate().filter(|(place, _)| *place != own);
-        let is_clear =
-            |point: &&Point| others().all(|(_, (disc, radius))| disc.distance(**point) > radius + 2.0);
-        line.iter().take_while(is_clear).count()
+        /// Of a thousand discs, few are near a piece of so many points.
+        const PIECE: usize = 12;
+
+        let mut free = 0;
+        for piece in line.chunks(PIECE) {
+            let reach = piece.iter().map(|point| point.distance(piece[0])).fold(0.0, f64::max) + 3.0;
+            let is_near = |(place, (disc, radius)): &(usize, &(Point, f64))| {
+                *place != own
+                    && (disc.x - piece[0].x).abs().max((disc.y - piece[0].y).abs()) <= radius + reach
+            };
+            let near = Vec::from_iter(self.discs.iter().enumerate().filter(is_near));
+            let is_clear =
+                |point: &&Point| near.iter().all(|(_, (disc, radius))| disc.distance(**point) > radius + 2.0);
+            let clear = piece.iter().take_while(is_clear).count();
+            free += clear;
+            if clear < piece.len() {
+                break;
+            }
+        }
+        free
     }
 }
 

@@ -12,7 +12,7 @@ use crate::dskit::memberlist::Delegate;
 use crate::dskit::ring::{Desc, InstanceState};
 
 use super::queue::{Batch, Queue, Sent};
-use super::updates::{NO_MESSAGE, Scratch, Table, Turn, Update};
+use super::updates::{NO_MESSAGE, Scratch, Table, Update};
 use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
 
 /// One node's store, its queues, and its counters.
@@ -90,9 +90,7 @@ impl MemberlistKv {
         rings.for_each(|(key, value)| self.store.put(key, value));
         self.follow_table();
         for (queue, messages) in [(&mut self.local, own), (&mut self.gossip, others)] {
-            messages
-                .iter()
-                .for_each(|&(number, sent)| queue.turns.push(number, self.table.bytes(number), sent));
+            messages.iter().for_each(|&(number, sent)| queue.put(number, self.table.bytes(number), sent));
         }
     }
 
@@ -145,10 +143,9 @@ impl MemberlistKv {
     }
 
     /// Adds the numbers of the messages that it still passes on.
-    pub(crate) fn mark_queued(&self, needed: &mut Bits) {
-        for queue in [&self.local, &self.gossip] {
-            queue.turns.messages().iter().for_each(|number| needed.insert(*number as usize));
-        }
+    pub(crate) fn mark_queued(&mut self, needed: &mut Bits) {
+        self.local.mark(needed);
+        self.gossip.mark(needed);
     }
 
     /// A round of gossip is over, so the next packet won't share its list with the last.
@@ -221,13 +218,13 @@ impl MemberlistKv {
             return self.hear_each(sent, sent.as_handled(), now);
         }
         let mut scratch = std::mem::take(&mut self.updates.scratch);
-        let Scratch { unknown, turns } = &mut scratch;
+        let Scratch { unknown, ranks } = &mut scratch;
         let count = self.known.missing(sent.numbers(), unknown);
         match self.sift(&mut unknown[..count]) {
             (news, true) => self.take_heartbeats(news, now),
             (news, false) => {
-                self.table.sort(news, turns);
-                self.hear_in_order(sent, turns, now);
+                self.table.sort(news, ranks);
+                self.hear_in_order(sent, news, now);
             }
         }
         self.updates.scratch = scratch;
@@ -236,7 +233,7 @@ impl MemberlistKv {
     /// Leaves out the messages that would change nothing, and remembers them. Returns the rest, and whether all of these are
     /// heartbeats, whose order doesn't matter.
     #[inline]
-    fn sift<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a [u32], bool) {
+    fn sift<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a mut [u32], bool) {
         let (table, mut left, mut are_heartbeats) = (&*self.table, 0, true);
         for place in 0..numbers.len() {
             let number = numbers[place];
@@ -255,7 +252,7 @@ impl MemberlistKv {
             numbers[left] = number;
             left += usize::from(stays);
         }
-        (&numbers[..left], are_heartbeats)
+        (&mut numbers[..left], are_heartbeats)
     }
 
     /// Takes heartbeats that are known to be new.
@@ -274,8 +271,8 @@ impl MemberlistKv {
     }
 
     /// Handles some messages of a packet one after the other. If a ring forgets something on the way, that is all the rest.
-    fn hear_in_order(&mut self, sent: &Sent, turns: &[Turn], now: Instant) {
-        for &Turn { number, .. } in turns {
+    fn hear_in_order(&mut self, sent: &Sent, numbers: &[u32], now: Instant) {
+        for &number in numbers {
             let Some(Update { digest, message, .. }) = sent.table().get(number) else { continue };
             let news = match self.store.take_heartbeat(digest) {
                 Some(is_new) => is_new.then_some(number),

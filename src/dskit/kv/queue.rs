@@ -18,6 +18,8 @@ pub(super) struct Queue {
     pub(super) turns: Turns<u32>,
     /// What the last pick took that took everything, and where what is left of it begins. Nothing has come since.
     picked: Option<(Arc<Pick>, usize)>,
+    /// The messages that it has, and some that it has had.
+    had: Bits,
 }
 
 /// Messages for one peer: this node's own first, then forwarded ones.
@@ -48,7 +50,7 @@ struct Pick {
 
 impl Queue {
     pub(super) fn new(retransmit_mult: u32) -> Self {
-        Self { turns: Turns::new(retransmit_mult), picked: None }
+        Self { turns: Turns::new(retransmit_mult), picked: None, had: Bits::default() }
     }
 
     /// Queues a message, and drops those that it makes obsolete (dskit kv/memberlist/broadcast.go:18-49). A node's versions only
@@ -59,14 +61,18 @@ impl Queue {
         if update.digest.who == 0 {
             self.drop_covered(&update.message, &updates.table);
         } else if let Some(rivals) = updates.rivals(number) {
-            for rival in rivals {
-                // Mostly it isn't there, which this finds out quickly.
-                if self.turns.messages().contains(rival) {
-                    self.turns.remove(|older| older == rival, size);
-                }
+            for rival in rivals.iter().filter(|rival| self.had.has(**rival as usize)) {
+                self.turns.remove(|older| older == rival, size);
             }
         }
-        self.turns.push(number, update.bytes, 0);
+        self.put(number, update.bytes, 0);
+    }
+
+    /// Queues a message that was `sent` so often, and makes none obsolete.
+    #[inline]
+    pub(super) fn put(&mut self, number: u32, bytes: usize, sent: u32) {
+        self.turns.push(number, bytes, sent);
+        self.had.insert(number as usize);
         self.forget_pick();
     }
 
@@ -93,6 +99,16 @@ impl Queue {
     pub(super) fn renumber(&mut self, mut new: impl FnMut(u32) -> u32) {
         self.turns.messages_mut().iter_mut().for_each(|number| *number = new(*number));
         self.picked = None;
+        self.mark(&mut Bits::default());
+    }
+
+    /// Adds the numbers of its messages, and forgets which others it has had.
+    pub(super) fn mark(&mut self, needed: &mut Bits) {
+        self.had.clear();
+        for &number in self.turns.messages() {
+            self.had.insert(number as usize);
+            needed.insert(number as usize);
+        }
     }
 
     /// Takes messages that fit into `limit` bytes, each with an `overhead`, and counts them as sent once. Drops those that a
@@ -111,7 +127,7 @@ impl Queue {
         if !self.turns.sends_all(overhead, limit) {
             return self.pick_fitting(nodes, overhead, limit, table);
         }
-        let Self { turns, picked } = self;
+        let Self { turns, picked, .. } = self;
         let (pick, from) = picked.get_or_insert_with(|| {
             let mut numbers = Vec::with_capacity(turns.len() + turns.runs().len());
             for run in turns.runs() {
@@ -167,9 +183,9 @@ impl Sent {
 
     /// Its messages as a receiver handles them.
     pub(super) fn as_handled(&self) -> impl DoubleEndedIterator<Item = u32> + use<> {
-        let mut turns = Vec::new();
-        self.table().sort(self.numbers(), &mut turns);
-        turns.into_iter().map(|turn| turn.number)
+        let mut numbers = self.numbers().to_vec();
+        self.table().sort(&mut numbers, &mut Vec::new());
+        numbers.into_iter().filter(|number| *number != NO_MESSAGE)
     }
 }
 

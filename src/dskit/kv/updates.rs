@@ -27,15 +27,7 @@ pub struct Updates {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Scratch {
     pub(super) unknown: Vec<u32>,
-    pub(super) turns: Vec<Turn>,
-}
-
-/// When a receiver handles a message of a packet.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Turn {
-    /// Its size, then its place.
-    rank: u64,
-    pub(super) number: u32,
+    pub(super) ranks: Vec<u64>,
 }
 
 /// Messages by their numbers. A place is filled once, so queues and packets can read their messages at any later time; to
@@ -75,16 +67,15 @@ impl Table {
 
     /// Puts messages of a packet into the order in which they are handled: stretch by stretch, each ended by [`NO_MESSAGE`], and
     /// in each the shorter ones first.
-    pub(super) fn sort(&self, numbers: &[u32], turns: &mut Vec<Turn>) {
-        turns.clear();
-        for stretch in numbers.split(|number| *number == NO_MESSAGE) {
-            let from = turns.len();
-            let turn = |(&number, place): (&u32, u64)| Turn {
-                rank: (self.bytes(number) as u64) << 32 | place,
-                number,
-            };
-            turns.extend(stretch.iter().zip(0_u64..).map(turn));
-            turns[from..].sort_unstable_by_key(|turn| turn.rank);
+    pub(super) fn sort(&self, numbers: &mut [u32], ranks: &mut Vec<u64>) {
+        for stretch in numbers.split_mut(|number| *number == NO_MESSAGE) {
+            ranks.clear();
+            ranks.extend(
+                stretch.iter().zip(0_u64..).map(|(number, place)| (self.bytes(*number) as u64) << 32 | place),
+            );
+            ranks.sort_unstable();
+            ranks.iter_mut().for_each(|rank| *rank = stretch[*rank as u32 as usize].into());
+            stretch.iter_mut().zip(&*ranks).for_each(|(number, sorted)| *number = *sorted as u32);
         }
     }
 

@@ -122,15 +122,12 @@ impl<M: Clone> Turns<M> {
         })
     }
 
-    /// Sorts each run as a receiver handles it.
+    /// Sorts each run as a receiver handles it, where [`Self::sends_all`] holds.
     pub(crate) fn sort(&mut self, size: impl Fn(&M) -> usize) {
-        let mut start = self.gone;
-        for run in &self.runs {
-            let messages = &mut self.messages[start..start + run.len as usize];
-            if !messages.is_sorted_by_key(&size) {
-                messages.sort_by_key(&size);
-            }
-            start += run.len as usize;
+        if !self.runs().all(|run| run.is_sorted_by_key(&size)) {
+            self.messages = self.in_order(size).map(|(message, _)| message.clone()).collect();
+            self.messages.reverse();
+            self.gone = 0;
         }
     }
 
