@@ -150,12 +150,16 @@ impl Updates {
     pub(crate) fn keep(&mut self, needed: &Bits) {
         let kept = |number: usize| self.table.get(number as u32).filter(|_| needed.has(number));
         let numbers = || (0..self.table.len()).filter(|number| kept(*number).is_some());
-        let room =
-            (numbers().count() * 4 / 3 + 16 * SPARE).max(numbers().next_back().unwrap_or_default() + 1);
+        let count = numbers().count();
+        let room = count / 3 + 16 * SPARE;
+        let len = (1 + count + room).max(numbers().next_back().unwrap_or_default() + 1);
         let place = |number| kept(number).cloned().map_or_else(OnceLock::new, OnceLock::from);
-        let table = Table { places: (0..room).map(place).collect(), is_common: self.table.is_common };
+        let table = Table { places: (0..len).map(place).collect(), is_common: self.table.is_common };
+        // Only the lowest numbers are given, so that the table shrinks again after a busy time.
         self.free.clear();
-        self.free.extend((NO_MESSAGE + 1..room as u32).rev().filter(|number| table.get(*number).is_none()));
+        self.free
+            .extend((NO_MESSAGE + 1..len as u32).filter(|number| table.get(*number).is_none()).take(room));
+        self.free.reverse();
         self.rivals.clear();
         self.named.retain(|_, same| {
             same.retain(|number| table.get(*number).is_some());
@@ -210,9 +214,18 @@ mod tests {
     }
 
     #[test]
-    fn a_table_grows_while_all_its_messages_are_needed() {
+    fn a_table_grows_while_all_its_messages_are_needed_and_shrinks_afterwards() {
         let mut updates = Updates::common();
         let numbers = Vec::from_iter((1..500).map(|at| updates.add(message("a", at))));
         assert!(numbers.iter().map(|number| heartbeat(&updates, *number)).eq((1..500).map(Some)));
+        // Afterwards only the newest one is.
+        for at in 500..1_000 {
+            let mut needed = Bits::default();
+            needed.insert(updates.add(message("a", at)) as usize);
+            if updates.is_full() {
+                updates.keep(&needed);
+            }
+        }
+        assert!(updates.table.len() < 200, "{}", updates.table.len());
     }
 }
