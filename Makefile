@@ -37,7 +37,7 @@ help: ## This list
 		printf '  make %-12s %s\n' "$$target" "$$text"; done
 
 # Measured on 2 cores. Trunk is compiled where micromamba can't fetch it.
-FIRST_TIME = about $(if $(shell command -v micromamba),8,15) minutes
+FIRST_TIME = about $(if $(shell command -v micromamba),10,15) minutes
 
 # Without the optimising of the page that is published, which takes longer than all the rest.
 serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change
