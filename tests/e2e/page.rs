@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use super::webdriver::{Browser, Refusal, Session};
 
 const PAUSE: Duration = Duration::from_millis(25);
-/// Looks before a wait fails: 20 s and more.
-const LOOKS: u32 = 800;
+/// Looks before a wait fails: 40 s and more, since compilers may run beside the browser.
+const LOOKS: u32 = 1_600;
 /// The name under which WebDriver passes an element.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 

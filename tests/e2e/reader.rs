@@ -220,6 +220,12 @@ impl Reader {
         self.count("#disagreements") == 1 && self.count("[data-testid=disagreement]") == 0
     }
 
+    /// Asks a source again that has recovered. The page also does so by itself, and the button is gone if it came first.
+    #[track_caller]
+    pub(crate) fn ask_again(&self) {
+        self.eval("document.querySelector('[data-testid=failure-again]')?.click()", &[]);
+    }
+
     /// Waits until the only source is in this condition.
     #[track_caller]
     pub(crate) fn source_is(&self, status: &str) {

@@ -57,7 +57,15 @@ fn every_question_gives_the_same_numbers_as_the_command_line() {
             &[],
         );
         page.click("#files [value=csv]");
-        page.wait_until("the file", |page| page.eval("return !!window.saved", &[]) == true);
+        // Hundreds of runs may take long, as long as they go on.
+        let progress = |page: &Page| {
+            page.eval("return !!window.saved || document.querySelector('#progress').textContent", &[])
+        };
+        let mut before = progress(&page);
+        while before != true {
+            page.wait_until("another run, or the file", |page| progress(page) != before);
+            before = progress(&page);
+        }
         let here = Asked::new(question.name).unwrap().answer().unwrap();
         assert_eq!(page.eval("return window.saved", &[]), here.to_csv(), "{}", question.name);
         assert_eq!(page.text("#headline"), here.headline);

@@ -41,8 +41,7 @@ fn every_failure_has_its_own_reason_and_the_page_recovers() {
         // The last good ring stays.
         assert_eq!(at.states().len(), 3, "{key}");
         pod.shows(&good());
-        // The next request may have come first.
-        at.eval("document.querySelector('[data-testid=failure-again]')?.click()", &[]);
+        at.ask_again();
         at.source_is("fine");
         at.wait_until("the panel goes", |at| at.texts("[data-testid=failure]").is_empty());
     }
@@ -61,7 +60,7 @@ fn a_missing_header_and_a_missing_server_have_different_reasons() {
         let snippets = at.attributes("[data-testid=snippet]", "data-snippet");
         assert_eq!(snippets.len(), 7, "{snippets:?}");
         pod.is_read_by(Readers::Origin(site.address.trim_end_matches('/').into()));
-        at.click("[data-testid=failure-again]");
+        at.ask_again();
         at.source_is("fine");
         at.click("[data-testid=source-remove]");
     }
@@ -90,7 +89,7 @@ fn a_refused_preflight_has_its_own_reason_and_a_password_is_sent_where_allowed()
     pod.wants_password("Basic bG9raTpzZWNyZXQ=");
     pod.is_read_by(Readers::OriginWithHeaders(origin.into()));
     pod.asked();
-    at.click("[data-testid=failure-again]");
+    at.ask_again();
     at.source_is("fine");
     at.says("cant-tell");
     let asked = pod.asked();
@@ -121,7 +120,7 @@ fn a_missing_answer_times_out_and_repeated_failures_wait_longer() {
     let asked = pod.asked().len();
     assert!((1..=4).contains(&asked), "{asked} requests in 8 s, at an interval of 1 s");
     pod.shows(&good());
-    at.click("[data-testid=failure-again]");
+    at.ask_again();
     at.source_is("fine");
     at.assert_console_tells_of_requests_only();
 }

@@ -82,7 +82,7 @@ fn every_condition_fits_every_screen() {
         looks(&at, &format!("failing-{key}"), &[Screen::DESK, Screen::PHONE.dark()]);
     }
     pod.shows(&many(3, &[]));
-    at.click("[data-testid=failure-again]");
+    at.ask_again();
     at.source_is("fine");
     at.click("[data-testid=source-remove]");
 
