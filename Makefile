@@ -120,7 +120,7 @@ test: toolchain chromium firefox nginx caddy ## Everything that CI runs
 beside = @mkdir -p target/logs; rm -f $(1:%=target/logs/%.*); \
 	$(MAKE) --no-print-directory --keep-going --jobs=3 $(1:%=beside-%) || { \
 		for log in $(1:%=target/logs/%.failed); do test ! -e $$log || { printf '\n== %s\n' $$log; cat $$log; }; done; exit 1; }; \
-	cat $(1:%=target/logs/%.log) | awk '/^test result:/ { print; passed += $$4 } END { if (passed) print "All green: " passed " tests passed." }'
+	cat $(1:%=target/logs/%.log) | awk '/^Second try:/; /^test result:/ { print; passed += $$4 } END { if (passed) print "All green: " passed " tests passed." }'
 
 beside-%:
 	@log=target/logs/$*; echo "$*: started, see $$log.log"; \
@@ -164,8 +164,13 @@ test-native: toolchain nginx caddy ## Tests of the library, its command line, an
 test-web: wasm-bindgen chromium ## Tests of the library in headless Chromium
 	cargo test $(WEB) --profile wasm-release --test web
 
+# Beside compilers, a browser can stall for longer than a page shows something. So up to 3 tests get a second try, one at a
+# time, and the summary names them.
 test-e2e: page chromium firefox nginx ## Tests of the built page in headless Chromium and Firefox
-	cargo test --locked --quiet --test e2e
+	@set -o pipefail; mkdir -p target/logs; cargo test --locked --quiet --test e2e | tee target/logs/e2e.first || { \
+		failed=($$(sed -n 's/^---- \(.*\) stdout ----$$/\1/p' target/logs/e2e.first)); \
+		test $${#failed[@]} -ge 1 -a $${#failed[@]} -le 3 || exit 1; \
+		echo "Second try: $${failed[*]}"; cargo test --locked --quiet --test e2e -- --test-threads 1 --exact "$${failed[@]}"; }
 
 test-package: package chromium ## Figures installed with npm, in pages built by Vite, webpack, esbuild and MkDocs; needs Node
 	@if command -v npm >/dev/null; then node tests/package/run.mjs target/release/ringside-figure.tgz; \

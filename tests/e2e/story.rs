@@ -90,7 +90,7 @@ fn goes_through_time(page: &Page) {
     page.press("Shift+ArrowLeft");
     page.sees(NOW, "0:41.000");
     find(page, "heartbeat");
-    page.sees(TOLD, "heartbeat");
+    page.sees(TOLD, "All 6 have heard it");
 }
 
 #[test]
