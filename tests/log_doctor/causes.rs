@@ -267,3 +267,56 @@ fn a_pause_that_is_over_says_so_and_its_entry_is_not_to_be_forgotten() {
     let avoid = paused.avoid.as_deref().unwrap();
     assert_eq!(paused.advice(), format!("{} {avoid}", paused.fix));
 }
+
+#[test]
+fn a_pod_whose_last_line_refutes_a_suspicion_was_not_killed() {
+    let suspect = |second| {
+        format!(
+            "loki-1 loki {} level=info msg=\"Suspect loki-2-aabbccdd has failed, no acks received\"",
+            at(second)
+        )
+    };
+    let mut lines = Vec::from_iter(
+        (1..=2).map(|pod| format!("loki-{pod} loki level=info {} msg=\"Loki started\"", at(5))),
+    );
+    lines.push(suspect(60));
+    lines.push(format!(
+        "loki-2 loki {} level=warn msg=\"Refuting a suspect message (from: loki-1-00112233)\"",
+        at(61)
+    ));
+    let later = format!("loki-1 loki level=info {} msg=\"uploading tables\"", at(200));
+    let is_lost = |lines: &[String]| told(lines).incidents.iter().any(|incident| incident.id == "lost");
+    assert!(!is_lost(&[&lines[..], std::slice::from_ref(&later)].concat()));
+    lines.extend([suspect(90), later]);
+    assert!(is_lost(&lines), "a later suspicion is left unanswered");
+}
+
+#[test]
+fn a_full_join_that_is_over_is_not_waited_for() {
+    let line = |second, rest: &str| format!("loki-1 loki level=info {} msg={rest}", at(second));
+    let start = |second| line(second, "\"Starting Loki\"");
+    let quick = line(1, "\"memberlist fast-join finished\" joined_nodes=0 elapsed_time=1ms");
+    let waits = |rest: &[String]| {
+        let reading = told(&[&[start(0), quick.clone()], rest].concat());
+        reading.incidents.iter().any(|incident| incident.id == "A07" && incident.verdict == Verdict::Wait)
+    };
+    assert!(waits(&[]));
+    assert!(!waits(&[line(3, "\"joining memberlist cluster succeeded\" reached_nodes=5")]));
+    assert!(!waits(&[start(60)]));
+    assert!(!waits(&[line(30, "\"=== received SIGINT/SIGTERM ===\"")]));
+}
+
+#[test]
+fn a_pod_that_was_missed_while_it_still_logged_must_be_silent_for_longer_to_count_as_killed() {
+    let line = |pod: u32, second, message: &str| {
+        format!("loki-{pod} loki level=info {} msg=\"{message}\"", at(second))
+    };
+    let suspect = |second| line(1, second, "Suspect loki-2-aabbccdd has failed, no acks received");
+    let is_killed = |end| {
+        let started = [1, 2].map(|pod| line(pod, 5, "Loki started"));
+        let rest =
+            [suspect(60), line(2, 80, "uploading tables"), suspect(85), line(1, end, "uploading tables")];
+        told(&[&started[..], &rest].concat()).headline.contains("without a clean shutdown")
+    };
+    assert!(!is_killed(100) && is_killed(200));
+}

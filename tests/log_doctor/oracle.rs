@@ -175,6 +175,16 @@ fn score(reading: &Reading, culprits: &Culprits) -> Score {
     }
 }
 
+/// The pods that are said to have stopped, although their first process still runs.
+fn buried_alive<'s>(reading: &Reading, simulation: &'s Simulation) -> Vec<&'s str> {
+    let lost = reading.incidents.iter().filter(|incident| incident.id == "lost");
+    let told = String::from_iter(lost.map(|incident| incident.title.as_str()));
+    let alive = simulation.pods.iter().filter(|pod| pod.epoch == 1 && pod.is_up() && !pod.paused);
+    let is_buried =
+        |name: &&str| ["", "("].iter().any(|gap| told.contains(&format!("{name} {gap}stopped without")));
+    alive.map(|pod| &*pod.name).filter(is_buried).collect()
+}
+
 /// Runs a scenario up to the repair at its end, if it has one. `None` if nothing came of what was done.
 fn examine(mut scenario: Scenario, is_repaired: bool) -> Option<(Score, String)> {
     scenario.options.journal = usize::MAX;
@@ -198,6 +208,9 @@ fn examine(mut scenario: Scenario, is_repaired: bool) -> Option<(Score, String)>
         return None;
     }
     let reading = read(&logs(&report.simulation));
+    // In a drawn cluster, a quiet pod that is cut off may look just like a dead one.
+    let buried = buried_alive(&reading, &report.simulation);
+    assert!(is_repaired || buried.is_empty(), "{}: {}", scenario.name, reading.headline);
     let by_settings = before.0 > 0 || alone(&quiet_report.simulation) > 1;
     let culprits = culprits(&scenario, &report.simulation, by_settings);
     let score = match score(&reading, &culprits) {

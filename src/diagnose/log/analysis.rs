@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::catalogue::Catalogue;
+use super::catalogue::{Catalogue, Role};
 use super::csv::Columns;
 use super::envelope::{self, Unwrapped};
 use super::groups::{Group, Groups};
@@ -203,14 +203,25 @@ impl<'o> Analysis<'o> {
         run.and_then(|run| run.stopping).is_some_and(|stop| group.first >= Some(stop.plus(-1)))
     }
 
-    /// The groups of an entry, in all processes.
-    pub(super) fn lines<'s>(&'s self, id: &str) -> impl Iterator<Item = &'s Group> + use<'s, 'o> {
-        let entry = self.catalogue.index(id);
-        self.groups.all.iter().filter(move |group| Some(group.key.entry as usize) == entry)
+    /// The groups of the entries with a role, in all processes.
+    pub(super) fn lines(&self, role: Role) -> impl Iterator<Item = &Group> {
+        let entries = self.catalogue.with_role(role).filter_map(|id| self.catalogue.index(id));
+        entries
+            .flat_map(|entry| self.groups.all.iter().filter(move |group| group.key.entry as usize == entry))
     }
 
-    /// The groups of an entry in one process, or only in one of its runs.
-    pub(super) fn lines_in<'s>(
+    /// The same in one process, or only in one of its runs.
+    pub(super) fn lines_in(
+        &self,
+        process: u32,
+        run: Option<u32>,
+        role: Role,
+    ) -> impl Iterator<Item = &Group> {
+        self.catalogue.with_role(role).flat_map(move |id| self.lines_of_entry(process, run, id))
+    }
+
+    /// The groups of one entry there.
+    pub(super) fn lines_of_entry<'s>(
         &'s self,
         process: u32,
         run: Option<u32>,

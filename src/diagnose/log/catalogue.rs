@@ -79,6 +79,34 @@ pub enum Role {
     Request,
     /// Does no harm before the next restart or change: token files, entries that stay, settings.
     Later,
+    /// Logged by a member that the others took for dead, so it was alive.
+    Refutes,
+    /// Names a member to which a connection is opened.
+    Reconnects,
+    /// Reports a packet or a connection with another cluster label.
+    OtherLabel,
+    /// Names a member without a recent heartbeat.
+    SeesStale,
+    /// Names a member that is removed from a ring for lack of heartbeats.
+    Forgets,
+    /// Reports a write to the ring that changed nothing.
+    Overruled,
+    /// Logged by the compactor that is chosen.
+    TakesOver,
+    /// Lists the entries of the compactor's ring that keep it from choosing one.
+    NoCompactor,
+    /// Begins the report of a panic.
+    Panic,
+    /// Says that the configuration is refused.
+    ConfigRefused,
+    /// Says that the gossip port can't be opened.
+    PortTaken,
+    /// Says that the process was told to stop.
+    Sigterm,
+    /// Begins the replay of the write-ahead log.
+    ReplayStarts,
+    /// Ends that replay.
+    ReplayEnds,
 }
 
 /// A known log message: how to recognise it, and what it means.
@@ -299,6 +327,8 @@ pub struct Condition {
     pub at_stop: Option<i64>,
     /// The process has reached others, not only itself.
     pub joined: bool,
+    /// The process has been told to stop since, or its pod has started again.
+    pub ended: bool,
     /// Queries failed in the process.
     pub queries_fail: bool,
     /// The process continues to log for this many seconds without it.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::analysis::Analysis;
 use super::catalogue::{Condition, Effect, Rating, Rule};
 use super::groups::{Group, NO_PEER};
-use super::process::{Run, without_suffix};
+use super::process::{Process, Run, without_suffix};
 use super::reading::Verdict;
 use super::stamp::{SECOND, Stamp};
 
@@ -62,6 +62,7 @@ fn holds(analysis: &Analysis<'_>, group: &Group, number: usize, rule: &Rule) -> 
         && when.after_start.is_none_or(|seconds| is_long_after_start(run, first, seconds))
         && (!when.timeless || first.is_none())
         && (!when.joined || run.is_some_and(|run| run.facts.reached > 1))
+        && (!when.ended || has_ended(process, run, last))
         && (!when.queries_fail
             || analysis.signs.spells.contains_key(&(group.key.process, Effect::QueriesFail)))
         && when.at_stop.is_none_or(|seconds| {
@@ -79,7 +80,7 @@ fn holds(analysis: &Analysis<'_>, group: &Group, number: usize, rule: &Rule) -> 
 
 /// Whether the same run logs one of these entries at a time for which `holds` is true.
 fn others(analysis: &Analysis<'_>, group: &Group, ids: &[String], holds: &dyn Fn(&Group) -> bool) -> bool {
-    ids.iter().any(|id| analysis.lines_in(group.key.process, Some(group.key.run), id).any(holds))
+    ids.iter().any(|id| analysis.lines_of_entry(group.key.process, Some(group.key.run), id).any(holds))
 }
 
 fn is_followed(analysis: &Analysis<'_>, group: &Group, when: &Condition) -> bool {
@@ -98,6 +99,11 @@ fn is_followed(analysis: &Analysis<'_>, group: &Group, when: &Condition) -> bool
 fn is_just_after(begin: Option<Stamp>, group: &Group, seconds: i64) -> bool {
     let span = begin.zip(group.first.zip(group.last));
     span.is_some_and(|(begin, (first, last))| first >= begin.plus(-2) && last <= begin.plus(seconds))
+}
+
+fn has_ended(process: &Process, run: Option<&Run>, since: Option<Stamp>) -> bool {
+    let is_later = |other: &Run| other.started && since.is_some() && other.start > since;
+    run.is_some_and(|run| run.stopping.or(run.stopped).is_some()) || process.runs.iter().any(is_later)
 }
 
 fn is_long_after_start(run: Option<&Run>, first: Option<Stamp>, seconds: i64) -> bool {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::addresses;
 use super::analysis::Analysis;
-use super::catalogue::{Effect, Entry, Mark, Rule};
+use super::catalogue::{Effect, Entry, Mark, Role, Rule};
 use super::cause::{self, Cause, Harm};
 use super::details;
 use super::events;
@@ -30,6 +30,9 @@ const KUBERNETES: &str = "Kubernetes";
 
 /// If more are silent, the fault is elsewhere.
 const MOST_SILENT: usize = 4;
+
+/// Among many silent members, those don't count that are missed this many times less often than another.
+const RARE: u64 = 10;
 
 /// An incident, and the rule that decided on most of its lines.
 pub(super) struct Decided {
@@ -276,18 +279,22 @@ fn silent(analysis: &Analysis<'_>, incident: &Incident) -> Option<String> {
             && group.last >= incident.first.map(|at| at.plus(-EARLIER))
             && group.first <= incident.last
     };
-    let groups = analysis.groups.all.iter().filter(is_silent);
-    let names = groups.map(|group| analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer)));
-    let names = Vec::from_iter(names.collect::<BTreeSet<_>>());
+    let mut counts = BTreeMap::<String, u64>::new();
+    for group in analysis.groups.all.iter().filter(is_silent) {
+        *counts.entry(analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer))).or_default() +=
+            group.count;
+    }
+    // A pod that can't reach some members now and then suspects others too, since it asks those members about them.
+    let most = counts.values().copied().max().filter(|_| counts.len() > MOST_SILENT).unwrap_or_default();
+    let names =
+        Vec::from_iter(counts.into_iter().filter(|(_, count)| count * RARE >= most).map(|(name, _)| name));
     (1..=MOST_SILENT).contains(&names.len()).then(|| short_list(&names, MOST_SILENT))
 }
 
 /// The pod that compacts since then.
 fn successor(analysis: &Analysis<'_>, incident: &Incident) -> Option<String> {
-    const TAKES_OVER: &str = "H64";
-
     let since = incident.first.map(|at| at.plus(-EARLIER));
-    let groups = analysis.lines(TAKES_OVER).filter(|group| group.last >= since);
+    let groups = analysis.lines(Role::TakesOver).filter(|group| group.last >= since);
     let last = groups.max_by_key(|group| (group.last, group.last_place))?;
     let pod = analysis.processes[last.key.process as usize].shown_name();
     (!incident.pods.iter().any(|known| known == pod)).then(|| pod.to_owned())

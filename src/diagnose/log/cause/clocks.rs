@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::base::text::short_list;
 use crate::diagnose::log::analysis::Analysis;
+use crate::diagnose::log::catalogue::Role;
 use crate::diagnose::log::groups::Group;
 use crate::diagnose::log::process::{Process, Run, host};
 use crate::diagnose::log::stamp::Stamp;
@@ -36,14 +37,14 @@ fn ahead(analysis: &Analysis<'_>, process: &Process, number: u32, run_number: us
         *by == number && listed.run as usize == run_number && at_start(listed.first) && !is_own(address)
     });
     let mut stale = BTreeSet::from_iter(listed.map(|((_, address), _)| address.clone()));
-    let named = |id: &str, by: i64| {
-        let groups = analysis.lines_in(number, Some(run_number as u32), id);
+    let named = |role: Role, by: i64| {
+        let groups = analysis.lines_in(number, Some(run_number as u32), role);
         let early = groups.filter(move |group| group.first.is_some_and(|at| at <= start.plus(by)));
         let peers = early.map(|group| host(analysis.groups.peer_name(group.key.peer)).to_owned());
         BTreeSet::from_iter(peers.filter(|peer| !peer.is_empty() && !is_own(peer)))
     };
-    stale.extend(named("E02", AT_START));
-    let forgotten = named("F07", AT_START + 60);
+    stale.extend(named(Role::SeesStale, AT_START));
+    let forgotten = named(Role::Forgets, AT_START + 60);
     let is_reached = |address: &String| run.facts.seeds.contains(address);
     let all_seeds = run.facts.seeds.len() > 2 && run.facts.reached >= run.facts.seeds.len();
     let alive = match all_seeds {
@@ -69,7 +70,8 @@ fn ahead(analysis: &Analysis<'_>, process: &Process, number: u32, run_number: us
 fn overruled(analysis: &Analysis<'_>, process: &Process, number: u32, run_number: usize) -> Option<Cause> {
     let run = process.runs.get(run_number)?;
     let stops = |group: &&Group| run.stopping.is_none_or(|stop| group.first < Some(stop.plus(-2)));
-    let groups = Vec::from_iter(analysis.lines_in(number, Some(run_number as u32), "D02").filter(stops));
+    let groups =
+        Vec::from_iter(analysis.lines_in(number, Some(run_number as u32), Role::Overruled).filter(stops));
     let count = groups.iter().map(|group| group.count).sum::<u64>();
     if groups.is_empty() || !(run.failed || count >= OFTEN) {
         return None;

@@ -1,7 +1,7 @@
 //! Processes that exit by themselves: a refused configuration, a panic, an error at start.
 
 use crate::diagnose::log::analysis::Analysis;
-use crate::diagnose::log::catalogue::{Mark, Rating};
+use crate::diagnose::log::catalogue::{Mark, Rating, Role};
 use crate::diagnose::log::groups::Group;
 use crate::diagnose::log::process::{Process, Run};
 use crate::diagnose::log::reading::Verdict;
@@ -13,16 +13,6 @@ use super::meanings::{known, of_panic};
 use super::refused::refused;
 use super::stores::DEFAULT_STORE;
 use super::told::{Cause, Known, called, clock};
-
-/// Entries for a panic, for a refused configuration, for a gossip port that is taken, and for SIGTERM.
-const PANIC: &str = "H15";
-const REFUSED: &str = "H40";
-const TAKEN: &str = "A23";
-const ASKED: &str = "H05";
-
-/// Entries for the start and the end of a replay.
-const REPLAYS: &str = "H22";
-const REPLAYED: &str = "H65";
 
 /// Messages with at most this weight are too general to be the reason for an exit.
 const GENERIC: u8 = 70;
@@ -46,24 +36,24 @@ pub(super) fn find(analysis: &Analysis<'_>) -> Vec<Cause> {
 }
 
 fn end(analysis: &Analysis<'_>, process: &Process, number: u32, at: usize, run: &Run) -> Option<Cause> {
-    let all = |id: &str| analysis.lines_in(number, Some(at as u32), id);
-    let of = |id: &str| all(id).next();
+    let all = |role: Role| analysis.lines_in(number, Some(at as u32), role);
+    let of = |role: Role| all(role).next();
     let is_back = process.runs.get(at + 1).is_some_and(|next| !next.failed && next.up.is_some());
     let again = process.runs.iter().filter(|run| run.failed).count();
     let name = called(analysis, process);
-    let cause = if let Some(group) = of(PANIC) {
+    let cause = if let Some(group) = of(Role::Panic) {
         panicked(&name, group, run)
-    } else if of(REFUSED).is_some() {
+    } else if of(Role::ConfigRefused).is_some() {
         refused(&name, run)
-    } else if let Some(cause) = of(TAKEN).and_then(|group| bound_twice(&name, group)) {
+    } else if let Some(cause) = of(Role::PortTaken).and_then(|group| bound_twice(&name, group)) {
         cause
     } else {
         match run.facts.reasons.first() {
             _ if is_known(analysis, number, at as u32) => return None,
-            Some(reason) => exited(&name, run, reason, is_back, of(TAKEN).is_some()),
-            None if of(ASKED).is_some() => {
-                let last = |id: &str| all(id).filter_map(|group| group.last).max();
-                asked(&name, run, last(REPLAYS) > last(REPLAYED))
+            Some(reason) => exited(&name, run, reason, is_back, of(Role::PortTaken).is_some()),
+            None if of(Role::Sigterm).is_some() => {
+                let last = |role: Role| all(role).filter_map(|group| group.last).max();
+                asked(&name, run, last(Role::ReplayStarts) > last(Role::ReplayEnds))
             }
             None => without_reason(&name, run),
         }

@@ -77,8 +77,7 @@ fn grown(analysis: &Analysis<'_>, process: u32, pod: &str, harm: &Harm) -> Optio
     if !starts.any(|start| start.plus(JOINING) >= end) && joined < Some(end) {
         return None;
     }
-    let mut unresolved = analysis.catalogue.with_role(Role::Unresolved);
-    let is_late = unresolved.any(|id| analysis.lines_in(process, None, id).next().is_some());
+    let is_late = analysis.lines_in(process, None, Role::Unresolved).next().is_some();
     let because = if is_late && joined.is_some() {
         ", because the names in its join list didn\u{2019}t resolve at first"
     } else {
@@ -91,7 +90,7 @@ fn grown(analysis: &Analysis<'_>, process: u32, pod: &str, harm: &Harm) -> Optio
 /// The compactor's ring lists an instance that is gone, so no other instance may compact.
 fn no_compactor(analysis: &Analysis<'_>, harm: &Harm) -> Option<Cause> {
     let since = harm.since(Effect::NoCompaction)?;
-    let logs_it = |process: u32| analysis.lines_in(process, None, "F11").next().is_some();
+    let logs_it = |process: u32| analysis.lines_in(process, None, Role::NoCompactor).next().is_some();
     let listed =
         analysis.signs.listed.iter().filter(|((by, _), listed)| !listed.by_ingesters && logs_it(*by));
     let hosts = Vec::from_iter(listed.map(|((_, host), _)| host.as_str()));

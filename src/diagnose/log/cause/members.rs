@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::diagnose::log::analysis::Analysis;
 use crate::diagnose::log::catalogue::{Effect, Mark, Role};
-use crate::diagnose::log::groups::NO_PEER;
+use crate::diagnose::log::groups::{Group, NO_PEER};
 use crate::diagnose::log::process::{Run, host};
 use crate::diagnose::log::stamp::{Stamp, earliest};
 
@@ -83,6 +83,13 @@ impl Heard {
         let stale = self.stale.and_then(|(first, _)| first);
         let said = refused.chain(self.declared.iter().copied()).chain(stale);
         said.filter(|at| *at >= since).min()
+    }
+
+    /// For how many seconds a run must be silent to count as ended. One that the others missed while it still logged may
+    /// only be cut off.
+    fn patience(&self, run: &Run, end: Stamp) -> i64 {
+        let since = run.first.map_or(end, |first| first.plus(SILENCE)).max(end.plus(-NOTICED));
+        if self.after(since).is_some_and(|at| at < end.plus(-2)) { 2 * SILENCE } else { SILENCE }
     }
 
     fn last(&self) -> Option<Stamp> {
@@ -172,7 +179,10 @@ fn own_losses(
             back.or_else(|| next.filter(|next| !next.failed).filter(lives).and_then(|next| next.start));
         let starting = next.filter(|next| !next.failed && back.is_none()).and_then(|next| next.start);
         let Some(end) = run.last else { continue };
-        let noticed = heard.and_then(|heard| heard.after(end.plus(-2)));
+        // What the others noticed before the member refuted it says nothing of its end.
+        let refuted = refutations(analysis, name).filter_map(|group| group.last).filter(|at| *at <= end);
+        let since = refuted.map(|at| at.plus(1)).fold(end.plus(-2), Stamp::max);
+        let noticed = heard.and_then(|heard| heard.after(since));
         // A process that was told to stop may log an error while it stops.
         let was_asked = run.stopping.is_some() && run.crashed.is_none_or(|crash| Some(crash) >= run.stopping);
         if run.failed && !was_asked {
@@ -187,7 +197,7 @@ fn own_losses(
             losses.push(Loss { starting, ..loss(How::Killed, exact.or(Some(end)), back) });
         } else if next.is_none()
             && let Some(noticed) = noticed.filter(|at| goes_on || at.seconds_since(end) < NOTICED)
-            && analysis.totals.last > Some(end.plus(SILENCE))
+            && analysis.totals.last > Some(end.plus(heard.map_or(SILENCE, |heard| heard.patience(run, end))))
         {
             // Being declared dead takes a while; its last line is nearer then.
             let exact = match noticed.seconds_since(end) {
@@ -197,7 +207,8 @@ fn own_losses(
             losses.push(loss(How::Killed, Some(exact), None));
         }
         if let Some((since, until)) = heard.and_then(|heard| unheard(run, heard)) {
-            let refuted = refutes(analysis, name).filter(|at| *at > since && Some(*at) <= run.last).min();
+            let refuted = refutations(analysis, name).filter_map(|group| group.first);
+            let refuted = refuted.filter(|at| *at > since && Some(*at) <= run.last).min();
             losses.push(loss(How::Unheard, Some(since), refuted.or(until)));
         }
     }
@@ -215,11 +226,10 @@ fn unheard(run: &Run, heard: &Heard) -> Option<(Stamp, Option<Stamp>)> {
     Some((since, until))
 }
 
-/// When a member said that it is alive after all.
-fn refutes<'a>(analysis: &'a Analysis<'_>, name: &'a str) -> impl Iterator<Item = Stamp> + 'a {
-    let groups = ["B03", "B04"].into_iter().flat_map(move |id| analysis.lines(id));
-    let own = groups.filter(move |group| analysis.processes[group.key.process as usize].shown_name() == name);
-    own.filter_map(|group| group.first)
+/// The lines in which a member says that it is alive after all.
+fn refutations<'a>(analysis: &'a Analysis<'_>, name: &'a str) -> impl Iterator<Item = &'a Group> {
+    let groups = analysis.lines(Role::Refutes);
+    groups.filter(move |group| analysis.processes[group.key.process as usize].shown_name() == name)
 }
 
 /// A member whose own log is not here.
@@ -254,7 +264,7 @@ fn reconnected(analysis: &Analysis<'_>, heard: &BTreeMap<String, Heard>, loss: &
         };
         host(&name) == loss.name || heard.get(host(&name)).is_some_and(was_silent)
     };
-    let groups = analysis.lines("F21").filter(|group| is_it(group.key.peer));
+    let groups = analysis.lines(Role::Reconnects).filter(|group| is_it(group.key.peer));
     // Before that, the ring may still list a dead member as ACTIVE.
     groups.filter_map(|group| group.last).filter(|last| *last >= at.plus(EXPIRED)).min()
 }

@@ -2,7 +2,7 @@
 
 use crate::base::text::short_list;
 use crate::diagnose::log::analysis::Analysis;
-use crate::diagnose::log::catalogue::{Effect, Rating};
+use crate::diagnose::log::catalogue::{Effect, Rating, Role};
 use crate::diagnose::log::fields::Fields;
 use crate::diagnose::log::groups::Group;
 use crate::diagnose::log::process::host;
@@ -13,9 +13,6 @@ use super::told::{Cause, NAMED};
 
 /// Entries that only tell of gossip begin with these letters.
 const GOSSIP: [char; 3] = ['A', 'B', 'C'];
-
-/// The entry for a node that is rejected because of its label.
-const REJECTED: &str = "B21";
 
 /// A broken connection does not explain rejections that go on for so many seconds, or come so often.
 const LASTS: i64 = 300;
@@ -59,7 +56,9 @@ fn alloy(analysis: &Analysis<'_>) -> Option<Cause> {
     if !is_trouble || !groups.iter().all(|group| entry(group).id.starts_with(GOSSIP)) {
         return None;
     }
-    let refused = Vec::from_iter(groups.iter().filter(|group| entry(group).id == REJECTED));
+    let refused = Vec::from_iter(
+        groups.iter().filter(|group| analysis.catalogue.has_role(&entry(group).id, Role::OtherLabel)),
+    );
     let lines = refused.iter().flat_map(|group| &group.evidence);
     let mut nodes = Vec::from_iter(lines.filter_map(|line| rejected(&line.text)));
     nodes.sort();

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::text::{list, short_list};
 use crate::diagnose::log::analysis::Analysis;
+use crate::diagnose::log::catalogue::Role;
 use crate::diagnose::log::process::{Process, Run};
 use crate::diagnose::log::stamp::Stamp;
 use crate::diagnose::texts::Words;
@@ -38,7 +39,7 @@ fn labels(analysis: &Analysis<'_>) -> Option<Cause> {
         by_label.entry(label).or_default().insert(name);
         since = since.max(run.start);
     }
-    if by_label.len() < 2 || analysis.lines("B21").next().is_none() {
+    if by_label.len() < 2 || analysis.lines(Role::OtherLabel).next().is_none() {
         return None;
     }
     let mut sides = Vec::from_iter(by_label);
