@@ -1,7 +1,8 @@
 // <ringside-answer>: an answer of "What if" in any page. It stands in a frame, since only pages of its own site may start the
 // workers that compute it. What is inside the element shows without JavaScript.
 
-const SITE = new URL(".", import.meta.url);
+// A package names its own site here.
+const SITE = new URL(".", import.meta.url).href;
 
 /** Whether the text around an element is light, which means that the page is dark. */
 const isOnDark = (element) => {
@@ -10,7 +11,7 @@ const isOnDark = (element) => {
 };
 
 class RingsideAnswer extends HTMLElement {
-  static observedAttributes = ["question", "settings", "theme"];
+  static observedAttributes = ["question", "settings", "theme", "site"];
 
   #frame = Object.assign(document.createElement("iframe"), { loading: "lazy" });
   #look = new MutationObserver(() => this.restyle());
@@ -55,10 +56,17 @@ class RingsideAnswer extends HTMLElement {
   }
 
   #open() {
-    const page = new URL(`whatif/${this.getAttribute("question") ?? "lose-ingesters"}.html`, SITE);
+    const site = this.getAttribute("site") || SITE;
+    if (!site || !/^https?:$/.test(new URL(site, document.baseURI).protocol)) {
+      const textContent = "This answer does not load. Set the attribute `site` to the address at which Ringside is hosted.";
+      this.shadowRoot.replaceChildren(Object.assign(document.createElement("p"), { textContent, role: "alert" }));
+      return;
+    }
+    if (!this.#frame.isConnected) this.shadowRoot.replaceChildren(this.#frame);
+    const page = new URL(`${site.replace(/\/$/, "")}/whatif/${this.getAttribute("question") ?? "lose-ingesters"}.html`, document.baseURI);
     page.search = new URLSearchParams([...new URLSearchParams(this.getAttribute("settings") ?? ""), ["embed", 1], ["theme", this.#theme]]);
     this.#frame.title = this.textContent.trim() || "What if: an answer about Loki's ring";
     this.#frame.src = page;
   }
 }
-customElements.define("ringside-answer", RingsideAnswer);
+if (!customElements.get("ringside-answer")) customElements.define("ringside-answer", RingsideAnswer);

@@ -1,5 +1,6 @@
 // A page as an author writes it with a bundler. TypeScript checks it against the types of the package.
 import "ringside-figure/blocks";
+import "ringside-figure/answer";
 import type { Happened, RingsideAttributes, RingsideFigure } from "ringside-figure";
 
 const attributes: RingsideAttributes = { scenario: "healthy-3", t: "1m", goal: "queries fail", hint: "Kill 2 ingesters." };
@@ -10,3 +11,7 @@ figure.addEventListener("goal", ({ detail }) => {
   document.title = reached.text;
 });
 document.body.prepend(figure);
+
+const answer = document.createElement("ringside-answer");
+document.body.append(answer);
+answer.restyle();

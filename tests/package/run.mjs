@@ -90,9 +90,15 @@ const isLight = (folder) => {
 /** The figure of a fenced block. */
 const block = (tab) => tab.getByText("9 ingesters are running").first().waitFor();
 
-/** The same, and the figure that the page made reaches its goal. */
+/** The same, the figure that the page made reaches its goal, and its answer of "What if" finds its site. */
 const goal = async (tab) => {
   await block(tab);
+  await tab.getByText("Set the attribute `site`").waitFor();
+  await tab.route("**/hosted/whatif/lose-ingesters.html?*", (route) => route.fulfill({ contentType: "text/html", body: "Hosted" }));
+  await tab.locator("ringside-answer").evaluate((answer) => answer.setAttribute("site", "/hosted"));
+  await tab.locator("ringside-answer").evaluate((answer) => answer.scrollIntoView());
+  await tab.frameLocator("ringside-answer iframe").getByText("Hosted").waitFor();
+  await tab.evaluate(() => scrollTo(0, 0));
   await tab.evaluate(async () => {
     const figure = document.querySelector("ringside-figure");
     for (const pod of ["loki-0", "loki-1"]) await figure.apply({ kill: { pod } });

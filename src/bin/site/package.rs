@@ -16,6 +16,8 @@ use crate::single;
 const MANIFEST: &str = include_str!("package/package.json");
 /// The scripts that people import: the element, and fenced blocks that become figures.
 const SCRIPTS: [&str; 2] = ["ringside.js", "blocks.js"];
+/// The element for answers of "What if". It needs no program, only the site.
+const ANSWER: &str = "answer.js";
 /// What they need beside them, by names that never change.
 const BESIDE: [&str; 2] = ["predict.js", "messages.json"];
 /// The site as the element finds it: around itself.
@@ -43,11 +45,12 @@ pub(crate) enum PackageError {
 /// Writes the package from a packed folder into a new one, or over an earlier package. `address` is that of the site, to
 /// which figures link.
 pub(crate) fn write(dist: &Path, out: &Path, address: Option<&str>) -> Result<(), PackageError> {
-    let element = pack::read(&dist.join(SCRIPTS[0]))?;
     let site = address.map_or_else(String::new, |address| format!("{}/", address.trim_end_matches('/')));
-    if !element.contains(AROUND) {
-        return Err(PackageError::Site(SCRIPTS[0]));
-    }
+    let with_site = |script: &'static str| match pack::read(&dist.join(script))? {
+        text if text.contains(AROUND) => Ok(text.replace(AROUND, &json!(site).to_string())),
+        _ => Err(PackageError::Site(script)),
+    };
+    let (element, answer) = (with_site(SCRIPTS[0])?, with_site(ANSWER)?);
     if out.exists() {
         let name = |manifest: &str| Some(serde_json::from_str::<Value>(manifest).ok()?["name"].clone());
         if name(&pack::read(&out.join("package.json")).unwrap_or_default()) == name(MANIFEST) {
@@ -58,7 +61,8 @@ pub(crate) fn write(dist: &Path, out: &Path, address: Option<&str>) -> Result<()
     }
     // First, so that a package that was cut short is known as one.
     pack::write(&out.join("package.json"), MANIFEST.replace("VERSION", env!("CARGO_PKG_VERSION")))?;
-    pack::write(&out.join(SCRIPTS[0]), element.replace(AROUND, &json!(site).to_string()))?;
+    pack::write(&out.join(SCRIPTS[0]), &element)?;
+    pack::write(&out.join(ANSWER), answer)?;
     for file in single::files(&element).iter().chain(&SCRIPTS[1..]).chain(&BESIDE) {
         let path = dist.join(file);
         let content = fs::read(&path).map_err(|source| PackError::Read { path, source })?;
@@ -108,7 +112,8 @@ mod tests {
         let files = files.iter().chain(&SCRIPTS).chain(&BESIDE);
         files.for_each(|file| pack::write(&dist.join(file), "x").unwrap());
         assert!(write(&dist, &out, None).unwrap_err().to_string().contains("make page"));
-        pack::write(&dist.join(SCRIPTS[0]), element).unwrap();
+        pack::write(&dist.join(SCRIPTS[0]), &element).unwrap();
+        pack::write(&dist.join(ANSWER), element).unwrap();
         assert!(write(&dist, &dist, None).unwrap_err().to_string().contains("name a new folder"));
         write(&dist, &out, None).unwrap();
         write(&dist, &out, Some("https://ring.example")).unwrap();
@@ -116,7 +121,8 @@ mod tests {
         let manifest: Value = serde_json::from_str(&pack::read(&out.join("package.json")).unwrap()).unwrap();
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
         assert_eq!(manifest["license"], env!("CARGO_PKG_LICENSE"));
-        for entry in [".", "./blocks"].map(|name| manifest["exports"][name].as_object().unwrap()) {
+        for entry in [".", "./blocks", "./answer"].map(|name| manifest["exports"][name].as_object().unwrap())
+        {
             assert!(entry.values().all(|file| out.join(file.as_str().unwrap()).exists()), "{entry:?}");
         }
         fs::remove_dir_all(root).unwrap();

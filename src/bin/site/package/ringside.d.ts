@@ -106,8 +106,26 @@ export type FrameMessage =
   | { ringside: 1; event: keyof RingsideEvents; detail: unknown }
   | { ringside: 1; height: number };
 
+/** The attributes of `<ringside-answer>`. */
+export interface RingsideAnswerAttributes {
+  /** The name of a question of "What if", such as `lose-ingesters`. */
+  question?: string;
+  /** As in its link: `ingesters=12&lost=2`. */
+  settings?: string;
+  theme?: "light" | "dark";
+  /** The address at which Ringside is hosted, unless the package was built for one. */
+  site?: string;
+}
+
+/** An answer of "What if". `ringside-figure/answer` registers it. */
+export interface RingsideAnswer extends HTMLElement {
+  /** Updates the colours to those of the page. */
+  restyle(): void;
+}
+
 declare global {
   interface HTMLElementTagNameMap {
     "ringside-figure": RingsideFigure;
+    "ringside-answer": RingsideAnswer;
   }
 }
