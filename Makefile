@@ -99,8 +99,12 @@ tool = @mkdir -p .tools/bin; if command -v micromamba >/dev/null && micromamba c
 PROGRAMS := --bin ringside-web --bin ringside-figure
 program: toolchain
 	cargo build $(WEB) --profile wasm-release $(PROGRAMS)
-quick-program: toolchain
+quick-program: toolchain | target/wasm-quick target/wasm32-unknown-unknown/wasm-quick
 	cargo build $(WEB) --profile wasm-quick $(PROGRAMS)
+
+# Cargo gives each profile a folder of its own. With one folder for both, the page's dependencies are compiled once.
+target/wasm-quick target/wasm32-unknown-unknown/wasm-quick:
+	@mkdir -p $(@D)/wasm-release && ln -sfn wasm-release $@
 
 site: $(SITE)
 
@@ -147,10 +151,11 @@ lint: toolchain ## Clippy, for this machine and for the browser
 	cargo clippy --locked --features bench --all-targets -- --deny warnings
 	# Those that are no default targets; beside --all-targets they would be passed over.
 	cargo clippy --locked --features bench --test e2e --bench arrival --bench frames --bench laboratory -- --deny warnings
-	cargo clippy $(WEB) --lib --bins --test web --bench web -- --deny warnings
+	# With the profile of the page, whose macros are compiled already.
+	cargo clippy $(WEB) --profile wasm-release --lib --bins --test web --bench web -- --deny warnings
 
 doc: toolchain ## Does the documentation build, every link of it?
-	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' cargo doc --no-deps --document-private-items $(WEB) --lib
+	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' cargo doc --no-deps --document-private-items $(WEB) --profile wasm-release --lib
 
 # All tests for this machine, compiled; those in browsers too.
 tests: toolchain

@@ -10,5 +10,6 @@ pub mod logfmt;
 pub mod markdown;
 pub mod prng;
 pub mod query;
+pub(crate) mod sort;
 pub mod text;
 pub mod time;

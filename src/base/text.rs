@@ -66,6 +66,29 @@ pub fn capital(text: &str) -> String {
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }
 
+/// The same for our own English words. Other alphabets would add 6 kB of tables to a figure.
+pub(crate) fn ascii_capital(text: &str) -> String {
+    let mut text = text.to_owned();
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
+}
+
+/// A number such as `12`, `-0.25`, `.5` or `1e3`. `str::parse` would add 11 kB of tables to a figure, which reads JSON anyway.
+pub(crate) fn read_number(text: &str) -> Option<f64> {
+    let (sign, digits) =
+        text.strip_prefix('-').map_or((1.0, text.strip_prefix('+').unwrap_or(text)), |rest| (-1.0, rest));
+    let digits = digits.strip_suffix('.').unwrap_or(digits);
+    if !digits.starts_with(|first: char| first.is_ascii_digit() || first == '.') {
+        return None;
+    }
+    // JSON has exactly one digit where others have none, or several zeros.
+    let digits = digits.trim_start_matches('0');
+    let zero = if digits.starts_with(|first: char| first.is_ascii_digit()) { "" } else { "0" };
+    Some(sign * serde_json::from_str::<serde_json::Value>(&format!("{zero}{digits}")).ok()?.as_f64()?)
+}
+
 /// Sentences after each other; empty ones leave no gap.
 pub fn sentences<'a>(all: impl IntoIterator<Item = &'a str>) -> String {
     Vec::from_iter(all.into_iter().filter(|one| !one.is_empty())).join(" ")
@@ -248,5 +271,15 @@ mod tests {
         assert_eq!(short_names(&["loki-1"]), ["loki-1"]);
         assert_eq!(short_names(&["a-", "a-b"]), ["a-", "b"]);
         assert!(short_names(&[]).is_empty());
+    }
+
+    #[test]
+    fn numbers_are_read_as_the_standard_library_reads_them() {
+        for text in [
+            "0", "12", "-0.25", "+3", ".5", "5.", "007", "0.01", "1e3", "1E-2", "", ".", "-", "--1", "1..2",
+            " 1", "1s",
+        ] {
+            assert_eq!(read_number(text), text.parse().ok(), "{text}");
+        }
     }
 }

@@ -1,8 +1,8 @@
 //! Ingesters as sentences name them.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
-use crate::base::text::{capital, list, plural};
+use crate::base::text::{ascii_capital, list, plural};
 use crate::sim::{Pod, Simulation};
 
 /// More names than that are a number.
@@ -10,7 +10,7 @@ pub(super) const MOST_NAMES: usize = 4;
 
 /// `ingester-4 and ingester-5`; all ingesters of a zone have its name: `all 3 ingesters in zone-b`.
 pub(super) fn named(some: &[&str], simulation: &Simulation) -> String {
-    let mut zones = BTreeMap::<&str, Vec<&str>>::new();
+    let mut zones = LiteMap::<&str, Vec<&str>>::new();
     let is_there = |pod: &&Pod| pod.is_ingester() && !simulation.is_scaled_away(pod);
     for pod in simulation.pods.iter().filter(is_there) {
         zones.entry(&pod.zone).or_default().push(&pod.name);
@@ -54,7 +54,7 @@ pub(super) fn zone(name: &str) -> String {
 /// The beginning of a sentence. Names of pods stay as they are.
 pub(super) fn begin(text: &str) -> String {
     let is_word = ["the ", "a ", "every ", "all "].iter().any(|start| text.starts_with(start));
-    if is_word { capital(text) } else { text.to_owned() }
+    if is_word { ascii_capital(text) } else { text.to_owned() }
 }
 
 #[cfg(test)]

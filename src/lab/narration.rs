@@ -5,7 +5,7 @@ mod outlook;
 
 use std::time::Duration;
 
-use crate::base::text::{are, capital, sentences};
+use crate::base::text::{are, ascii_capital, sentences};
 use crate::base::time::Instant;
 use crate::draw::ring::{COLOURED, Ingester, Link, RingEntry, RingView, Trouble};
 use crate::draw::snapshot::{Phase, ProcessState};
@@ -392,7 +392,7 @@ impl<'r> Moment<'r> {
                 format!("In {} the ring marks all ingesters as UNHEALTHY.", span(left))
             }),
         };
-        let down = format!("{} is down, so no heartbeat gets into the ring.", capital(self.store()));
+        let down = format!("{} is down, so no heartbeat gets into the ring.", ascii_capital(self.store()));
         let outlook = outlook(self.run, self.picture);
         // Without heartbeats, that is a matter of time.
         let outlook = if outlook == WELL { "Nothing fails yet." } else { &outlook };
@@ -538,10 +538,10 @@ impl<'r> Moment<'r> {
         let told = match clause(command, true, self.store()) {
             // Two lengths of time in a row are hard to read.
             Some(clause) if matches!(command, Command::Clock { .. }) => {
-                format!("{}, {clause}.", capital(&ago))
+                format!("{}, {clause}.", ascii_capital(&ago))
             }
             Some(clause) => format!("{} {ago}.", begin(&clause)),
-            None => format!("{} ({ago}).", capital(&command.describe())),
+            None => format!("{} ({ago}).", ascii_capital(&command.describe())),
         };
         let told = self.with_outlook(&told);
         Some(match command {

@@ -2,9 +2,10 @@
 //! No single node can see the true state: the newest entry of every instance anywhere, evaluated with a correct
 //! clock, and the real state of every process.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
+
+use litemap::LiteMap;
 
 use crate::base::time::WallTime;
 use crate::draw::snapshot::{Belief, Message, Node, ProcessState, Snapshot};
@@ -315,12 +316,16 @@ fn newest(simulation: &Simulation) -> Desc {
         let pods = simulation.pods.iter().filter(|pod| !pod.foreign);
         pods.filter_map(|pod| Some((&pod.name, RingCopy::of(pod.process.as_deref()?)?)))
     };
-    let mut found =
-        BTreeMap::from_iter(live().filter_map(|(name, copy)| Some((Arc::clone(name), copy.entry(name)?))));
+    let mut found = LiteMap::new_vec();
+    for (name, entry) in live().filter_map(|(name, copy)| Some((name, copy.entry(name)?))) {
+        found.insert(Arc::clone(name), entry);
+    }
     let pods = simulation.pods.iter().filter(|pod| !pod.foreign && pod.epoch > 0).map(|pod| &pod.name);
     let others = live().next().into_iter().flat_map(|(_, copy)| copy.ids());
-    let orphans = BTreeSet::from_iter(pods.chain(others).filter(|id| !found.contains_key(*id)));
-    for id in orphans {
+    for id in pods.chain(others) {
+        if found.contains_key(id) {
+            continue;
+        }
         let entries = live().filter_map(|(_, copy)| copy.entry(id));
         if let Some(entry) = entries.max_by_key(InstanceDesc::precedence) {
             found.insert(Arc::clone(id), entry);

@@ -1,6 +1,7 @@
 //! Finds the separate parts of a cluster: its network may be cut, or its processes never found each other. Then there
 //! is no one ring, and each part believes in its own.
 
+use crate::base::sort;
 use crate::sim::{Pod, Simulation};
 
 use super::observe::RingCopy;
@@ -30,7 +31,7 @@ pub fn parts(simulation: &Simulation) -> Vec<Part> {
         }
     };
     parts.iter_mut().for_each(|pods| pods.sort_unstable());
-    parts.sort_unstable();
+    sort::by(&mut parts, Ord::cmp);
     match parts.len() {
         0 | 1 => vec![Part { observer: None, pods: parts.pop().unwrap_or_default() }],
         _ => parts.into_iter().map(|pods| Part { observer: pods.first().copied(), pods }).collect(),

@@ -1,7 +1,7 @@
 //! Processes that take requests of clients, where they are gone or can't reach all ingesters. The ring doesn't know of them: it
 //! shows which ingesters were heard.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use crate::base::text::short_list;
 use crate::base::time::WallTime;
@@ -35,7 +35,7 @@ pub fn unattended(simulation: &Simulation) -> [bool; 2] {
 
 /// Finds them. It keeps what takes long to count.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Reach(BTreeMap<u32, AllPushes>);
+pub(super) struct Reach(LiteMap<u32, AllPushes>);
 
 impl Reach {
     /// All of them, for a ring whose instances answer the others.
@@ -59,8 +59,9 @@ impl Reach {
         let mut found = Vec::new();
         for pod in simulation.pods.iter().filter(|pod| !pod.foreign) {
             // An answer that doesn't come back is none.
-            let is_cut =
-                |other: &u32| cuts.contains(&(pod.index, *other)) || cuts.contains(&(*other, pod.index));
+            let is_cut = |other: &u32| {
+                [(pod.index, *other), (*other, pod.index)].iter().any(|link| cuts.binary_search(link).is_ok())
+            };
             let from = Vec::from_iter(pods.iter().flatten().copied().filter(is_cut));
             if from.is_empty() {
                 continue;

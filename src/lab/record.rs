@@ -1,6 +1,7 @@
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
+
+use litemap::LiteMap;
 
 use crate::base::time::Instant;
 use crate::draw::snapshot::{History, Lane, Milestone, Phase, Topic, Why};
@@ -36,7 +37,7 @@ pub struct Record {
     /// Number of entries read from the current journal, and how many of them were events.
     looked_at: (u64, u64),
     /// The last known state of each unhealthy member.
-    members: BTreeMap<Arc<str>, State>,
+    members: LiteMap<Arc<str>, State>,
     paused: Vec<bool>,
     /// Ownership, until an instance comes or goes.
     owned: Option<(f64, f64)>,

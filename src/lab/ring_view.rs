@@ -1,8 +1,9 @@
 //! The one picture's view of a simulated cluster: as it really is, or as one of its pods has it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use crate::base::sort;
 use crate::draw::ring::{Ingester, Link, Newcomer, Outsider, RingEntry, RingView, Stream, Trouble};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
@@ -193,7 +194,7 @@ fn links(simulation: &Simulation, places: &[Option<u32>]) -> Vec<Link> {
         Some(Link { from: from.min(to), to: from.max(to), trouble })
     };
     let mut links = Vec::from_iter(troubles(simulation).filter_map(link));
-    links.sort_unstable_by_key(|link| (link.from, link.to, link.trouble));
+    sort::by_key(&mut links, |link| (link.from, link.to, link.trouble));
     links.dedup_by_key(|link| (link.from, link.to));
     links
 }
@@ -201,21 +202,19 @@ fn links(simulation: &Simulation, places: &[Option<u32>]) -> Vec<Link> {
 /// Other processes whose links to ingesters have trouble, with the worse trouble of the two directions of each.
 fn outsiders(simulation: &Simulation, places: &[Option<u32>]) -> Vec<Outsider> {
     let place = |pod: u32| places.get(pod as usize).copied().flatten();
-    let mut links = BTreeMap::<u32, BTreeMap<u32, Trouble>>::new();
-    for (from, to, trouble) in troubles(simulation) {
-        let (pod, place) = match (place(from), place(to)) {
-            (None, Some(place)) => (from, place),
-            (Some(place), None) => (to, place),
-            _ => continue,
-        };
-        let worst = links.entry(pod).or_default().entry(place).or_insert(trouble);
-        *worst = trouble.min(*worst);
-    }
-    let outsider = |(pod, links): (u32, BTreeMap<u32, Trouble>)| Outsider {
-        name: Arc::clone(&simulation.pods[pod as usize].name),
-        links: links.into_iter().collect(),
+    let link = |(from, to, trouble)| match (place(from), place(to)) {
+        (None, Some(place)) => Some((from, place, trouble)),
+        (Some(place), None) => Some((to, place, trouble)),
+        _ => None,
     };
-    links.into_iter().map(outsider).collect()
+    let mut links = Vec::from_iter(troubles(simulation).filter_map(link));
+    sort::by(&mut links, Ord::cmp);
+    links.dedup_by_key(|(pod, place, _)| (*pod, *place));
+    let outsider = |links: &[(u32, u32, Trouble)]| Outsider {
+        name: Arc::clone(&simulation.pods[links[0].0 as usize].name),
+        links: links.iter().map(|(_, place, trouble)| (*place, *trouble)).collect(),
+    };
+    links.chunk_by(|one, other| one.0 == other.0).map(outsider).collect()
 }
 
 /// The number of each ingester's colour, by its pod's number. It stays the same when others join.
@@ -228,12 +227,15 @@ pub fn colours(simulation: &Simulation) -> Vec<Option<u32>> {
 fn ingesters<'s>(simulation: &'s Simulation, ring: Option<&Ring>) -> Vec<(Arc<str>, Option<&'s Pod>)> {
     let pods = simulation.pods.iter().filter(|pod| pod.is_ingester());
     let mut all = Vec::from_iter(pods.map(|pod| (Arc::clone(&pod.name), Some(pod))));
-    let names = BTreeSet::from_iter(all.iter().map(|(name, _)| Arc::clone(name)));
+    let mut names = BTreeSet::new();
+    names.extend(all.iter().map(|(name, _)| Arc::clone(name)));
     let entries = ring.into_iter().flat_map(|ring| ring.instances()).map(|(id, _)| id);
     // A pod of another cluster, or none any more.
     all.extend(entries.filter(|id| !names.contains(*id)).map(|id| (Arc::clone(id), simulation.pod(id))));
     let zone = |pod: &Option<&Pod>| pod.map_or(0, |pod| usize::from(pod.zone_number));
-    all.sort_by(|(name, pod), (other, its)| RingView::order((zone(pod), &**name), (zone(its), &**other)));
+    sort::by(&mut all, |(name, pod), (other, its)| {
+        RingView::order((zone(pod), &**name), (zone(its), &**other))
+    });
     all
 }
 

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use crate::base::go::duration;
-use crate::base::text::{self, capital, plain_plural};
+use crate::base::text::{self, ascii_capital, plain_plural};
 use crate::base::time::{WallTime, age_text};
 use crate::dskit::ring::{Desc, Operation, Ring, ShownState, Topology};
 use crate::loki::Labels;
@@ -270,7 +270,7 @@ fn of_all(all: &Writes, mut one: Answer, ends: &str) -> Answer {
         let others = match service {
             Service::Fails => format!(
                 "{}: too few of their ingesters are responding. This stream isn\u{2019}t affected.",
-                capital(&word)
+                ascii_capital(&word)
             ),
             _ => "For some streams, one more loss breaks pushes. This stream isn\u{2019}t one of them."
                 .to_owned(),

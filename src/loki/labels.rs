@@ -9,6 +9,7 @@ use std::fmt;
 use xxhash_rust::xxh64::xxh64;
 
 use crate::base::go::strconv::append_quote;
+use crate::base::sort;
 
 /// The label that holds the metric name.
 pub(super) const METRIC_NAME: &str = "__name__";
@@ -40,7 +41,7 @@ impl Labels {
             .into_iter()
             .map(|(name, value)| Label { name: name.into().into(), value: value.into().into() })
             .collect();
-        labels.sort_by(|a, b| a.name.cmp(&b.name));
+        sort::by(&mut labels, |a, b| a.name.cmp(&b.name));
         Self(labels)
     }
 

@@ -4,8 +4,9 @@
 //! between. Differs: the store is a single machine that answers in order; Consul's rate limit on watches is not
 //! modelled.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
+
+use litemap::LiteMap;
 
 use crate::dskit::ring::{Desc, InstanceState};
 
@@ -14,7 +15,7 @@ use crate::dskit::kv::{Edit, Key};
 
 #[derive(Debug, Clone, Default)]
 pub struct Central {
-    values: BTreeMap<(u32, Key), (u64, Arc<Desc>)>,
+    values: LiteMap<(u32, Key), (u64, Arc<Desc>)>,
     index: u64,
     down: bool,
 }

@@ -2,6 +2,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::base::prng::Ratio;
+use crate::base::sort;
 use crate::loki::Labels;
 
 use super::event::{EventKind, WORLD};
@@ -434,7 +435,7 @@ impl Command {
 /// The places of commands in the order in which they are carried out.
 pub(super) fn in_order(commands: &[TimedCommand]) -> Vec<usize> {
     let mut places = Vec::from_iter(0..commands.len());
-    places.sort_by_key(|place| commands[*place].at);
+    sort::by_key(&mut places, |place| commands[*place].at);
     places
 }
 

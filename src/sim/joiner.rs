@@ -5,6 +5,7 @@
 //! the resolver uses the resolver as well.
 
 use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
 use std::time::Duration;
 
 use crate::base::go::duration;
@@ -41,7 +42,7 @@ struct Task {
     /// Why the attempts so far failed.
     failure: Option<String>,
     nodes: VecDeque<String>,
-    attempted: BTreeSet<String>,
+    attempted: BTreeSet<Arc<str>>,
     /// Whether more addresses wait than one batch takes.
     more: bool,
     current: Option<Current>,
@@ -288,10 +289,10 @@ impl Joiner {
                 task.nodes = found.into();
             }
             JoinKind::Startup | JoinKind::Rejoin => {
-                let mut fresh = found.into_iter().filter(|node| !task.attempted.contains(node));
+                let mut fresh = found.into_iter().filter(|node| !task.attempted.contains(node.as_str()));
                 task.nodes = fresh.by_ref().take(BATCH).collect();
                 task.more = fresh.next().is_some();
-                task.attempted.extend(task.nodes.iter().cloned());
+                task.attempted.extend(task.nodes.iter().map(|node| Arc::from(node.as_str())));
             }
         }
         self.next_node(ctx);

@@ -21,11 +21,18 @@ pub struct Network {
     zone: Vec<u16>,
     part: Vec<u16>,
     partitioned: bool,
-    cut: BTreeSet<(u32, u32)>,
-    clogged: BTreeMap<(u32, u32), Duration>,
-    lossy: BTreeMap<(u32, u32), Ratio>,
+    /// The links that have trouble one way, by their hosts.
+    links: BTreeMap<(u32, u32), Link>,
     blocked_ports: BTreeSet<u32>,
     loss: Ratio,
+}
+
+/// What is wrong with a link.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+struct Link {
+    is_cut: bool,
+    delay: Option<Duration>,
+    loss: Option<Ratio>,
 }
 
 /// The result of a connection attempt.
@@ -60,9 +67,7 @@ impl Network {
             zone: Vec::new(),
             part: Vec::new(),
             partitioned: false,
-            cut: BTreeSet::new(),
-            clogged: BTreeMap::new(),
-            lossy: BTreeMap::new(),
+            links: BTreeMap::new(),
             blocked_ports: BTreeSet::new(),
             loss: options.loss(),
         }
@@ -100,7 +105,7 @@ impl Network {
         let mut connected = Duration::from_nanos(there + back);
         let mut sending = Duration::from_nanos(data);
         let mut doubled = None;
-        if self.loss > Ratio::ZERO || self.options.duplication > 0 || !self.lossy.is_empty() {
+        if self.loss > Ratio::ZERO || self.options.duplication > 0 || !self.links.is_empty() {
             let mut prng = Prng::stream(draw.word(2), "loss", 0);
             let (loss, loss_back) = (self.loss_of(from, to), self.loss_of(to, from));
             connected += retries(&mut prng, CONNECT_RETRY, &[loss, loss_back]);
@@ -125,7 +130,18 @@ impl Network {
 
     /// How much gets lost one way: what the link loses, or the whole network if that is more.
     fn loss_of(&self, from: u32, to: u32) -> Ratio {
-        self.lossy.get(&(from, to)).map_or(self.loss, |loss| self.loss.max(*loss))
+        self.link(from, to).loss.map_or(self.loss, |loss| self.loss.max(loss))
+    }
+
+    fn link(&self, from: u32, to: u32) -> Link {
+        self.links.get(&(from, to)).copied().unwrap_or_default()
+    }
+
+    fn set_link(&mut self, from: u32, to: u32, link: Link) {
+        match link == Link::default() {
+            true => self.links.remove(&(from, to)),
+            false => self.links.insert((from, to), link),
+        };
     }
 
     fn fixed_nanos(&self, from: u32, to: u32) -> u64 {
@@ -133,14 +149,14 @@ impl Network {
         if self.zone[from as usize] != self.zone[to as usize] {
             nanos += self.options.latency_between_zones.0.as_nanos() as u64;
         }
-        if !self.clogged.is_empty() {
-            nanos += self.clogged.get(&(from, to)).map_or(0, |delay| delay.as_nanos() as u64);
+        if !self.links.is_empty() {
+            nanos += self.link(from, to).delay.map_or(0, |delay| delay.as_nanos() as u64);
         }
         nanos
     }
 
     fn is_troubled(&self) -> bool {
-        self.partitioned || !self.cut.is_empty() || !self.blocked_ports.is_empty()
+        self.partitioned || !self.links.is_empty() || !self.blocked_ports.is_empty()
     }
 
     /// Whether no connection from one host to the other is possible.
@@ -153,7 +169,7 @@ impl Network {
 
     /// Whether segments from one host reach the other.
     pub fn reaches(&self, from: u32, to: u32) -> bool {
-        self.is_same_part(from, to) && !self.cut.contains(&(from, to))
+        self.is_same_part(from, to) && !self.link(from, to).is_cut
     }
 
     /// Whether no partition separates two hosts. A host that does not exist is in no part.
@@ -170,28 +186,23 @@ impl Network {
 
     /// Drops everything one way.
     pub fn cut(&mut self, from: u32, to: u32) {
-        self.cut.insert((from, to));
+        self.set_link(from, to, Link { is_cut: true, ..self.link(from, to) });
     }
 
     /// Slows everything one way.
     pub fn clog(&mut self, from: u32, to: u32, delay: Duration) {
-        self.clogged.insert((from, to), delay);
+        self.set_link(from, to, Link { delay: Some(delay), ..self.link(from, to) });
     }
 
     /// Loses this share of everything one way. Zero means as much as in the whole network.
     pub fn lose(&mut self, from: u32, to: u32, loss: Ratio) {
-        if loss == Ratio::ZERO {
-            self.lossy.remove(&(from, to));
-        } else {
-            self.lossy.insert((from, to), loss);
-        }
+        let loss = (loss > Ratio::ZERO).then_some(loss);
+        self.set_link(from, to, Link { loss, ..self.link(from, to) });
     }
 
     /// Removes cut, delay and loss one way. Partitions stay.
     pub fn mend(&mut self, from: u32, to: u32) {
-        self.cut.remove(&(from, to));
-        self.clogged.remove(&(from, to));
-        self.lossy.remove(&(from, to));
+        self.links.remove(&(from, to));
     }
 
     /// Blocks or opens a host's memberlist port.
@@ -215,9 +226,7 @@ impl Network {
 
     /// Removes every partition, cut, delay, lossy link and blocked port, and any loss that was added later.
     pub fn heal(&mut self) {
-        self.cut.clear();
-        self.clogged.clear();
-        self.lossy.clear();
+        self.links.clear();
         self.blocked_ports.clear();
         self.part.fill(0);
         self.partitioned = false;
@@ -226,8 +235,7 @@ impl Network {
 
     /// Whether anything is cut, clogged, blocked or lost more than it was.
     pub fn is_healthy(&self) -> bool {
-        let links = self.clogged.is_empty() && self.lossy.is_empty();
-        !self.is_troubled() && links && self.loss == self.options.loss()
+        !self.is_troubled() && self.loss == self.options.loss()
     }
 
     /// Whether it is partitioned.
@@ -242,17 +250,17 @@ impl Network {
 
     /// The one-way cuts, by host.
     pub fn cuts(&self) -> impl Iterator<Item = (u32, u32)> {
-        self.cut.iter().copied()
+        self.links.iter().filter(|(_, link)| link.is_cut).map(|(hosts, _)| *hosts)
     }
 
     /// What takes longer one way, and by how much, by host.
     pub fn clogs(&self) -> impl Iterator<Item = (u32, u32, Duration)> {
-        self.clogged.iter().map(|((from, to), delay)| (*from, *to, *delay))
+        self.links.iter().filter_map(|((from, to), link)| Some((*from, *to, link.delay?)))
     }
 
     /// What loses segments one way, and how many of them, by host.
     pub fn losses(&self) -> impl Iterator<Item = (u32, u32, Ratio)> {
-        self.lossy.iter().map(|((from, to), loss)| (*from, *to, *loss))
+        self.links.iter().filter_map(|((from, to), link)| Some((*from, *to, link.loss?)))
     }
 
     /// The hosts whose memberlist port is blocked, by number.

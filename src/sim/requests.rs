@@ -1,4 +1,3 @@
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::base::time::Instant;
@@ -88,17 +87,19 @@ impl Requests {
 }
 
 impl Query {
+    /// In how many groups an answer matches.
+    pub(super) fn groups(asked: &[(usize, Option<bool>)], matches: fn(&Option<bool>) -> bool) -> usize {
+        let mut groups =
+            Vec::from_iter(asked.iter().filter(|(_, answer)| matches(answer)).map(|(group, _)| *group));
+        groups.sort_unstable();
+        groups.dedup();
+        groups.len()
+    }
+
     /// Whether enough groups answered in full, or too many failed; `None` while neither is certain (dskit
     /// ring/replication_set_tracker.go).
     pub(super) fn decision(&self) -> Option<bool> {
-        let groups = |matches: fn(&Option<bool>) -> bool| {
-            self.asked
-                .iter()
-                .filter(|(_, answer)| matches(answer))
-                .map(|(group, _)| *group)
-                .collect::<BTreeSet<_>>()
-                .len()
-        };
+        let groups = |matches| Self::groups(&self.asked, matches);
         if groups(|answer| *answer == Some(false)) > self.max_errors {
             return Some(false);
         }

@@ -1,3 +1,4 @@
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -194,7 +195,9 @@ impl Simulation {
             self.world.hosts[index as usize].label = label.as_str().into();
         }
         let name = settings.pod_name(ordinal);
-        let saved = options.tokens_files.get(&name).map(|tokens| (RingKind::Ingester, tokens.clone().into()));
+        let mut tokens = BTreeMap::new();
+        tokens
+            .extend(options.tokens_files.get(&name).map(|saved| (RingKind::Ingester, saved.clone().into())));
         let is_bridge = !self.pods.iter().any(|pod| pod.zone_number == zone && !pod.foreign);
         self.pods.push(Pod {
             index,
@@ -211,7 +214,7 @@ impl Simulation {
             paused: false,
             ready: false,
             clock_offset: 0,
-            tokens: saved.into_iter().collect(),
+            tokens,
             disk_full: false,
             wal: Vec::new(),
             wal_replay: None,

@@ -1,6 +1,7 @@
 //! Checks that options are valid.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::dns::HostPort;
 use super::{Options, OptionsError, Span, StoreKind};
@@ -138,7 +139,7 @@ impl Options {
                 return wrong(field, members.join(", "), "the same join_members everywhere");
             }
             for ordinal in 0..group.starting() {
-                let name = group.pod_name(ordinal);
+                let name = Arc::<str>::from(group.pod_name(ordinal));
                 if names.contains(&name) {
                     return wrong(
                         format!("groups[{index}]"),

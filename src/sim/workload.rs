@@ -4,7 +4,6 @@
 //! process decides by its own copy of the ring. Differs: a running ingester accepts every push; lines are only
 //! counted; gRPC connections are already open.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -274,7 +273,7 @@ impl Process {
             self.call(addr, timeout, request, failed, world);
         }
         let asked = Vec::from_iter(targets.iter().map(|(group, _)| (*group, None)));
-        let groups = asked.iter().map(|(group, _)| *group).collect::<BTreeSet<_>>().len();
+        let groups = Query::groups(&asked, |_| true);
         self.requests.queries.push(Query { id, asked, groups, max_errors });
     }
 

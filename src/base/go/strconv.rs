@@ -81,9 +81,8 @@ pub fn format_3g(value: f64) -> String {
         let sign = if exponent < 0 { '-' } else { '+' };
         return format!("{}e{sign}{:02}", trim(mantissa), exponent.abs());
     }
-    // Uses the rounded digits, so that 9.999 becomes 10 and not 10.0.
-    let rounded: f64 = scientific.parse().unwrap_or(value);
-    trim(&format!("{rounded:.*}", (2 - exponent).max(0) as usize))
+    // The exponent is that after rounding, so 9.999 has two digits before the point.
+    trim(&format!("{value:.*}", (2 - exponent).max(0) as usize))
 }
 
 #[cfg(test)]

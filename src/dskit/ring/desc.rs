@@ -3,9 +3,10 @@
 //! Models dskit ring/model.go. Differs: token lists are sorted when they are created, not when they are merged (see
 //! [`super::Tokens`]); `is_ready` reports the first bad instance by ID, while Go picks one in map order.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
+
+use litemap::LiteMap;
 
 use crate::base::time::WallTime;
 
@@ -174,7 +175,7 @@ impl Desc {
     fn resolve_conflicts(&mut self) -> bool {
         // IDs are sorted, so among equal tokens the first claim wins.
         let claims = Claims::sorted(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
-        let mut losers: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
+        let mut losers: LiteMap<u32, Vec<u32>> = LiteMap::new();
         let mut place = 0;
         for same in claims.tokens.chunk_by(|a, b| a == b) {
             let claimants = &claims.owners[place..place + same.len()];
@@ -186,7 +187,7 @@ impl Desc {
 
     /// The same, if only `tokens` can have conflicts.
     fn resolve_conflicts_over(&mut self, tokens: &[u32]) -> bool {
-        let mut losers: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
+        let mut losers: LiteMap<u32, Vec<u32>> = LiteMap::new();
         for token in tokens {
             let claims = |(_, entry): &(usize, &InstanceDesc)| entry.tokens.binary_search(token).is_ok();
             let claimants = self.ingesters.values().enumerate().filter(claims).map(|(index, _)| index as u32);
@@ -196,7 +197,7 @@ impl Desc {
     }
 
     /// Which of the instances that claim a token, sorted by ID, have to give it up.
-    fn settle(&self, token: u32, claimants: &[u32], losers: &mut BTreeMap<u32, Vec<u32>>) {
+    fn settle(&self, token: u32, claimants: &[u32], losers: &mut LiteMap<u32, Vec<u32>>) {
         if claimants.len() < 2 {
             return;
         }
@@ -209,7 +210,7 @@ impl Desc {
     }
 
     /// Removes tokens, which are sorted, from the instances that lost them. Returns whether there were any.
-    fn take_away(&mut self, losers: &BTreeMap<u32, Vec<u32>>) -> bool {
+    fn take_away(&mut self, losers: &LiteMap<u32, Vec<u32>>) -> bool {
         for (loser, lost) in losers {
             let entry = self.ingesters.at_mut(*loser as usize);
             let kept = entry.tokens.iter().filter(|token| lost.binary_search(token).is_err());

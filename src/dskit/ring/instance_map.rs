@@ -1,7 +1,9 @@
+use std::cmp::Ordering;
 use std::ops::Index;
 use std::sync::Arc;
 
 use super::InstanceDesc;
+use crate::base::sort;
 
 /// Instances by ID, as a sorted list. Rings are usually read, copied and merged as a whole, and entries rarely come
 /// or go. Copies share the list until one of them is changed.
@@ -94,6 +96,20 @@ impl InstanceMap {
         &mut self.entries_mut()[place].1
     }
 
+    fn of_unsorted(mut entries: Vec<InstanceEntry>) -> Self {
+        if !entries.is_sorted_by(|a, b| a.0 < b.0) {
+            sort::by(&mut entries, by_id);
+            entries.dedup_by(|later, earlier| {
+                let same = later.0 == earlier.0;
+                if same {
+                    std::mem::swap(later, earlier);
+                }
+                same
+            });
+        }
+        Self(Arc::new(entries))
+    }
+
     fn entries_mut(&mut self) -> &mut Vec<InstanceEntry> {
         Arc::make_mut(&mut self.0)
     }
@@ -109,7 +125,7 @@ impl InstanceMap {
                 // Two sorted runs, which the stable sort merges in one pass.
                 let entries = self.entries_mut();
                 entries.append(&mut added);
-                entries.sort_by(|a, b| a.0.cmp(&b.0));
+                sort::by(entries, by_id);
             }
         }
     }
@@ -153,19 +169,12 @@ impl Index<&str> for InstanceMap {
 impl FromIterator<(Arc<str>, InstanceDesc)> for InstanceMap {
     /// If an ID occurs several times, the last entry wins.
     fn from_iter<I: IntoIterator<Item = (Arc<str>, InstanceDesc)>>(entries: I) -> Self {
-        let mut entries = Vec::from_iter(entries);
-        if !entries.is_sorted_by(|a, b| a.0 < b.0) {
-            entries.sort_by(|a, b| a.0.cmp(&b.0));
-            entries.dedup_by(|later, earlier| {
-                let same = later.0 == earlier.0;
-                if same {
-                    std::mem::swap(later, earlier);
-                }
-                same
-            });
-        }
-        Self(Arc::new(entries))
+        Self::of_unsorted(Vec::from_iter(entries))
     }
+}
+
+fn by_id(one: &InstanceEntry, other: &InstanceEntry) -> Ordering {
+    one.0.cmp(&other.0)
 }
 
 impl<'a> IntoIterator for &'a InstanceMap {

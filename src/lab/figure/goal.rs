@@ -5,6 +5,7 @@ use std::str::FromStr;
 use super::Figure;
 use super::question::{Question, QuestionError};
 use crate::base::text::plain_plural;
+use crate::base::text::read_number;
 use crate::base::time::Instant;
 use crate::sim::Command;
 
@@ -84,8 +85,8 @@ impl Goal {
     /// Whether this answer is the one to wait for: a word, or a number within a range such as `5..25`.
     fn holds(&self, answer: &str) -> bool {
         let range = self.claim.split_once("..");
-        let range = range.and_then(|(from, to)| Some(from.parse::<f64>().ok()?..=to.parse().ok()?));
-        match range.zip(answer.parse().ok()) {
+        let range = range.and_then(|(from, to)| Some(read_number(from)?..=read_number(to)?));
+        match range.zip(read_number(answer)) {
             Some((range, answer)) => range.contains(&answer),
             // Requests that work without a spare do work.
             None => answer

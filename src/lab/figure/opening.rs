@@ -1,4 +1,5 @@
 use crate::base::query;
+use crate::base::text::read_number;
 use crate::lab::clock::Speed;
 use crate::lab::share::{LinkError, Shared};
 use crate::lab::story::stream_of;
@@ -117,7 +118,7 @@ fn read<T>(
 
 /// The nearest step of the scale.
 pub(super) fn speed(text: &str) -> Option<Speed> {
-    text.parse().ok().filter(|speed| (0.01..=1000.0).contains(speed)).map(Speed::nearest)
+    read_number(text).filter(|speed| (0.01..=1000.0).contains(speed)).map(Speed::nearest)
 }
 
 #[cfg(test)]

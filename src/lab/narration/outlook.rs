@@ -1,6 +1,6 @@
 //! What users meet at a moment: which requests fail, where, and what another loss would break.
 
-use crate::base::text::capital;
+use crate::base::text::ascii_capital;
 use crate::loki::service::Service;
 
 use super::super::branch::Branch;
@@ -69,7 +69,7 @@ pub(super) fn outlook(run: &Branch, picture: &ClusterPicture) -> String {
             (None, None, None) => WELL.into(),
         },
         (0, _) => format!("Queries fail{}; pushes still work.", place(queries)),
-        (_, 0) => format!("{} fail{}; queries still work.", capital(some), place(pushes)),
+        (_, 0) => format!("{} fail{}; queries still work.", ascii_capital(some), place(pushes)),
         _ if pushes == queries && some == "pushes" => format!("Pushes and queries fail{}.", place(queries)),
         _ if pushes == queries => format!("Queries and {some} fail{}.", place(queries)),
         _ => format!("Queries fail{}, and {some}{}.", place(queries), place(pushes)),

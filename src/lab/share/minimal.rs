@@ -43,7 +43,9 @@ fn without(value: Value, default: &Value) -> Value {
         Some(default) => Some((name, without(value, default))),
         None => Some((name, value)),
     });
-    Value::Object(differing.collect())
+    let mut fields = Map::new();
+    fields.extend(differing);
+    Value::Object(fields)
 }
 
 #[cfg(test)]

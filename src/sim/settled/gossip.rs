@@ -1,8 +1,10 @@
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use litemap::LiteMap;
+
+use crate::base::sort;
 use crate::base::time::Instant;
 use crate::dskit::kv::{KvMessage, MemberlistKv, Value};
 use crate::dskit::memberlist::formula::retransmit_limit;
@@ -138,8 +140,8 @@ fn rehearse(
             news.extend(heartbeats.take_while(is_young).map(|ago| News { ring, place, node, ago }));
         }
     }
-    news.sort_by_key(|news| Reverse(news.ago));
-    let mut last = BTreeMap::new();
+    sort::by_key(&mut news, |news| Reverse(news.ago));
+    let mut last = LiteMap::new_vec();
     let replaces = news.iter().enumerate().map(|(number, news)| last.insert((news.ring, news.place), number));
     let replaces = Vec::from_iter(replaces);
 

@@ -2,6 +2,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::base::prng::Prng;
+use crate::base::sort;
 use crate::base::time::Instant;
 use crate::dskit::kv::Key;
 use crate::dskit::lifecycle::Past;
@@ -65,7 +66,7 @@ impl KnownRing {
             };
             instances.push((identity.id.clone(), entry, writer));
         }
-        instances.sort_by(|(one, ..), (other, ..)| one.cmp(other));
+        sort::by(&mut instances, |(one, ..), (other, ..)| one.cmp(other));
         let writers = instances.iter().map(|(.., writer)| *writer).collect();
         let mut desc: Desc = instances.into_iter().map(|(id, entry, _)| (id, entry)).collect();
         if world.contested.contains_key(&Key(key)) {

@@ -5,6 +5,7 @@
 use std::collections::VecDeque;
 
 use crate::base::bits::Bits;
+use crate::base::sort;
 
 /// Something that happens to a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,7 +58,7 @@ impl Rehearsal {
         mut moments: Vec<(u64, usize, Moment)>,
         mut draw: impl FnMut(usize) -> Vec<usize>,
     ) {
-        moments.sort_unstable();
+        sort::by(&mut moments, Ord::cmp);
         for (now, node, moment) in moments {
             self.deliver(now);
             match moment {

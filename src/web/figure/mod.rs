@@ -33,6 +33,9 @@ pub use parts::stylesheet;
 /// A frame's share of the work: the rest of its 16 ms belongs to the browser.
 const WORK_MILLIS: f64 = 6.0;
 
+/// The same on the way to an instant or an event, where arriving matters more than smooth frames.
+const HURRY_MILLIS: f64 = 24.0;
+
 /// A figure in a page. It stops when it is dropped.
 pub struct Figure {
     inner: Rc<RefCell<Inner>>,
@@ -308,7 +311,8 @@ impl Inner {
     fn draw(&mut self, now: f64) {
         self.due = None;
         let real = self.last.replace(now).map_or(0.0, |last| now - last);
-        let end = browser::performance_now() + WORK_MILLIS;
+        let end =
+            browser::performance_now() + if self.running.is_busy() { HURRY_MILLIS } else { WORK_MILLIS };
         let real = Duration::from_secs_f64((real / 1000.0).clamp(0.0, 1.0));
         let jumps = self.running.jumps();
         let frame = self.running.frame(real, || browser::performance_now() < end);
