@@ -26,6 +26,7 @@ endif
 # The engine alone, and the engine with the page, for the browser.
 WASM := --locked --target wasm32-unknown-unknown --no-default-features
 WEB := $(WASM) --features web
+QUICK := RUSTC_WORKSPACE_WRAPPER='$(CURDIR)/.cargo/quick'
 SITE := target/debug/ringside-site
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # Folders are listed too: their times change when a file goes.
@@ -44,7 +45,7 @@ serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ o
 	@test -e .tools/trunk-$(TRUNK) || echo 'The first time, this compiles the page and the tools for it: $(FIRST_TIME) on 2 cores. Later it takes seconds.'
 	$(call beside,trunk quick-program wasm-bindgen site)
 	@cargo fetch --quiet --locked
-	env -u NO_COLOR trunk serve --offline --port $(PORT) --dist target/quick
+	env -u NO_COLOR $(QUICK) trunk serve --offline --port $(PORT) --dist target/quick
 
 page: dist/index.html.br $(SITE) ## Build the page to publish into dist/, optimised and compressed, and say what it weighs
 	@$(SITE) sizes dist
@@ -99,12 +100,8 @@ tool = @mkdir -p .tools/bin; if command -v micromamba >/dev/null && micromamba c
 PROGRAMS := --bin ringside-web --bin ringside-figure
 program: toolchain
 	cargo build $(WEB) --profile wasm-release $(PROGRAMS)
-quick-program: toolchain | target/wasm-quick target/wasm32-unknown-unknown/wasm-quick
-	cargo build $(WEB) --profile wasm-quick $(PROGRAMS)
-
-# Cargo gives each profile a folder of its own. With one folder for both, the page's dependencies are compiled once.
-target/wasm-quick target/wasm32-unknown-unknown/wasm-quick:
-	@mkdir -p $(@D)/wasm-release && ln -sfn wasm-release $@
+quick-program: toolchain
+	$(QUICK) cargo build $(WEB) --profile wasm-release $(PROGRAMS)
 
 site: $(SITE)
 
