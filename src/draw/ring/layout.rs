@@ -2,6 +2,7 @@
 
 use std::f64::consts::TAU;
 
+use super::NARROW;
 use super::area::Area;
 use super::view::RingView;
 use crate::draw::camera::Camera;
@@ -104,7 +105,7 @@ impl Layout {
         };
         let band = radius * if scale == Scale::Dots { 0.06 } else { 0.09 };
         let mut center = frame.middle();
-        if let Some(stream) = &view.stream {
+        if let Some(stream) = view.stream.as_ref().filter(|_| frame.width() >= NARROW) {
             // To the other side of where the stream arrives, so that there is room for its labels.
             let room = ((frame.width() - 2.0 * half) / 2.0).min(LEAN);
             center.x += if stream.key < 1 << 31 { -room } else { room };

@@ -133,6 +133,9 @@ pub(super) fn zones(
     space: &mut Space,
     scene: &mut Scene,
 ) -> Vec<(Area, u16)> {
+    /// Nearer to the middle, a name could be that of any zone.
+    const APART: f64 = 14.0;
+
     let mut named = Vec::new();
     for sector in &layout.sectors {
         let name = view.zones.get(sector.zone as usize).map_or("", |name| &**name);
@@ -145,8 +148,8 @@ pub(super) fn zones(
             let angle = middle + step * part;
             // A wide text needs more room where the ring is to its side.
             let away = 12.0 + reach * angle.sin().abs();
-            [away, away + 14.0, away + 30.0]
-                .map(|away| polar(layout.center, angle, (sector.inner - away).max(0.0)))
+            let distances = [away, away + 14.0, away + 30.0].map(|away| sector.inner - away).into_iter();
+            distances.filter(|far| *far >= APART).map(move |far| polar(layout.center, angle, far))
         });
         let is_written =
             Vec::from_iter(spots).into_iter().any(|at| write(&line, at, Anchor::Middle, space, scene));

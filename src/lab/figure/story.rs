@@ -2,6 +2,7 @@
 
 use super::Figure;
 use crate::lab::narration;
+use crate::lab::ring_view::Services;
 use crate::lab::verdicts::{push_word, query_word};
 use crate::loki::service::{Outlook, Service};
 
@@ -31,7 +32,7 @@ pub(super) fn verdicts(figure: &Figure) -> Vec<Verdict> {
     let taken = |outlook: &Outlook| outlook.ingesters.iter().filter(|(_, takes)| *takes).count();
     let (copies, all) = (taken(push), push.ingesters.len());
     let asked = query.ingesters.len();
-    vec![
+    let mut chips = vec![
         Verdict {
             service: push.service,
             text: match (push.service, &figure.view().stream) {
@@ -58,5 +59,24 @@ pub(super) fn verdicts(figure: &Figure) -> Vec<Verdict> {
                 }
             },
         },
-    ]
+    ];
+    // A chip that names no stream speaks of all requests.
+    if push.service == Service::Works
+        && query.service == Service::Works
+        && figure.services().any(Services::fails)
+    {
+        chips[0] = some_fail("pushes", "Pushes of this stream work, but those of others fail.".into());
+    }
+    for cut_off in figure.services().flat_map(|side| &side.cut_off) {
+        for ((chip, what), fails) in chips.iter_mut().zip(["pushes", "queries"]).zip(cut_off.fails()) {
+            if fails && chip.service != Service::Fails {
+                *chip = some_fail(what, format!("{}.", cut_off.words(figure.simulation())));
+            }
+        }
+    }
+    chips
+}
+
+fn some_fail(what: &str, why: String) -> Verdict {
+    Verdict { service: Service::Fails, text: format!("some {what} fail"), why }
 }

@@ -134,3 +134,9 @@ fn a_picture_of_any_size_is_painted_whole_or_cut() {
         }
     }
 }
+
+#[test]
+fn a_chip_does_not_say_that_pushes_work_while_some_fail() {
+    assert_eq!(words(&figure("scenario=one-way-cut t=20s")), ["pushes work", "queries work"]);
+    assert_eq!(words(&figure("scenario=one-way-cut t=1m")), ["some pushes fail", "queries work"]);
+}
