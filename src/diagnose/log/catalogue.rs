@@ -79,7 +79,7 @@ pub enum Role {
     Request,
     /// Does no harm before the next restart or change: token files, entries that stay, settings.
     Later,
-    /// Logged by a member that the others took for dead, so it was alive.
+    /// Logged by a member that was suspected or declared dead, so it was alive.
     Refutes,
     /// Names a member to which a connection is opened.
     Reconnects,
