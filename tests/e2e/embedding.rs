@@ -11,7 +11,7 @@ use axum::routing::get;
 use serde_json::{Value, json};
 
 use crate::page::{Page, Screen, artefacts};
-use crate::server::{Site, dist, listen};
+use crate::server::{Site, dist, first_release, listen};
 use crate::sharing::value;
 
 /// Asks the figure in the first frame of a page, and gives its answer and its error.
@@ -145,6 +145,39 @@ fn a_page_written_for_the_first_release_still_works() {
     });
     assert_eq!(told, expected);
     assert!(told["found"].as_str().is_some_and(|why| why.contains("sees loki-1 as UNHEALTHY")), "{told}");
+}
+
+#[test]
+fn the_first_release_and_this_build_run_side_by_side_and_agree() {
+    let site = Site::start();
+    // The script that loads first serves the elements of a page.
+    let html = format!(
+        "<!doctype html><title>x</title><script type=module src={}/ringside.js></script>
+        <script type=module src=RINGSIDE/ringside.js></script><iframe width=600 height=300></iframe>
+        <ringside-figure scenario=six-ingesters seed=5 t=1m play=click></ringside-figure>",
+        first_release()
+    );
+    let policy = "default-src * 'unsafe-inline' 'wasm-unsafe-eval'";
+    let page = Page::open(&page_of_others(&site, &html, policy), Screen::DESK);
+    let script = "const old = document.querySelector('ringside-figure');
+        return (async () => {
+            for (const pod of ['ingester-1', 'ingester-4']) await old.apply({ kill: { pod } });
+            await old.until('unhealthy:ingester-4');
+            const { at, state } = await old.snapshot();
+            document.querySelector('iframe').src = `${arguments[0]}embed.html?${state}&play=click`;
+            return { at, knowsGoals: old.constructor.observedAttributes.includes('goal') };
+        })()";
+    let old = page.eval(script, &[json!(site.address)]);
+    assert_eq!(old["knowsGoals"], false, "the element is not that of the first release");
+    let new = page.eval(ASK, &[json!({ "do": "snapshot" })]);
+    assert_eq!(new[0]["at"], old["at"], "{new}");
+    for question in ["state ingester-4", "state ingester-0", "pushes", "queries"] {
+        let old = page
+            .eval("return document.querySelector('ringside-figure').ask(arguments[0])", &[json!(question)]);
+        assert!(old.is_string(), "{question}");
+        assert_eq!(page.eval(ASK, &[json!({ "do": "ask", "with": question })])[0], old, "{question}");
+    }
+    page.assert_console_is_clean();
 }
 
 #[test]

@@ -94,6 +94,16 @@ pub(crate) fn static_host(path: &str) -> String {
     format!("{}{path}/", listen(router))
 }
 
+/// The figure of the first release, on a host that lets every page read it.
+pub(crate) fn first_release() -> String {
+    let for_all = middleware::map_response(async |mut response: Response| {
+        response.headers_mut().insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
+        response
+    });
+    let files = ServeDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/handbooks/released"));
+    listen(Router::new().fallback_service(files.precompressed_br()).layer(for_all))
+}
+
 /// Where the built page is.
 pub(crate) fn dist() -> PathBuf {
     std::env::var_os("RINGSIDE_DIST")
