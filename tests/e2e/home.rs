@@ -106,3 +106,12 @@ fn what_is_pasted_at_home_is_judged_and_a_password_goes_nowhere() {
     page.sees("#verdict-headline", "join");
     page.assert_console_is_clean();
 }
+
+#[test]
+fn the_first_press_of_the_button_checks_a_log_on_a_phone() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::PHONE);
+    page.fill("#home-paste", "level=error msg=\"failed to fast-join the memberlist cluster at startup\"");
+    page.click("#home-check");
+    page.sees("#verdict-headline", "join");
+}
