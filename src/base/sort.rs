@@ -1,10 +1,14 @@
-//! A stable sort for what is sorted seldom. The standard sort adds 4 kB to the page for each type and order; this one is
+//! A stable sort for what is seldom out of order, or seldom sorted. The standard sort adds 4 kB to the page for each type and order; this one is
 //! there once for all of them.
 
 use std::cmp::Ordering;
 
 /// As [`slice::sort_by`].
 pub(crate) fn by<T>(items: &mut [T], order: impl Fn(&T, &T) -> Ordering) {
+    // Labels mostly come sorted, and then cost no allocation.
+    if items.is_sorted_by(|one, next| order(one, next).is_le()) {
+        return;
+    }
     let places = sorted_places(items.len(), &|one, other| order(&items[one], &items[other]));
     arrange(places, &mut |one, other| items.swap(one, other));
 }

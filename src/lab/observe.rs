@@ -5,8 +5,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use litemap::LiteMap;
-
 use crate::base::time::WallTime;
 use crate::draw::snapshot::{Belief, Message, Node, ProcessState, Snapshot};
 use crate::dskit::kv::{Value, View};
@@ -316,22 +314,20 @@ fn newest(simulation: &Simulation) -> Desc {
         let pods = simulation.pods.iter().filter(|pod| !pod.foreign);
         pods.filter_map(|pod| Some((&pod.name, RingCopy::of(pod.process.as_deref()?)?)))
     };
-    let mut found = LiteMap::new_vec();
-    for (name, entry) in live().filter_map(|(name, copy)| Some((name, copy.entry(name)?))) {
-        found.insert(Arc::clone(name), entry);
-    }
+    let mut found: Desc =
+        live().filter_map(|(name, copy)| Some((Arc::clone(name), copy.entry(name)?))).collect();
     let pods = simulation.pods.iter().filter(|pod| !pod.foreign && pod.epoch > 0).map(|pod| &pod.name);
     let others = live().next().into_iter().flat_map(|(_, copy)| copy.ids());
     for id in pods.chain(others) {
-        if found.contains_key(id) {
+        if found.ingesters.contains_key(id) {
             continue;
         }
         let entries = live().filter_map(|(_, copy)| copy.entry(id));
         if let Some(entry) = entries.max_by_key(InstanceDesc::precedence) {
-            found.insert(Arc::clone(id), entry);
+            found.ingesters.insert(Arc::clone(id), entry);
         }
     }
-    found.into_iter().collect()
+    found
 }
 
 /// A process's copy of the ingesters' ring.

@@ -97,17 +97,18 @@ impl Network {
         let spread = |part: u64| low + ((u128::from(part) * u128::from(span)) >> 32) as u64;
         let word = draw.word(0);
         let word_back = draw.word(1);
-        let fixed = self.fixed_nanos(from, to);
-        let fixed_back = self.fixed_nanos(to, from);
+        let (link, link_back) = (self.link(from, to), self.link(to, from));
+        let fixed = self.fixed_nanos(from, to, link);
+        let fixed_back = self.fixed_nanos(to, from, link_back);
         let there = spread(word & 0xffff_ffff) + fixed;
         let back = spread(word >> 32) + fixed_back;
         let data = spread(word_back & 0xffff_ffff) + fixed;
         let mut connected = Duration::from_nanos(there + back);
         let mut sending = Duration::from_nanos(data);
         let mut doubled = None;
-        if self.loss > Ratio::ZERO || self.options.duplication > 0 || !self.links.is_empty() {
+        let (loss, loss_back) = (self.loss_of(link), self.loss_of(link_back));
+        if loss.max(loss_back) > Ratio::ZERO || self.options.duplication > 0 {
             let mut prng = Prng::stream(draw.word(2), "loss", 0);
-            let (loss, loss_back) = (self.loss_of(from, to), self.loss_of(to, from));
             connected += retries(&mut prng, CONNECT_RETRY, &[loss, loss_back]);
             sending += retries(&mut prng, SEND_RETRY, &[loss]);
             if prng.chance(self.options.duplication()) {
@@ -129,8 +130,8 @@ impl Network {
     }
 
     /// How much gets lost one way: what the link loses, or the whole network if that is more.
-    fn loss_of(&self, from: u32, to: u32) -> Ratio {
-        self.link(from, to).loss.map_or(self.loss, |loss| self.loss.max(loss))
+    fn loss_of(&self, link: Link) -> Ratio {
+        link.loss.map_or(self.loss, |loss| self.loss.max(loss))
     }
 
     fn link(&self, from: u32, to: u32) -> Link {
@@ -144,13 +145,10 @@ impl Network {
         };
     }
 
-    fn fixed_nanos(&self, from: u32, to: u32) -> u64 {
-        let mut nanos = 0;
+    fn fixed_nanos(&self, from: u32, to: u32, link: Link) -> u64 {
+        let mut nanos = link.delay.map_or(0, |delay| delay.as_nanos() as u64);
         if self.zone[from as usize] != self.zone[to as usize] {
             nanos += self.options.latency_between_zones.0.as_nanos() as u64;
-        }
-        if !self.links.is_empty() {
-            nanos += self.link(from, to).delay.map_or(0, |delay| delay.as_nanos() as u64);
         }
         nanos
     }

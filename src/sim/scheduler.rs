@@ -1,8 +1,6 @@
 use std::cmp::Reverse;
-use std::collections::BinaryHeap;
+use std::collections::{BTreeMap, BinaryHeap};
 use std::time::Duration;
-
-use litemap::LiteMap;
 
 use crate::base::time::Instant;
 
@@ -15,8 +13,8 @@ pub struct Scheduler<E> {
     /// All tickets up to the end of `slot`; empty only if nothing is planned.
     heap: BinaryHeap<Reverse<Ticket>>,
     slot: u64,
-    /// The tickets of later slots; the next one is last.
-    later: LiteMap<Reverse<u64>, Vec<Ticket>>,
+    /// The tickets of later slots.
+    later: BTreeMap<u64, Vec<Ticket>>,
     events: Vec<Option<E>>,
     free: Vec<u32>,
     next: u64,
@@ -45,7 +43,7 @@ impl<E> Scheduler<E> {
         Self {
             heap: BinaryHeap::new(),
             slot: 0,
-            later: LiteMap::new(),
+            later: BTreeMap::new(),
             events: Vec::new(),
             free: Vec::new(),
             next: FIRST,
@@ -86,7 +84,7 @@ impl<E> Scheduler<E> {
         if slot <= self.slot {
             self.heap.push(Reverse(ticket));
         } else {
-            self.later.entry(Reverse(slot)).or_default().push(ticket);
+            self.later.entry(slot).or_default().push(ticket);
             self.refill();
         }
     }
@@ -95,10 +93,9 @@ impl<E> Scheduler<E> {
     #[inline]
     fn refill(&mut self) {
         if self.heap.is_empty()
-            && let Some((&slot, _)) = self.later.last()
-            && let Some(tickets) = self.later.remove(&slot)
+            && let Some((slot, tickets)) = self.later.pop_first()
         {
-            self.slot = slot.0;
+            self.slot = slot;
             self.heap.extend(tickets.into_iter().map(Reverse));
         }
     }
@@ -137,10 +134,10 @@ impl<E> Scheduler<E> {
             stays
         };
         heap.retain(|Reverse((_, _, place))| stays(*place));
-        for (_, tickets) in later.iter_mut().rev() {
+        later.retain(|_, tickets| {
             tickets.retain(|(_, _, place)| stays(*place));
-        }
-        later.retain(|_, tickets| !tickets.is_empty());
+            !tickets.is_empty()
+        });
         self.refill();
         before - self.planned()
     }
@@ -149,7 +146,7 @@ impl<E> Scheduler<E> {
     /// its place in the order of planning.
     pub fn postpone(&mut self, waits: impl Fn(&E) -> bool, by: Duration) -> usize {
         let soon = std::mem::take(&mut self.heap).into_iter().map(|Reverse(ticket)| ticket);
-        let later = std::mem::take(&mut self.later).into_iter().flat_map(|(_, tickets)| tickets);
+        let later = std::mem::take(&mut self.later).into_values().flatten();
         self.slot = 0;
         let mut count = 0;
         for (at, order, place) in soon.chain(later) {
@@ -163,7 +160,7 @@ impl<E> Scheduler<E> {
     /// All planned events with their times, in no order.
     pub fn iter(&self) -> impl Iterator<Item = (Instant, &E)> {
         let soon = self.heap.iter().map(|Reverse(ticket)| ticket);
-        let all = soon.chain(self.later.values().rev().flatten());
+        let all = soon.chain(self.later.values().flatten());
         all.filter_map(|(at, _, place)| Some((*at, self.events[*place as usize].as_ref()?)))
     }
 }

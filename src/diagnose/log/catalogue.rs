@@ -93,8 +93,6 @@ pub enum Role {
     Overruled,
     /// Logged by the compactor that is chosen.
     TakesOver,
-    /// Lists the entries of the compactor's ring that keep it from choosing one.
-    NoCompactor,
     /// Begins the report of a panic.
     Panic,
     /// Says that the configuration is refused.

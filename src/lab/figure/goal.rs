@@ -4,8 +4,7 @@ use std::str::FromStr;
 
 use super::Figure;
 use super::question::{Question, QuestionError};
-use crate::base::text::plain_plural;
-use crate::base::text::read_number;
+use crate::base::text::{plain_plural, read_number};
 use crate::base::time::Instant;
 use crate::sim::Command;
 

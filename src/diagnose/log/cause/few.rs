@@ -1,5 +1,7 @@
 //! Fewer ingesters than the replication factor needs, although none was lost: the ring never had more.
 
+use std::collections::BTreeSet;
+
 use crate::base::text::{capital, short_list};
 use crate::diagnose::log::analysis::Analysis;
 use crate::diagnose::log::catalogue::{Effect, Role};
@@ -90,9 +92,11 @@ fn grown(analysis: &Analysis<'_>, process: u32, pod: &str, harm: &Harm) -> Optio
 /// The compactor's ring lists an instance that is gone, so no other instance may compact.
 fn no_compactor(analysis: &Analysis<'_>, harm: &Harm) -> Option<Cause> {
     let since = harm.since(Effect::NoCompaction)?;
-    let logs_it = |process: u32| analysis.lines_in(process, None, Role::NoCompactor).next().is_some();
+    let keys = analysis.groups.all.iter().map(|group| &group.key);
+    let keys = keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(Effect::NoCompaction));
+    let waiting = BTreeSet::from_iter(keys.map(|key| key.process));
     let listed =
-        analysis.signs.listed.iter().filter(|((by, _), listed)| !listed.by_ingesters && logs_it(*by));
+        analysis.signs.listed.iter().filter(|((by, _), listed)| !listed.by_ingesters && waiting.contains(by));
     let hosts = Vec::from_iter(listed.map(|((_, host), _)| host.as_str()));
     let first = hosts.first()?;
     let words: &Words<'_> = &[

@@ -170,6 +170,7 @@ fn own_losses(
     // The log of a pod may just have been saved earlier than the others'; in one stream its silence says more.
     let last = runs.iter().filter_map(|run| run.last).max();
     let goes_on = analysis.stream_end(name).zip(last).is_some_and(|(end, last)| end > last.plus(SILENCE));
+    let refutations = heard.map_or_else(Vec::new, |_| refutations(analysis, name).collect());
     for (place, run) in runs.iter().enumerate() {
         let next = runs.get(place + 1);
         let back = next.filter(|next| !next.failed).and_then(|next| next.up.or(next.joined));
@@ -180,7 +181,7 @@ fn own_losses(
         let starting = next.filter(|next| !next.failed && back.is_none()).and_then(|next| next.start);
         let Some(end) = run.last else { continue };
         // What the others noticed before the member refuted it says nothing of its end.
-        let refuted = refutations(analysis, name).filter_map(|group| group.last).filter(|at| *at <= end);
+        let refuted = refutations.iter().filter_map(|group| group.last).filter(|at| *at <= end);
         let since = refuted.map(|at| at.plus(1)).fold(end.plus(-2), Stamp::max);
         let noticed = heard.and_then(|heard| heard.after(since));
         // A process that was told to stop may log an error while it stops.
@@ -207,7 +208,7 @@ fn own_losses(
             losses.push(loss(How::Killed, Some(exact), None));
         }
         if let Some((since, until)) = heard.and_then(|heard| unheard(run, heard)) {
-            let refuted = refutations(analysis, name).filter_map(|group| group.first);
+            let refuted = refutations.iter().filter_map(|group| group.first);
             let refuted = refuted.filter(|at| *at > since && Some(*at) <= run.last).min();
             losses.push(loss(How::Unheard, Some(since), refuted.or(until)));
         }
