@@ -3,45 +3,93 @@
 pub(crate) struct Bits(Vec<u64>);
 
 impl Bits {
-    #[inline]
+    #[inline(always)]
     pub(crate) fn has(&self, number: usize) -> bool {
         self.word(number / 64) >> (number % 64) & 1 != 0
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn insert(&mut self, number: usize) {
         if number / 64 >= self.0.len() {
-            self.0.resize(number / 64 + 1, 0);
+            self.grow(number / 64 + 1);
         }
-        self.0[number / 64] |= 1 << (number % 64);
+        self.0.as_mut_slice()[number / 64] |= 1 << (number % 64);
     }
 
+    #[cold]
+    fn grow(&mut self, words: usize) {
+        self.0.resize(words, 0);
+    }
+
+    #[inline(always)]
     pub(crate) fn remove(&mut self, number: usize) {
-        if let Some(word) = self.0.get_mut(number / 64) {
-            *word &= !(1 << (number % 64));
+        if number / 64 < self.0.len() {
+            self.0.as_mut_slice()[number / 64] &= !(1 << (number % 64));
         }
     }
 
-    /// Writes those of `numbers` that it doesn't have to the front of `missing`, and returns how many they are.
-    #[inline]
-    pub(crate) fn missing(&self, numbers: &[u32], missing: &mut Vec<u32>) -> usize {
-        if missing.len() < numbers.len() {
-            missing.resize(numbers.len(), 0);
+    /// Returns those of `numbers` that it doesn't have, in their order. All of them are in `all`, which shows when the last one is
+    /// found: it looks from the end, where they mostly are. `room` is for the answer.
+    #[inline(always)]
+    pub(crate) fn missing<'a>(
+        &mut self,
+        numbers: &[u32],
+        all: &Self,
+        room: &'a mut Vec<u32>,
+    ) -> &'a mut [u32] {
+        if self.0.len() < all.0.len() {
+            self.grow(all.0.len());
         }
-        let (words, missing, mut count) = (self.0.as_slice(), missing.as_mut_slice(), 0);
+        let (ours, all) = (self.0.as_slice(), all.0.as_slice());
+        let (mut most, mut place) = (0, 0);
+        while place < all.len() && place < ours.len() {
+            most += (all[place] & !ours[place]).count_ones() as usize;
+            place += 1;
+        }
+        if room.len() < most {
+            room.resize(most, 0);
+        }
+        let missing = room.as_mut_slice().split_at_mut(most).0;
+        let (mut place, mut next) = (numbers.len(), most.wrapping_sub(1));
         // Without a branch on the answer, which no processor can guess.
-        for &number in numbers {
-            let word = if (number as usize / 64) < words.len() { words[number as usize / 64] } else { 0 };
-            missing[count] = number;
-            count += (!word >> (number % 64) & 1) as usize;
+        while place > 0 && next < missing.len() {
+            place -= 1;
+            let number = numbers[place];
+            missing[next] = number;
+            next = next.wrapping_sub(usize::from(ours[number as usize / 64] & 1 << (number % 64) == 0));
         }
-        count
+        missing.split_at_mut(next.wrapping_add(1)).1
+    }
+
+    /// Becomes equal to `other`, in the memory that it has.
+    #[inline(always)]
+    pub(crate) fn copy(&mut self, other: &Self) {
+        if self.0.len() != other.0.len() {
+            self.0.resize(other.0.len(), 0);
+        }
+        self.0.copy_from_slice(&other.0);
+    }
+
+    /// Adds what `others` have.
+    pub(crate) fn add(&mut self, others: &Self) {
+        if self.0.len() < others.0.len() {
+            self.grow(others.0.len());
+        }
+        self.0.iter_mut().zip(&others.0).for_each(|(word, other)| *word |= other);
+    }
+
+    /// Gives back the memory behind its highest number.
+    pub(crate) fn shrink(&mut self) {
+        while self.0.pop_if(|word| *word == 0).is_some() {}
+        if self.0.capacity() > 4 * self.0.len() + 32 {
+            self.0.shrink_to_fit();
+        }
     }
 
     /// The numbers from 64 times `place` on, as bits.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn word(&self, place: usize) -> u64 {
-        self.0.get(place).copied().unwrap_or_default()
+        if place < self.0.len() { self.0.as_slice()[place] } else { 0 }
     }
 
     /// How many words there are, see [`Self::word`].
@@ -49,16 +97,33 @@ impl Bits {
         self.0.len()
     }
 
+    /// Reads all of it, so that it is in the cache.
+    #[inline(always)]
+    pub(crate) fn fetch(&self) -> usize {
+        each_line(&self.0, |word| word as usize)
+    }
+
     /// Removes what `others` do not have.
     pub(crate) fn keep(&mut self, others: &Self) {
-        for (place, word) in self.0.iter_mut().enumerate() {
-            *word &= others.word(place);
-        }
+        self.0.truncate(others.0.len());
+        self.0.iter_mut().zip(&others.0).for_each(|(word, other)| *word &= other);
     }
 
     pub(crate) fn clear(&mut self) {
         self.0.fill(0);
     }
+}
+
+/// Reads an item in each line of the cache that the items take.
+#[inline(always)]
+pub(crate) fn each_line<T: Copy>(items: &[T], read: impl Fn(T) -> usize) -> usize {
+    let [.., last] = *items else { return 0 };
+    let (mut sum, mut place) = (read(last), 0);
+    while place < items.len() {
+        sum ^= read(items[place]);
+        place += 64 / size_of::<T>();
+    }
+    sum
 }
 
 #[cfg(test)]
@@ -78,5 +143,18 @@ mod tests {
         assert_eq!(Vec::from_iter((0..300).filter(|number| bits.has(*number))), [3]);
         bits.clear();
         assert!(!bits.has(3));
+    }
+
+    #[test]
+    fn missing_numbers_come_in_their_order_also_where_the_set_of_all_has_more() {
+        let of = |numbers: &[usize]| {
+            let mut bits = Bits::default();
+            numbers.iter().for_each(|number| bits.insert(*number));
+            bits
+        };
+        for all in [of(&[3, 5, 70, 200]), of(&[3, 4, 5, 70, 200, 900])] {
+            assert_eq!(of(&[5]).missing(&[200, 5, 3, 70], &all, &mut Vec::new()), [200, 3, 70]);
+            assert_eq!(all.clone().missing(&[200, 5, 3, 70], &all, &mut Vec::new()), [0; 0]);
+        }
     }
 }

@@ -10,6 +10,8 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng as _, SeedableRng as _};
 use xxhash_rust::xxh64::xxh64;
 
+use super::time::nanos_of;
+
 /// One stream of random numbers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Prng(Xoshiro256PlusPlus);
@@ -55,7 +57,12 @@ impl Prng {
     /// Takes the high half of the product, which is biased by less than `bound` in 2^64.
     #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
-        ((u128::from(self.next_u64()) * u128::from(bound)) >> 64) as u64
+        let word = self.next_u64();
+        // The same without 128 bits, which are slow in a browser.
+        if bound >> 32 == 0 {
+            return ((word >> 32) * bound + (((word & 0xffff_ffff) * bound) >> 32)) >> 32;
+        }
+        ((u128::from(word) * u128::from(bound)) >> 64) as u64
     }
 
     /// Uniform in `0..bound`, for indices.
@@ -67,7 +74,7 @@ impl Prng {
     /// Uniform in `low..high`, in nanoseconds; `low` if the range is empty.
     pub fn between(&mut self, low: Duration, high: Duration) -> Duration {
         let span = high.saturating_sub(low);
-        low + Duration::from_nanos(self.below(u64::try_from(span.as_nanos()).unwrap_or(u64::MAX)))
+        low + Duration::from_nanos(self.below(nanos_of(span)))
     }
 
     /// Whether an event with this probability happens. Always uses one word.

@@ -76,8 +76,13 @@ impl Instant {
     /// Goes back by `duration`, but not before the start.
     #[must_use]
     pub fn before(self, duration: Duration) -> Self {
-        let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
-        Self { nanos: self.nanos.saturating_sub(nanos) }
+        Self { nanos: self.nanos.saturating_sub(nanos_of(duration)) }
+    }
+
+    /// So many nanoseconds later, but never later than [`Self::NEVER`].
+    #[inline(always)]
+    pub(crate) const fn after(self, nanos: u64) -> Self {
+        Self { nanos: self.nanos.saturating_add(nanos) }
     }
 }
 
@@ -86,9 +91,19 @@ impl Add<Duration> for Instant {
 
     /// Never later than [`Instant::NEVER`].
     fn add(self, duration: Duration) -> Self {
-        let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
-        Self { nanos: self.nanos.saturating_add(nanos) }
+        self.after(nanos_of(duration))
     }
+}
+
+/// A duration in nanoseconds, or `u64::MAX` if it has more. It needs no 128 bits, which are slow in a browser.
+#[inline]
+pub(crate) const fn nanos_of(duration: Duration) -> u64 {
+    const SECOND: u64 = 1_000_000_000;
+
+    if duration.as_secs() > u64::MAX / SECOND {
+        return u64::MAX;
+    }
+    (duration.as_secs() * SECOND).saturating_add(duration.subsec_nanos() as u64)
 }
 
 /// An age as text, rounded up to tenths of a second, so that one just past its limit shows it.

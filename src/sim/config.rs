@@ -45,6 +45,7 @@ pub(super) fn ring_slots(modules: &[Running], options: &Options, pod: &Pod, worl
             slots[known].lifecycler = Some(lifecycler(kind, options, pod, world));
         }
     }
+    slots.shrink_to_fit();
     slots
 }
 

@@ -36,7 +36,7 @@ const COPY_BYTES: u128 = 24;
 /// What a message under way takes.
 const MESSAGE_BYTES: u128 = 256;
 /// How much of a packet is read in a microsecond: most of it is old news.
-const PACKET_BYTES: u64 = 8 << 10;
+const PACKET_BYTES: u64 = 64 << 10;
 
 /// One reason for work or memory: the setting that bears on it most, what it comes to, and how much that is.
 struct Part {
@@ -318,6 +318,7 @@ impl Simulation {
     }
 
     /// About how much work an event is.
+    #[inline]
     pub(super) fn work_of(&self, event: &Event) -> u64 {
         let options = &self.world.options;
         let pods = self.pods.len() as u64;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::base::logfmt::{Level, LogLine};
-use crate::base::time::Instant;
+use crate::base::time::{Instant, nanos_of};
 use crate::dskit::kv::MemberlistKv;
 use crate::dskit::memberlist::{self, Address, Delegate, Memberlist, Name, Note, Output, Packet, State};
 
@@ -11,7 +11,7 @@ use super::event::{Arrival, EventKind, StreamBack, StreamError, StreamIn};
 use super::joiner::{JoinContext, JoinOutput};
 use super::journal::JournalEvent;
 use super::modules::ServiceState;
-use super::network::Dial;
+use super::network::{Failure, Way};
 use super::news::{Carrier, Everything};
 use super::pod::Pod;
 use super::process::{Leaving, Process};
@@ -36,18 +36,18 @@ impl Process {
         act: impl FnOnce(&mut Memberlist, &mut MemberlistKv, &mut Vec<Output<MemberlistKv>>),
     ) -> bool {
         let Some(swim) = &mut self.swim else { return false };
-        let mut out = std::mem::take(&mut world.outbox.0);
+        let mut out = std::mem::take(&mut world.outbox.outputs);
         self.kv.set_members(swim.num_members());
         self.kv.store.set_contested(&world.contested);
         std::mem::swap(&mut self.kv.updates, &mut world.updates);
         act(swim, &mut self.kv, &mut out);
         std::mem::swap(&mut self.kv.updates, &mut world.updates);
         self.kv.end_round();
-        let left = self.carry_out_all(&mut out, world);
+        let left = !out.is_empty() && self.carry_out_all(&mut out, world);
         if self.kv.store.has_transitions() {
             self.note_transitions(world);
         }
-        world.outbox.0 = out;
+        world.outbox.outputs = out;
         left
     }
 
@@ -86,7 +86,18 @@ impl Process {
     }
 
     /// A packet has arrived.
-    pub(super) fn receive(&mut self, arrival: &Arrival, pod: &mut Pod, world: &mut World) {
+    pub(super) fn receive(&mut self, mut arrival: Box<Arrival>, pod: &mut Pod, world: &mut World) {
+        /// About as many packets are under way between 3,000 pods.
+        const MOST_ENVELOPES: usize = 100;
+
+        self.read(&arrival, pod, world);
+        if world.outbox.envelopes.len() < MOST_ENVELOPES && arrival.packet.rumours.is_empty() {
+            arrival.packet.batch = None;
+            world.outbox.envelopes.push(arrival);
+        }
+    }
+
+    fn read(&mut self, arrival: &Arrival, pod: &mut Pod, world: &mut World) {
         self.writers.counters.packets_received += 1;
         self.writers.counters.packets_received_bytes += u64::from(arrival.packet.bytes);
         if !self.accepts_label_of(arrival.sender, world) {
@@ -104,8 +115,10 @@ impl Process {
         }
     }
 
+    #[inline(always)]
     fn accepts_label_of(&self, sender: u32, world: &World) -> bool {
-        let (mine, theirs) = (&world.hosts[self.pod as usize].label, &world.hosts[sender as usize].label);
+        let hosts = world.hosts.as_slice();
+        let (mine, theirs) = (&hosts[self.pod as usize].label, &hosts[sender as usize].label);
         std::sync::Arc::ptr_eq(mine, theirs)
             || mine == theirs
             || world.options.memberlist.cluster_label_verification_disabled
@@ -118,18 +131,14 @@ impl Process {
         self.writers.counters.packets_sent_bytes += u64::from(packet.bytes);
         let kind = MessageKind::of(packet.head);
         let id = world.traffic.count(kind, packet.bytes);
-        let timeout = world.options.memberlist.packet_dial_timeout.0;
-        let (host, dial) = world.dial(self.pod, to, timeout);
-        if let Some(host) = host {
-            let arrives = match dial {
-                Dial::Open { delivered, .. } => Some(start + delivered),
-                Dial::Refused(_) | Dial::Silence => None,
-            };
+        let timeout = nanos_of(world.options.memberlist.packet_dial_timeout.0);
+        let (host, result) = world.dial(self.pod, to, timeout);
+        if let Some(host) = host.filter(|_| world.watch_packets || world.followed.is_some()) {
             let followed = world.carries_followed(Carrier::Packet(packet.batch.as_ref()));
             world.note_sent(self.pod, || JournalEvent::Packet {
                 id,
                 to: host,
-                arrives,
+                arrives: result.ok().map(|way| start.after(way.delivered)),
                 kind,
                 messages: (packet.rumours.len()
                     + packet.batch.as_ref().map_or(0, |batch| MemberlistKv::batch_size(batch).1))
@@ -138,25 +147,31 @@ impl Process {
                 followed,
             });
         }
-        match (host, dial) {
-            (Some(host), Dial::Open { connected, delivered, doubled }) => {
-                self.writers.occupy(writer, start + connected);
-                let epoch = world.hosts[host as usize].epoch;
-                let from = self.address().unwrap_or(to);
-                let arrival = Box::new(Arrival { id, sender: self.pod, from, packet });
+        match (host, result) {
+            (Some(host), Ok(Way { connected, delivered, doubled })) => {
+                self.writers.occupy(writer, start.after(connected));
+                let epoch = world.hosts.as_slice()[host as usize].epoch;
+                let (sender, from) = (self.pod, self.address().unwrap_or(to));
+                let arrival = match world.outbox.envelopes.pop() {
+                    Some(mut envelope) => {
+                        *envelope = Arrival { id, sender, from, packet };
+                        envelope
+                    }
+                    None => Box::new(Arrival { id, sender, from, packet }),
+                };
                 if let Some(doubled) = doubled {
-                    world.plan(start + doubled, host, epoch, EventKind::Packet(arrival.clone()));
+                    world.plan(start.after(doubled), host, epoch, EventKind::Packet(arrival.clone()));
                 }
-                world.plan(start + delivered, host, epoch, EventKind::Packet(arrival));
+                world.plan(start.after(delivered), host, epoch, EventKind::Packet(arrival));
             }
-            (_, Dial::Refused(after)) => {
+            (_, Err(Failure::Refused(after))) => {
                 // Neither memberlist nor the log notices that.
-                self.writers.occupy(writer, start + after);
+                self.writers.occupy(writer, start.after(after));
                 self.writers.counters.packets_sent_errors += 1;
             }
             _ => {
-                self.writers.occupy(writer, start + timeout);
-                world.plan(start + timeout, self.pod, self.epoch, EventKind::WriteFailed { to });
+                self.writers.occupy(writer, start.after(timeout));
+                world.plan(start.after(timeout), self.pod, self.epoch, EventKind::WriteFailed { to });
             }
         }
     }
@@ -177,13 +192,13 @@ impl Process {
         self.exchanges.next += 1;
         self.exchanges.open.push(Exchange { id, to, name });
         self.writers.counters.outgoing_streams += 1;
-        let timeout = world.options.memberlist.stream_timeout.0;
+        let timeout = nanos_of(world.options.memberlist.stream_timeout.0);
         let half = Half { answer: false, join: name.is_none() };
         let (after, error) = match world.dial(self.pod, to, timeout) {
-            (Some(host), Dial::Open { connected, delivered, .. }) => {
+            (Some(host), Ok(Way { connected, delivered, .. })) => {
                 let Some(swim) = &mut self.swim else { return };
                 let state = swim.local_push_pull(&mut self.kv, half.join);
-                let arrives = world.now + delivered;
+                let arrives = world.now.after(delivered);
                 let number = self.count_half(host, half, Some(&state), Some(arrives), world);
                 let opened =
                     StreamIn { id: number, sender: self.pod, epoch: self.epoch, exchange: id, state };
@@ -191,18 +206,18 @@ impl Process {
                 world.plan(arrives, host, epoch, EventKind::StreamIn(Box::new(opened)));
                 (connected + timeout, StreamError::ReadTimeout)
             }
-            (host, dial) => {
+            (host, result) => {
                 if let Some(host) = host {
                     self.count_half(host, half, None, None, world);
                 }
-                match dial {
-                    Dial::Refused(after) => (after, StreamError::Refused),
+                match result {
+                    Err(Failure::Refused(after)) => (after, StreamError::Refused),
                     _ => (timeout, StreamError::DialTimeout),
                 }
             }
         };
         let what = EventKind::StreamFailed { exchange: id, error };
-        world.plan(world.now + after, self.pod, self.epoch, what);
+        world.plan(world.now.after(after), self.pod, self.epoch, what);
     }
 
     /// Counts one half of a full exchange, sent or failed, and returns its number.

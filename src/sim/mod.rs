@@ -10,8 +10,10 @@
 //! ```
 
 mod addresses;
+mod ahead;
 mod central;
 mod checker;
+mod claims;
 mod command;
 mod compactor;
 mod config;

@@ -4,10 +4,12 @@
 //! trip. TCP hides packet loss: a lost segment is sent again after a second while connecting, and after at least 200
 //! ms while sending.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use litemap::LiteMap;
+
 use crate::base::prng::{Prng, Ratio};
+use crate::base::time::nanos_of;
 
 use super::NetworkOptions;
 
@@ -15,15 +17,16 @@ use super::NetworkOptions;
 #[derive(Debug, Clone)]
 pub struct Network {
     options: NetworkOptions,
+    latency: Latency,
     seed: u64,
     /// Draws made so far by each host, so that a draw depends on its sender's history alone.
     drawn: Vec<u64>,
     zone: Vec<u16>,
     part: Vec<u16>,
     partitioned: bool,
-    /// The links that have trouble one way, by their hosts.
-    links: BTreeMap<(u32, u32), Link>,
-    blocked_ports: BTreeSet<u32>,
+    /// The links that have trouble one way, by the host where they begin and the one where they end.
+    links: LiteMap<u32, LiteMap<u32, Link>>,
+    blocked_ports: LiteMap<u32, ()>,
     loss: Ratio,
 }
 
@@ -53,6 +56,39 @@ pub enum Dial {
     Silence,
 }
 
+/// [`Dial::Open`] in nanoseconds.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Way {
+    pub(super) connected: u64,
+    pub(super) delivered: u64,
+    pub(super) doubled: Option<u64>,
+}
+
+/// Why no connection opens.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Failure {
+    /// After so many nanoseconds.
+    Refused(u64),
+    Silence,
+}
+
+/// How long one way takes, in nanoseconds.
+#[derive(Debug, Clone, Copy)]
+struct Latency {
+    least: u64,
+    /// How many different times there are.
+    span: u64,
+    between_zones: u64,
+}
+
+impl Latency {
+    fn of(options: &NetworkOptions) -> Self {
+        let (least, most) = (nanos_of(options.latency_min.0), nanos_of(options.latency_max.0));
+        let between_zones = nanos_of(options.latency_between_zones.0);
+        Self { least, span: most.saturating_sub(least).saturating_add(1), between_zones }
+    }
+}
+
 const CONNECT_RETRY: Duration = Duration::from_secs(1);
 const SEND_RETRY: Duration = Duration::from_millis(200);
 const TRIES: u32 = 6;
@@ -62,13 +98,14 @@ impl Network {
     pub fn new(options: &NetworkOptions, seed: u64) -> Self {
         Self {
             options: options.clone(),
+            latency: Latency::of(options),
             seed,
             drawn: Vec::new(),
             zone: Vec::new(),
             part: Vec::new(),
             partitioned: false,
-            links: BTreeMap::new(),
-            blocked_ports: BTreeSet::new(),
+            links: LiteMap::new_vec(),
+            blocked_ports: LiteMap::new_vec(),
             loss: options.loss(),
         }
     }
@@ -82,51 +119,60 @@ impl Network {
 
     /// A host opens a connection to another's port and sends. All random numbers are drawn first, so that cutting a
     /// link does not change later ones.
-    #[inline]
     pub fn dial(&mut self, from: u32, to: u32, memberlist_port: bool, timeout: Duration) -> Dial {
-        let serial = self.drawn[from as usize];
-        self.drawn[from as usize] += 1;
-        let draw = Draw { seed: self.seed, from, to, serial };
-        let trouble = self.is_troubled();
-        if trouble && self.is_silent(from, to, memberlist_port) {
-            return Dial::Silence;
-        }
-        let (low, high) =
-            (self.options.latency_min.0.as_nanos() as u64, self.options.latency_max.0.as_nanos() as u64);
-        let span = high - low + 1;
-        let spread = |part: u64| low + ((u128::from(part) * u128::from(span)) >> 32) as u64;
+        self.open(from, to, memberlist_port, nanos_of(timeout)).map_or(Dial::Silence, |way| Dial::Open {
+            connected: Duration::from_nanos(way.connected),
+            delivered: Duration::from_nanos(way.delivered),
+            doubled: way.doubled.map(Duration::from_nanos),
+        })
+    }
+
+    /// The same in nanoseconds, for every packet; `None` is silence.
+    #[inline]
+    pub(super) fn open(&mut self, from: u32, to: u32, memberlist_port: bool, timeout: u64) -> Option<Way> {
+        let drawn = &mut self.drawn.as_mut_slice()[from as usize];
+        let draw = Draw { seed: self.seed, from, to, serial: *drawn };
+        *drawn += 1;
+        let zones = self.zone.as_slice();
+        let Latency { least, span, between_zones } = self.latency;
+        let fixed = least + if zones[from as usize] == zones[to as usize] { 0 } else { between_zones };
+        let spread = |part: u64| fixed + part * (span >> 32) + ((part * (span & 0xffff_ffff)) >> 32);
         let word = draw.word(0);
-        let word_back = draw.word(1);
-        let (link, link_back) = (self.link(from, to), self.link(to, from));
-        let fixed = self.fixed_nanos(from, to, link);
-        let fixed_back = self.fixed_nanos(to, from, link_back);
-        let there = spread(word & 0xffff_ffff) + fixed;
-        let back = spread(word >> 32) + fixed_back;
-        let data = spread(word_back & 0xffff_ffff) + fixed;
-        let mut connected = Duration::from_nanos(there + back);
-        let mut sending = Duration::from_nanos(data);
+        let connected = spread(word & 0xffff_ffff) + spread(word >> 32);
+        let delivered = connected + spread(draw.word(1) & 0xffff_ffff);
+        let mut way = Way { connected, delivered, doubled: None };
+        if self.is_troubled() || self.loss.millionths() > 0 || self.options.duplication > 0 {
+            way = self.with_trouble(way, draw, memberlist_port)?;
+        }
+        (way.connected <= timeout).then_some(way)
+    }
+
+    /// What faults make of a connection.
+    #[inline(never)]
+    fn with_trouble(&self, way: Way, draw: Draw, memberlist_port: bool) -> Option<Way> {
+        if self.is_silent(draw.from, draw.to, memberlist_port) {
+            return None;
+        }
+        let (link, link_back) = (self.link(draw.from, draw.to), self.link(draw.to, draw.from));
+        let delay = |link: Link| link.delay.map_or(0, nanos_of);
+        let mut connected = way.connected + delay(link) + delay(link_back);
+        let mut sending = way.delivered - way.connected + delay(link);
         let mut doubled = None;
         let (loss, loss_back) = (self.loss_of(link), self.loss_of(link_back));
         if loss.max(loss_back) > Ratio::ZERO || self.options.duplication > 0 {
             let mut prng = Prng::stream(draw.word(2), "loss", 0);
-            connected += retries(&mut prng, CONNECT_RETRY, &[loss, loss_back]);
-            sending += retries(&mut prng, SEND_RETRY, &[loss]);
+            connected += nanos_of(retries(&mut prng, CONNECT_RETRY, &[loss, loss_back]));
+            sending += nanos_of(retries(&mut prng, SEND_RETRY, &[loss]));
             if prng.chance(self.options.duplication()) {
                 doubled = Some(connected + sending + sending);
             }
         }
-        if connected > timeout {
-            return Dial::Silence;
-        }
-        Dial::Open { connected, delivered: connected + sending, doubled }
+        Some(Way { connected, delivered: connected + sending, doubled })
     }
 
     /// The time for one way over an open connection; `None` if nothing gets through.
     pub fn pass(&mut self, from: u32, to: u32) -> Option<Duration> {
-        match self.dial(from, to, false, Duration::MAX) {
-            Dial::Open { connected, delivered, .. } => Some(delivered - connected),
-            Dial::Refused(_) | Dial::Silence => None,
-        }
+        self.open(from, to, false, u64::MAX).map(|way| Duration::from_nanos(way.delivered - way.connected))
     }
 
     /// How much gets lost one way: what the link loses, or the whole network if that is more.
@@ -135,24 +181,26 @@ impl Network {
     }
 
     fn link(&self, from: u32, to: u32) -> Link {
-        self.links.get(&(from, to)).copied().unwrap_or_default()
+        self.links.get(&from).and_then(|links| links.get(&to)).copied().unwrap_or_default()
     }
 
     fn set_link(&mut self, from: u32, to: u32, link: Link) {
-        match link == Link::default() {
-            true => self.links.remove(&(from, to)),
-            false => self.links.insert((from, to), link),
+        let links = self.links.entry(from).or_insert_with(LiteMap::new_vec);
+        if link == Link::default() {
+            links.remove(&to)
+        } else {
+            links.insert(to, link)
         };
-    }
-
-    fn fixed_nanos(&self, from: u32, to: u32, link: Link) -> u64 {
-        let mut nanos = link.delay.map_or(0, |delay| delay.as_nanos() as u64);
-        if self.zone[from as usize] != self.zone[to as usize] {
-            nanos += self.options.latency_between_zones.0.as_nanos() as u64;
+        if links.is_empty() {
+            self.links.remove(&from);
         }
-        nanos
     }
 
+    fn troubled_links(&self) -> impl Iterator<Item = (u32, u32, &Link)> {
+        self.links.iter().flat_map(|(from, links)| links.iter().map(|(to, link)| (*from, *to, link)))
+    }
+
+    #[inline(always)]
     fn is_troubled(&self) -> bool {
         self.partitioned || !self.links.is_empty() || !self.blocked_ports.is_empty()
     }
@@ -162,7 +210,7 @@ impl Network {
         // Both ways are needed: an answer that does not come back is no answer.
         !self.reaches(from, to)
             || !self.reaches(to, from)
-            || memberlist_port && from != to && self.blocked_ports.contains(&to)
+            || memberlist_port && from != to && self.blocked_ports.contains_key(&to)
     }
 
     /// Whether segments from one host reach the other.
@@ -200,13 +248,13 @@ impl Network {
 
     /// Removes cut, delay and loss one way. Partitions stay.
     pub fn mend(&mut self, from: u32, to: u32) {
-        self.links.remove(&(from, to));
+        self.set_link(from, to, Link::default());
     }
 
     /// Blocks or opens a host's memberlist port.
     pub fn block_port(&mut self, host: u32, blocked: bool) {
         if blocked {
-            self.blocked_ports.insert(host);
+            self.blocked_ports.insert(host, ());
         } else {
             self.blocked_ports.remove(&host);
         }
@@ -215,6 +263,7 @@ impl Network {
     /// Other latencies and other duplication from now on. Loss has [`Self::set_loss`].
     pub fn set_options(&mut self, options: &NetworkOptions) {
         self.options = options.clone();
+        self.latency = Latency::of(options);
     }
 
     /// Sets the share of lost segments.
@@ -248,22 +297,22 @@ impl Network {
 
     /// The one-way cuts, by host.
     pub fn cuts(&self) -> impl Iterator<Item = (u32, u32)> {
-        self.links.iter().filter(|(_, link)| link.is_cut).map(|(hosts, _)| *hosts)
+        self.troubled_links().filter_map(|(from, to, link)| link.is_cut.then_some((from, to)))
     }
 
     /// What takes longer one way, and by how much, by host.
     pub fn clogs(&self) -> impl Iterator<Item = (u32, u32, Duration)> {
-        self.links.iter().filter_map(|((from, to), link)| Some((*from, *to, link.delay?)))
+        self.troubled_links().filter_map(|(from, to, link)| Some((from, to, link.delay?)))
     }
 
     /// What loses segments one way, and how many of them, by host.
     pub fn losses(&self) -> impl Iterator<Item = (u32, u32, Ratio)> {
-        self.links.iter().filter_map(|((from, to), link)| Some((*from, *to, link.loss?)))
+        self.troubled_links().filter_map(|(from, to, link)| Some((from, to, link.loss?)))
     }
 
     /// The hosts whose memberlist port is blocked, by number.
     pub fn blocked_ports(&self) -> impl Iterator<Item = u32> {
-        self.blocked_ports.iter().copied()
+        self.blocked_ports.keys().copied()
     }
 }
 
@@ -293,7 +342,7 @@ struct Draw {
 }
 
 impl Draw {
-    #[inline]
+    #[inline(always)]
     fn word(self, index: u64) -> u64 {
         // SplitMix64's finisher over the name of the draw.
         let mut z = self.seed

@@ -1,7 +1,7 @@
 //! How the heartbeat that is followed spreads: who has heard it from whom.
 
 use crate::base::time::Instant;
-use crate::dskit::kv::{Batch, MemberlistKv};
+use crate::dskit::kv::{Batch, MemberlistKv, Updates};
 use crate::dskit::memberlist::{Delegate, PushPull};
 
 use super::journal::Heartbeat;
@@ -29,10 +29,10 @@ pub(super) type Everything = PushPull<<MemberlistKv as Delegate>::State>;
 
 impl Carrier<'_> {
     /// Whether it has this heartbeat or a later one.
-    pub(super) fn has(self, heartbeat: &Heartbeat) -> bool {
+    pub(super) fn has(self, heartbeat: &Heartbeat, updates: &Updates) -> bool {
         match self {
             Self::Packet(batch) => {
-                batch.is_some_and(|batch| batch.about(&heartbeat.id).any(|one| heartbeat.is_in(one)))
+                batch.is_some_and(|batch| batch.about(&heartbeat.id, updates).any(|one| heartbeat.is_in(one)))
             }
             Self::Exchange(half) => {
                 half.user_state.iter().flat_map(|all| all.iter()).any(|one| heartbeat.is_in(one))

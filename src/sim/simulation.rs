@@ -7,6 +7,7 @@ use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::{Lifecycler, RingKind};
 
+use super::ahead;
 use super::config::enabled_rings;
 use super::event::{Event, EventKind, WORLD};
 use super::journal::JournalEvent;
@@ -327,10 +328,18 @@ impl Simulation {
 
     /// Runs exactly one event. Returns its pod, or [`u32::MAX`] if it concerns none; `None` if nothing is planned.
     pub fn step(&mut self) -> Option<u32> {
+        self.step_until(Instant::NEVER)
+    }
+
+    /// The same, unless the event comes after `until`.
+    fn step_until(&mut self, until: Instant) -> Option<u32> {
         if self.world.updates.is_full() {
             self.forget_updates();
         }
-        let planned = self.world.scheduler.pop()?;
+        if self.steps.is_multiple_of(ahead::EVENTS) {
+            ahead::fetch(&self.pods, &self.world.scheduler);
+        }
+        let planned = self.world.scheduler.pop_until(until)?;
         self.world.now = planned.at;
         self.steps += 1;
         self.work += self.work_of(&planned.event);
@@ -345,11 +354,10 @@ impl Simulation {
     pub fn advance(&mut self, until: Instant, budget: u64) -> Advance {
         let enough = self.work.saturating_add(budget);
         while self.work < enough {
-            if self.world.scheduler.next_at().is_none_or(|at| at > until) {
+            if self.step_until(until).is_none() {
                 self.world.now = self.world.now.max(until);
                 return Advance::Reached;
             }
-            self.step();
         }
         Advance::OutOfBudget
     }
@@ -359,6 +367,7 @@ impl Simulation {
         while self.advance(until, u64::MAX) == Advance::OutOfBudget {}
     }
 
+    #[inline(always)]
     fn handle(&mut self, event: Event) {
         let Event { pod: index, epoch, what } = event;
         if index == WORLD {
@@ -390,6 +399,7 @@ impl Simulation {
         }
     }
 
+    #[inline(never)]
     fn handle_world(&mut self, what: EventKind) {
         let options = Arc::clone(&self.world.options);
         match what {
@@ -469,6 +479,7 @@ fn per_second(rate: u32) -> Duration {
 }
 
 /// Gives an event to the pod's process, and sees whether the process has ended by it.
+#[inline]
 pub(super) fn deliver(pod: &mut Pod, what: EventKind, world: &mut World) {
     let Some(mut process) = pod.process.take() else { return };
     process.handle(what, pod, world);
@@ -482,7 +493,7 @@ pub(super) fn deliver(pod: &mut Pod, what: EventKind, world: &mut World) {
 impl super::process::Process {
     fn handle(&mut self, what: EventKind, pod: &mut Pod, world: &mut World) {
         match what {
-            EventKind::Packet(arrival) => self.receive(&arrival, pod, world),
+            EventKind::Packet(arrival) => self.receive(arrival, pod, world),
             EventKind::Swim(timer) => self.swim_timer(timer, pod, world),
             EventKind::Begin => self.begin(pod, world),
             EventKind::Terminate => self.terminate(pod, world),

@@ -5,6 +5,8 @@ use crate::dskit::memberlist::{Head, PushPull};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Traffic {
     sent: [Sent; MessageKind::ALL.len()],
+    /// Of all kinds.
+    messages: u64,
 }
 
 /// How much was sent.
@@ -47,7 +49,8 @@ impl Traffic {
     /// Counts one more, and returns its number, from 0.
     #[inline]
     pub(super) fn count(&mut self, kind: MessageKind, bytes: u32) -> u64 {
-        let number = self.messages();
+        let number = self.messages;
+        self.messages += 1;
         let sent = &mut self.sent[kind as usize];
         sent.messages += 1;
         sent.bytes += u64::from(bytes);
@@ -57,7 +60,7 @@ impl Traffic {
     /// How many messages were sent: the number that the next one gets.
     #[inline]
     pub fn messages(&self) -> u64 {
-        self.sent.iter().map(|sent| sent.messages).sum()
+        self.messages
     }
 }
 

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use crate::base::time::Instant;
+use crate::base::time::{Instant, nanos_of};
 use crate::dskit::memberlist::{Address, Name};
 
 /// The few writers that all packets of a process go through.
@@ -10,7 +10,8 @@ use crate::dskit::memberlist::{Address, Name};
 #[derive(Debug, Clone)]
 pub struct Writers {
     free_at: Vec<Instant>,
-    patience: Duration,
+    /// In nanoseconds.
+    patience: u64,
     /// Counters for the process's metrics.
     pub counters: TransportCounters,
 }
@@ -51,19 +52,31 @@ pub(super) struct Exchange {
 impl Writers {
     /// `count` idle writers; a packet waits at most `patience` for one.
     pub fn new(count: usize, patience: Duration) -> Self {
+        let patience = nanos_of(patience);
         Self { free_at: vec![Instant::START; count.max(1)], patience, counters: TransportCounters::default() }
     }
 
     /// When a writer can take a packet that is ready at `now`; `None` drops the packet.
     #[inline]
     pub fn acquire(&mut self, now: Instant) -> Option<(usize, Instant)> {
-        let (writer, free_at) =
-            (0..self.free_at.len()).map(|writer| (writer, self.free_at[writer])).min_by_key(|(_, at)| *at)?;
-        if free_at.since(now) > self.patience {
+        let (writer, free_at) = self.first_free();
+        if free_at > now.after(self.patience) {
             self.counters.packets_dropped += 1;
             return None;
         }
         Some((writer, free_at.max(now)))
+    }
+
+    #[inline(always)]
+    fn first_free(&self) -> (usize, Instant) {
+        let all = self.free_at.as_slice();
+        let (mut first, mut at, mut writer) = (0, u64::MAX, 0);
+        while writer < all.len() {
+            let other = all[writer].nanos();
+            (first, at) = (if other < at { writer } else { first }, at.min(other));
+            writer += 1;
+        }
+        (first, Instant::from_nanos(at))
     }
 
     /// Says until when a writer is busy.
@@ -72,10 +85,21 @@ impl Writers {
         self.free_at[writer] = until;
     }
 
+    /// Reads what it needs for an event, see [`super::ahead`].
+    #[inline(always)]
+    pub(super) fn fetch(&self, depth: u8, sends: bool) -> usize {
+        match (depth, self.free_at.as_slice()) {
+            (0, all) => {
+                all.len() ^ (self.counters.packets_sent ^ self.counters.packets_received_bytes) as usize
+            }
+            (1, [first, .., last]) if sends => (first.nanos() ^ last.nanos()) as usize,
+            _ => 0,
+        }
+    }
+
     /// Until when a sender has to wait for a writer: until one is free, or until it gives up.
     pub fn blocked_until(&self, now: Instant) -> Instant {
-        let free_at = self.free_at.iter().min().copied().unwrap_or(now);
-        free_at.min(now + self.patience).max(now)
+        self.first_free().1.min(now.after(self.patience)).max(now)
     }
 }
 

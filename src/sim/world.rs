@@ -1,6 +1,4 @@
-use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use crate::base::logfmt::LogLine;
 use crate::base::time::{Instant, WallTime};
@@ -9,10 +7,12 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::{Address, Config, Name, Output};
 
 use super::addresses::Addresses;
-use super::event::{Event, EventKind};
+use super::claims::Claims;
+use super::event::{Arrival, Event, EventKind};
 use super::journal::{Heartbeat, JournalEvent};
+use super::network::{Failure, Way};
 use super::news::Carrier;
-use super::{Central, Dial, Dns, Journal, Ledger, Network, News, Options, Scheduler, StoreKind, Traffic};
+use super::{Central, Dns, Journal, Ledger, Network, News, Options, Scheduler, StoreKind, Traffic};
 
 /// What all pods share: time, order, randomness, network and accounting.
 #[derive(Debug, Clone)]
@@ -48,12 +48,10 @@ pub struct World {
     pub zones: Vec<Arc<str>>,
     /// The rings that are kept, in the order of their keys.
     pub rings: Arc<[RingKind]>,
-    /// A reusable buffer for the outputs of memberlist.
     pub(super) outbox: Outbox,
     /// Tokens that two instances claim.
     pub contested: Contested,
-    /// The first owner of each token, in all rings.
-    claims: Arc<BTreeMap<(Key, u32), Arc<str>>>,
+    claims: Arc<Claims>,
     /// The different configurations of memberlist.
     configs: Vec<Arc<Config>>,
     by_ip: Addresses,
@@ -62,9 +60,15 @@ pub struct World {
     fingerprint: u64,
 }
 
-/// An empty list that keeps its room; a copy of the world starts with a new one.
+/// Memory that every packet uses for a moment; a copy of the world starts without it.
 #[derive(Default)]
-pub(super) struct Outbox(pub(super) Vec<Output<MemberlistKv>>);
+pub(super) struct Outbox {
+    /// Empty, for the outputs of memberlist.
+    pub(super) outputs: Vec<Output<MemberlistKv>>,
+    /// Of packets that have arrived.
+    #[expect(clippy::vec_box, reason = "the boxes are what is used again")]
+    pub(super) envelopes: Vec<Box<Arrival>>,
+}
 
 impl Clone for Outbox {
     fn clone(&self) -> Self {
@@ -121,7 +125,7 @@ impl World {
     /// Whether what is sent has the heartbeat that is followed.
     pub(super) fn carries_followed(&mut self, carrier: Carrier<'_>) -> bool {
         let Some(heartbeat) = &mut self.followed else { return false };
-        let carries = carrier.has(heartbeat);
+        let carries = carrier.has(heartbeat, &self.updates);
         if carries {
             heartbeat.sent.get_or_insert(self.now);
         }
@@ -208,19 +212,25 @@ impl World {
         machine.gossips && machine.listens.unwrap_or(machine.ip) == address.ip
     }
 
-    /// A pod dials memberlist at an address. Returns the machine there, and the result.
-    #[inline]
-    pub(super) fn dial(&mut self, from: u32, to: Address, timeout: Duration) -> (Option<u32>, Dial) {
+    /// A pod dials memberlist at an address, for at most so many nanoseconds. Returns the machine there, and the result.
+    #[inline(always)]
+    pub(super) fn dial(
+        &mut self,
+        from: u32,
+        to: Address,
+        timeout: u64,
+    ) -> (Option<u32>, Result<Way, Failure>) {
         let Some(host) = self.host_at(to) else {
             // No machine has this address. Loopback refuses the connection; a network gives no answer.
-            return (None, if to.ip >> 24 == 127 { Dial::Refused(Duration::ZERO) } else { Dial::Silence });
+            return (None, Err(if to.ip >> 24 == 127 { Failure::Refused(0) } else { Failure::Silence }));
         };
-        let dial = match self.network.dial(from, host, true, timeout) {
-            _ if self.hosts[host as usize].dark => Dial::Silence,
-            Dial::Open { connected, .. } if !self.listens_at(host, to) => Dial::Refused(connected),
-            dial => dial,
+        let result = match self.network.open(from, host, true, timeout) {
+            Some(_) if self.hosts.as_slice()[host as usize].dark => Err(Failure::Silence),
+            Some(way) if self.listens_at(host, to) => Ok(way),
+            Some(way) => Err(Failure::Refused(way.connected)),
+            None => Err(Failure::Silence),
         };
-        (Some(host), dial)
+        (Some(host), result)
     }
 
     /// The machine at an address.
@@ -300,13 +310,10 @@ impl World {
 
     /// Records the tokens of an instance that its ring has not seen yet.
     pub(super) fn claim(&mut self, key: Key, id: &Arc<str>, tokens: &[u32]) {
-        let claims = Arc::make_mut(&mut self.claims);
-        for token in tokens {
-            if claims.entry((key, *token)).or_insert_with(|| Arc::clone(id)) != id {
-                let tokens = Arc::make_mut(&mut self.contested).entry(key).or_default();
-                if let Err(place) = tokens.binary_search(token) {
-                    tokens.insert(place, *token);
-                }
+        for token in Arc::make_mut(&mut self.claims).claim(key, id, tokens) {
+            let tokens = Arc::make_mut(&mut self.contested).entry(key).or_default();
+            if let Err(place) = tokens.binary_search(&token) {
+                tokens.insert(place, token);
             }
         }
     }
@@ -362,7 +369,7 @@ impl World {
     pub(super) fn hear(&mut self, (from, to): (u32, u32), id: u64, carrier: Carrier<'_>) {
         if let Some(heartbeat) = &self.followed
             && !self.has_heard(to)
-            && carrier.has(heartbeat)
+            && carrier.has(heartbeat, &self.updates)
         {
             self.news.push(News { id, from, to, heard: self.now });
         }

@@ -2,7 +2,8 @@ use std::sync::Arc;
 
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
-use super::Value;
+use super::head::tag;
+use super::{Census, Value};
 
 /// A ring as its clients see it, without tombstones.
 #[derive(Debug, Clone, Copy)]
@@ -88,6 +89,18 @@ impl<'a> View<'a> {
         let whole = whole.iter().map(|(id, entry)| (id, entry, entry.timestamp));
         let all = whole.chain(shared.into_iter().flat_map(Value::entries));
         all.filter(|(_, entry, _)| entry.state != InstanceState::Left)
+    }
+
+    /// Counts all instances but the one that the census is for.
+    pub(crate) fn count(self, census: &mut Census) {
+        match self.0 {
+            Source::Value(value) => value.count(census),
+            Source::Desc(desc) => {
+                for (id, entry) in desc.ingesters.as_slice() {
+                    census.count_other(tag(id), tag(&entry.zone), entry.state, entry.timestamp);
+                }
+            }
+        }
     }
 
     /// All instances, by ID.

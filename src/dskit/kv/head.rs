@@ -17,6 +17,9 @@ pub(super) struct Head {
     heartbeat: i64,
     /// Hash of the instance's ID.
     pub(super) tag: u64,
+    /// Hash of its zone, and its state: each heartbeat counts all instances by them.
+    pub(super) zone: u64,
+    pub(super) state: InstanceState,
     /// The first bytes of the ID, which mostly decide its order.
     prefix: [u64; 2],
     /// Its size on the wire, without the heartbeat.
@@ -44,6 +47,8 @@ impl Head {
             content_hash: content_hash(id, entry),
             heartbeat: entry.timestamp,
             tag: tag(id),
+            zone: tag(&entry.zone),
+            state: entry.state,
             prefix: [(prefix >> 64) as u64, prefix as u64],
             bytes: entry_bytes(id, entry),
             entry: entry.clone(),
@@ -86,7 +91,7 @@ impl Head {
     }
 
     pub(super) fn has_left(&self) -> bool {
-        self.entry.state == InstanceState::Left
+        self.state == InstanceState::Left
     }
 }
 
@@ -112,9 +117,14 @@ impl Part {
     }
 }
 
-/// Hash of an instance's ID; never 0.
+/// Hash of an instance's ID, or of a zone; never 0.
 pub(super) fn tag(id: &str) -> u64 {
     xxhash_rust::xxh64::xxh64(id.as_bytes(), 0) | 1
+}
+
+/// A few bits of such a hash.
+pub(super) const fn sign(tag: u64) -> u8 {
+    (tag >> 56) as u8
 }
 
 /// Hash of an instance without its heartbeat; never 0.

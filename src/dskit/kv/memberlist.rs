@@ -12,7 +12,7 @@ use crate::dskit::memberlist::Delegate;
 use crate::dskit::ring::{Desc, InstanceState};
 
 use super::queue::{Batch, Queue, Sent};
-use super::updates::{NO_MESSAGE, Scratch, Table, Update};
+use super::updates::{NO_MESSAGE, Table};
 use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
 
 /// One node's store, its queues, and its counters.
@@ -103,9 +103,7 @@ impl MemberlistKv {
         self.note_change(key, now);
         if self.broadcasts_local_updates {
             let number = self.add(message);
-            if let Some(update) = self.table.get(number) {
-                self.local.push(number, update, &self.updates);
-            }
+            self.local.push(number, &self.updates);
         }
         Attempt::Written
     }
@@ -139,7 +137,22 @@ impl MemberlistKv {
     pub fn queued(&self) -> impl Iterator<Item = (&KvMessage, u32)> {
         let size = |number: &u32| self.table.bytes(*number);
         let all = self.local.turns.in_order(size).chain(self.gossip.turns.in_order(size));
-        all.filter_map(|(number, sent)| Some((&*self.table.get(*number)?.message, sent)))
+        all.filter_map(|(number, sent)| Some((&**self.table.get(*number)?, sent)))
+    }
+
+    /// Reads what it needs to take a packet, or if it `sends`, for a round of gossip: at `depth` 0 of its own fields, then of
+    /// what they point to.
+    #[inline(always)]
+    pub(crate) fn fetch(&self, depth: u8, sends: bool) -> usize {
+        let own = self.members ^ self.counters.received_broadcasts as usize ^ Arc::as_ptr(&self.table).addr();
+        let queues = self.gossip.fetch(depth, sends)
+            ^ if sends || depth == 0 { self.local.fetch(depth, sends) } else { 0 };
+        match depth {
+            0 => own ^ queues ^ self.known.words() ^ self.store.fetch(0),
+            _ if sends => queues,
+            1 => queues ^ self.known.fetch() ^ self.store.fetch(1),
+            _ => self.store.fetch(depth),
+        }
     }
 
     /// Adds the numbers of the messages that it still passes on.
@@ -149,7 +162,7 @@ impl MemberlistKv {
     }
 
     /// A round of gossip is over, so the next packet won't share its list with the last.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn end_round(&mut self) {
         self.local.forget_pick();
         self.gossip.forget_pick();
@@ -177,7 +190,7 @@ impl MemberlistKv {
     }
 
     /// Goes on with the table that numbers come from now.
-    #[inline]
+    #[inline(always)]
     fn follow_table(&mut self) {
         if !Arc::ptr_eq(&self.table, &self.updates.table) {
             self.change_table();
@@ -190,9 +203,7 @@ impl MemberlistKv {
         // It is used on its own after it was part of a simulated cluster, or the other way round.
         if table.is_common != updates.table.is_common {
             for queue in [local, gossip] {
-                queue.renumber(|old| {
-                    table.get(old).map_or(NO_MESSAGE, |it| updates.add(Arc::clone(&it.message)))
-                });
+                queue.renumber(|old| table.get(old).map_or(NO_MESSAGE, |it| updates.add(Arc::clone(it))));
             }
             known.clear();
         }
@@ -212,69 +223,76 @@ impl MemberlistKv {
     }
 
     /// Handles what one queue of a peer has sent.
-    #[inline]
     fn hear_all(&mut self, sent: &Sent, now: Instant) {
+        self.counters.received_broadcasts += u64::from(sent.len);
+        self.counters.received_broadcasts_bytes += u64::from(sent.bytes);
         if !(self.table.is_common && sent.table().is_common) || self.updates.looks_at_all {
-            return self.hear_each(sent, sent.as_handled(), now);
+            return self.hear_each(sent, &sent.as_handled(), now);
         }
-        let mut scratch = std::mem::take(&mut self.updates.scratch);
-        let Scratch { unknown, ranks } = &mut scratch;
-        let count = self.known.missing(sent.numbers(), unknown);
-        match self.sift(&mut unknown[..count]) {
+        let mut room = std::mem::take(&mut self.updates.scratch.unknown);
+        let unknown = sent.unknown(&mut self.known, &mut room);
+        match self.sift(unknown) {
+            ([], _) => {}
             (news, true) => self.take_heartbeats(news, now),
             (news, false) => {
-                self.table.sort(news, ranks);
+                sent.sort(news, &|number| self.updates.bytes(number));
                 self.hear_in_order(sent, news, now);
             }
         }
-        self.updates.scratch = scratch;
+        self.updates.scratch.unknown = room;
     }
 
     /// Leaves out the messages that would change nothing, and remembers them. Returns the rest, and whether all of these are
     /// heartbeats, whose order doesn't matter.
-    #[inline]
+    #[inline(always)]
     fn sift<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a mut [u32], bool) {
-        let (table, mut left, mut are_heartbeats) = (&*self.table, 0, true);
+        let (briefs, mut left, mut are_heartbeats) = (self.updates.briefs.as_slice(), 0, true);
         for place in 0..numbers.len() {
             let number = numbers[place];
-            let mut stays = true;
-            if let Some(Update { digest, message, .. }) = table.get(number) {
-                let value = self.store.get(digest.key);
-                // No branch depends on a heartbeat, so that a processor fetches all of them at once.
-                stays = value.and_then(|value| value.compare_heartbeat(digest)).unwrap_or_else(|| {
-                    let has_news = value.is_none_or(|value| value.news_in(&message.parts).next().is_some());
+            let brief = &briefs[number as usize];
+            // No branch depends on a heartbeat, so that a processor fetches all of them at once.
+            let stays = match self.store.get(brief.key).and_then(|value| value.compare_brief(brief)) {
+                Some(is_later) => is_later,
+                None => {
+                    let has_news = self.table.get(number).is_some_and(|message| self.store.has_news(message));
                     are_heartbeats &= !has_news;
                     has_news
-                });
-                // The others will have been handled in a moment.
-                self.known.insert(number as usize);
-            }
+                }
+            };
+            // The others will have been handled in a moment.
+            self.known.insert(number as usize);
             numbers[left] = number;
             left += usize::from(stays);
         }
-        (&mut numbers[..left], are_heartbeats)
+        (numbers.split_at_mut(left).0, are_heartbeats)
     }
 
     /// Takes heartbeats that are known to be new.
-    #[inline]
     fn take_heartbeats(&mut self, numbers: &[u32], now: Instant) {
-        let table = &*self.table;
+        let (briefs, mut bytes) = (self.updates.briefs.as_slice(), 0);
         for &number in numbers {
-            if let Some(update) = table.get(number)
-                && let Some(value) = self.store.get_mut(update.digest.key)
-            {
-                value.take_heartbeat(&update.digest);
+            let brief = &briefs[number as usize];
+            if let Some(value) = self.store.get_mut(brief.key) {
+                value.take_brief(brief);
                 value.changed_at = now;
-                self.gossip.push(number, update, &self.updates);
             }
+            bytes += brief.bytes as usize;
         }
+        self.gossip.push_heartbeats(numbers, bytes, &self.updates);
     }
 
     /// Handles some messages of a packet one after the other. If a ring forgets something on the way, that is all the rest.
     fn hear_in_order(&mut self, sent: &Sent, numbers: &[u32], now: Instant) {
         for &number in numbers {
-            let Some(Update { digest, message, .. }) = sent.table().get(number) else { continue };
-            let news = match self.store.take_heartbeat(digest) {
+            let brief = self.updates.briefs[number as usize];
+            if let Some(is_later) = self.store.get(brief.key).and_then(|value| value.compare_brief(&brief)) {
+                if is_later {
+                    self.take_heartbeats(&[number], now);
+                }
+                continue;
+            }
+            let Some(message) = sent.table().get(number) else { continue };
+            let news = match self.store.take_heartbeat(&message.digest) {
                 Some(is_new) => is_new.then_some(number),
                 // Mostly all of it is new, and goes on as it came.
                 None => self
@@ -284,15 +302,17 @@ impl MemberlistKv {
             };
             news.into_iter().for_each(|number| self.pass_on(number, now));
             if self.is_set_back() {
-                return self.hear_each(sent, sent.as_handled().skip_while(|it| *it != number).skip(1), now);
+                let all = sent.as_handled();
+                let rest = all.rsplit(|handled| *handled == number).next().unwrap_or_default();
+                return self.hear_each(sent, rest, now);
             }
         }
     }
 
     /// Handles messages as dskit does, known or not. Their numbers may be those of another table.
-    fn hear_each(&mut self, sent: &Sent, numbers: impl Iterator<Item = u32>, now: Instant) {
-        for Update { digest, message, .. } in numbers.filter_map(|number| sent.table().get(number)) {
-            let news = match self.store.take_heartbeat(digest) {
+    fn hear_each(&mut self, sent: &Sent, numbers: &[u32], now: Instant) {
+        for message in numbers.iter().filter_map(|number| sent.table().get(*number)) {
+            let news = match self.store.take_heartbeat(&message.digest) {
                 Some(is_new) => is_new.then(|| Arc::clone(message)),
                 None => self.store.merge_remote(message, self.clock.at(now)),
             };
@@ -310,9 +330,8 @@ impl MemberlistKv {
     }
 
     fn pass_on(&mut self, number: u32, now: Instant) {
-        let Some(update) = self.table.get(number) else { return };
-        self.gossip.push(number, update, &self.updates);
-        self.note_change(update.digest.key, now);
+        self.gossip.push(number, &self.updates);
+        self.note_change(self.updates.briefs[number as usize].key, now);
     }
 
     /// Whether a ring has just forgotten something. Then messages that were handled may be new once more.
@@ -332,20 +351,24 @@ impl Delegate for MemberlistKv {
 
     fn notify_msg(&mut self, now: Instant, batch: &Batch) {
         self.follow_table();
-        for sent in batch.parts().rev() {
-            self.counters.received_broadcasts += u64::from(sent.len);
-            self.counters.received_broadcasts_bytes += u64::from(sent.bytes);
+        if let Some(sent) = &batch.gossip {
+            self.hear_all(sent, now);
+        }
+        if let Some(sent) = &batch.local {
             self.hear_all(sent, now);
         }
     }
 
     fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Batch> {
         self.follow_table();
-        let local = self.local.pick(self.members, overhead, limit, &self.table);
+        let local = self.local.pick(self.members, overhead, limit, &mut self.updates);
         let used = local.as_ref().map_or(0, |sent| sent.bytes as usize + overhead * sent.len as usize);
         let left = limit.saturating_sub(used);
-        let gossip =
-            if left > overhead { self.gossip.pick(self.members, overhead, left, &self.table) } else { None };
+        let gossip = if left > overhead {
+            self.gossip.pick(self.members, overhead, left, &mut self.updates)
+        } else {
+            None
+        };
         (local.is_some() || gossip.is_some()).then_some(Batch { local, gossip })
     }
 

@@ -99,6 +99,11 @@ impl RingBroadcast {
 }
 
 impl Digest {
+    /// Whether both are of the same entry with the same heartbeat, as far as that shows without reading the messages.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        self.content_hash != 0 && *self == Self { place: self.place, ..*other }
+    }
+
     /// The name under which the queue keeps the message: its ring and its one instance. `None` if there are several
     /// instances.
     pub(super) fn name(&self) -> Option<u64> {

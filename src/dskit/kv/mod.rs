@@ -1,5 +1,6 @@
 //! Key-value stores for rings: dskit's store over memberlist, and central ones.
 
+mod census;
 mod edit;
 mod head;
 mod memberlist;
@@ -11,6 +12,7 @@ mod tests;
 mod updates;
 mod value;
 
+pub(crate) use census::Census;
 pub use edit::{Answer, Edit, View};
 pub use memberlist::{Attempt, KvCounters, MemberlistKv, tombstones};
 pub use message::{Clock, Digest, Key, KvMessage, RingBroadcast};

@@ -81,9 +81,9 @@ impl Store {
     }
 
     /// The value of a key, if there is one.
-    #[inline]
+    #[inline(always)]
     pub fn get(&self, key: Key) -> Option<&Value> {
-        self.values.get(key.0 as usize)?.as_ref()
+        self.values.as_slice().get(key.0 as usize)?.as_ref()
     }
 
     /// The keys that have a value.
@@ -118,9 +118,24 @@ impl Store {
         Some(is_later)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn get_mut(&mut self, key: Key) -> Option<&mut Value> {
         self.values.get_mut(key.0 as usize)?.as_mut()
+    }
+
+    /// Whether a merge would accept anything of a message.
+    pub(super) fn has_news(&self, message: &KvMessage) -> bool {
+        self.get(message.key).is_none_or(|value| value.news_in(&message.parts).next().is_some())
+    }
+
+    /// See [`super::MemberlistKv::fetch`].
+    #[inline(always)]
+    pub(super) fn fetch(&self, depth: u8) -> usize {
+        match (depth, self.values.as_slice()) {
+            (0, all) => all.len() ^ self.transitions.len() ^ usize::from(self.contested.is_some()),
+            (_, [Some(ingesters), ..]) => ingesters.fetch(depth),
+            _ => 0,
+        }
     }
 
     /// All rings as messages.

@@ -1,11 +1,14 @@
 //! Numbers for the messages about rings. Queues and packets have only these, and a node remembers by them what it knows.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
+
+use litemap::LiteMap;
 
 use crate::base::bits::Bits;
 
-use super::message::{Digest, KvMessage};
+use super::head::sign;
+use super::message::{Key, KvMessage};
+use super::queue::Picks;
 
 /// Gives numbers to messages, and takes them back. All nodes of a simulated cluster share one, and each borrows it while it
 /// acts; any other node has its own.
@@ -14,10 +17,10 @@ pub struct Updates {
     pub(super) table: Arc<Table>,
     /// The lowest stands last.
     free: Vec<u32>,
-    /// The numbers of the messages with a name.
-    named: BTreeMap<u64, Vec<u32>>,
-    /// The messages whose name another one also has.
-    rivals: Bits,
+    /// What most receivers need of each message, by its number.
+    pub(super) briefs: Vec<Brief>,
+    /// For each name, the number of one message that has it.
+    named: LiteMap<u64, u32>,
     /// Whether nodes look at every copy of a message, one after the other. That is slower and changes nothing else.
     pub looks_at_all: bool,
     pub(super) scratch: Scratch,
@@ -27,24 +30,33 @@ pub struct Updates {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Scratch {
     pub(super) unknown: Vec<u32>,
-    pub(super) ranks: Vec<u64>,
+    pub(super) picks: Picks,
 }
 
 /// Messages by their numbers. A place is filled once, so queues and packets can read their messages at any later time; to
 /// give a number again takes a new table.
 #[derive(Debug)]
 pub(super) struct Table {
-    places: Box<[OnceLock<Update>]>,
+    places: Box<[OnceLock<Arc<KvMessage>>]>,
     /// Whether its numbers mean the same to all nodes.
     pub(super) is_common: bool,
 }
 
-/// A message, with what most receivers need of it.
-#[derive(Debug, Clone)]
-pub(super) struct Update {
-    pub(super) digest: Digest,
-    pub(super) message: Arc<KvMessage>,
-    pub(super) bytes: usize,
+/// A message in a few bytes, so that those of all messages stay in the processor's cache.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Brief {
+    /// If it has one entry, which has not left: the address of its head. The table keeps that alive. Otherwise 0.
+    pub(super) head: usize,
+    /// The position of that entry in the sender's ring.
+    pub(super) place: u32,
+    /// Its heartbeat, in seconds after that of the head.
+    pub(super) seconds: i16,
+    pub(super) key: Key,
+    /// Of its first instance.
+    pub(super) sign: u8,
+    pub(super) bytes: u32,
+    /// The next message with the same name. They form a circle, so this is its own number if there is no other.
+    pub(super) rival: u32,
 }
 
 /// A number that no message has.
@@ -55,33 +67,38 @@ const SPARE: usize = 8;
 
 impl Table {
     #[inline]
-    pub(super) fn get(&self, number: u32) -> Option<&Update> {
+    pub(super) fn get(&self, number: u32) -> Option<&Arc<KvMessage>> {
         self.places.get(number as usize)?.get()
     }
 
     /// The size of a message.
     #[inline]
     pub(super) fn bytes(&self, number: u32) -> usize {
-        self.get(number).map_or(0, |update| update.bytes)
-    }
-
-    /// Puts messages of a packet into the order in which they are handled: stretch by stretch, each ended by [`NO_MESSAGE`], and
-    /// in each the shorter ones first.
-    pub(super) fn sort(&self, numbers: &mut [u32], ranks: &mut Vec<u64>) {
-        for stretch in numbers.split_mut(|number| *number == NO_MESSAGE) {
-            ranks.clear();
-            ranks.extend(
-                stretch.iter().zip(0_u64..).map(|(number, place)| (self.bytes(*number) as u64) << 32 | place),
-            );
-            ranks.sort_unstable();
-            ranks.iter_mut().for_each(|rank| *rank = stretch[*rank as u32 as usize].into());
-            stretch.iter_mut().zip(&*ranks).for_each(|(number, sorted)| *number = *sorted as u32);
-        }
+        self.get(number).map_or(0, |message| message.bytes)
     }
 
     /// All numbers are below this.
     fn len(&self) -> usize {
         self.places.len()
+    }
+}
+
+impl Brief {
+    const NONE: Self =
+        Self { head: 0, place: 0, seconds: 0, key: Key(0), sign: 0, bytes: 0, rival: NO_MESSAGE };
+
+    fn of(message: &KvMessage) -> Self {
+        let bytes = u32::try_from(message.bytes).unwrap_or(u32::MAX);
+        let sign = message.parts.first().map_or(0, |part| sign(part.head.tag));
+        let mut brief = Self { key: message.key, sign, bytes, ..Self::NONE };
+        if let [part] = &*message.parts
+            && !part.head.has_left()
+            && let Some(seconds) = part.head.seconds_until(part.heartbeat)
+        {
+            (brief.head, brief.place, brief.seconds) =
+                (Arc::as_ptr(&part.head).addr(), part.place as u32, seconds);
+        }
+        brief
     }
 }
 
@@ -95,23 +112,31 @@ impl Updates {
         Self {
             table: Arc::new(Table { places: Box::default(), is_common }),
             free: Vec::new(),
-            named: BTreeMap::new(),
-            rivals: Bits::default(),
+            briefs: Vec::new(),
+            named: LiteMap::new_vec(),
             looks_at_all: false,
             scratch: Scratch::default(),
         }
     }
 
-    /// Adds a message, and returns its number.
-    pub(crate) fn add(&mut self, message: Arc<KvMessage>) -> u32 {
+    /// Returns the number of a message, which is new unless a heartbeat has come this way before: full exchanges and partial
+    /// news make many equal messages.
+    pub(crate) fn add(&mut self, mut message: Arc<KvMessage>) -> u32 {
         let name = message.digest.name();
-        let mut update = Update { digest: message.digest, bytes: message.bytes, message };
+        let is_equal =
+            |number: &u32| self.table.get(*number).is_some_and(|it| it.digest.is_like(&message.digest));
+        if let Some(&one) = name.and_then(|name| self.named.get(&name)).filter(|_| !self.looks_at_all)
+            && let Some(equal) = self.rivals(one).chain([one]).find(is_equal)
+        {
+            return equal;
+        }
+        let mut brief = Brief::of(&message);
         let number = loop {
             if let Some(&number) = self.free.last() {
-                match self.table.places[number as usize].set(update) {
+                match self.table.places[number as usize].set(message) {
                     Ok(()) => break number,
                     // A copy of the cluster, which shares the table, was here first.
-                    Err(refused) => update = refused,
+                    Err(refused) => message = refused,
                 }
             }
             let mut taken = Bits::default();
@@ -120,24 +145,27 @@ impl Updates {
             self.keep(&taken);
         };
         self.free.pop();
-        if let Some(name) = name {
-            let same = self.named.entry(name).or_default();
-            same.push(number);
-            if let [.., before, _] = **same {
-                self.rivals.insert(before as usize);
-                self.rivals.insert(number as usize);
-            }
-        }
+        brief.rival = match name.and_then(|name| self.named.insert(name, number)) {
+            Some(other) => std::mem::replace(&mut self.briefs[other as usize].rival, number),
+            None => number,
+        };
+        self.briefs[number as usize] = brief;
         number
     }
 
-    /// The numbers of all messages with the name of this one, if there is another.
+    /// The numbers of the other messages with the name of this one.
+    fn rivals(&self, number: u32) -> impl Iterator<Item = u32> {
+        let mut rival = number;
+        std::iter::from_fn(move || {
+            rival = self.briefs[rival as usize].rival;
+            (rival != number).then_some(rival)
+        })
+    }
+
+    /// The size of a message.
     #[inline]
-    pub(super) fn rivals(&self, number: u32) -> Option<&[u32]> {
-        if !self.rivals.has(number as usize) {
-            return None;
-        }
-        Some(self.named.get(&self.table.get(number)?.digest.name()?)?)
+    pub(super) fn bytes(&self, number: u32) -> usize {
+        self.briefs[number as usize].bytes as usize
     }
 
     /// Whether it is time for [`Self::keep`].
@@ -151,7 +179,7 @@ impl Updates {
         let kept = |number: usize| self.table.get(number as u32).filter(|_| needed.has(number));
         let numbers = || (0..self.table.len()).filter(|number| kept(*number).is_some());
         let count = numbers().count();
-        let room = count / 3 + 16 * SPARE;
+        let room = count / 2 + 16 * SPARE;
         let len = (1 + count + room).max(numbers().next_back().unwrap_or_default() + 1);
         let place = |number| kept(number).cloned().map_or_else(OnceLock::new, OnceLock::from);
         let table = Table { places: (0..len).map(place).collect(), is_common: self.table.is_common };
@@ -160,14 +188,17 @@ impl Updates {
         self.free
             .extend((NO_MESSAGE + 1..len as u32).filter(|number| table.get(*number).is_none()).take(room));
         self.free.reverse();
-        self.rivals.clear();
-        self.named.retain(|_, same| {
-            same.retain(|number| table.get(*number).is_some());
-            if same.len() > 1 {
-                same.iter().for_each(|number| self.rivals.insert(*number as usize));
+        let mut named = LiteMap::new_vec();
+        for (&name, &one) in self.named.iter() {
+            let same = Vec::from_iter(self.rivals(one).chain([one]).filter(|it| table.get(*it).is_some()));
+            let Some(mut before) = same.last().copied() else { continue };
+            named.insert(name, before);
+            for number in same {
+                self.briefs[std::mem::replace(&mut before, number) as usize].rival = number;
             }
-            !same.is_empty()
-        });
+        }
+        self.named = named;
+        self.briefs.resize(len, Brief::NONE);
         self.table = Arc::new(table);
     }
 }
@@ -175,7 +206,6 @@ impl Updates {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dskit::kv::Key;
     use crate::dskit::ring::InstanceDesc;
 
     fn message(id: &str, timestamp: i64) -> Arc<KvMessage> {
@@ -184,7 +214,7 @@ mod tests {
     }
 
     fn heartbeat(updates: &Updates, number: u32) -> Option<i64> {
-        updates.table.get(number).map(|update| update.digest.precedence / 2)
+        updates.table.get(number).map(|message| message.digest.precedence / 2)
     }
 
     #[test]
@@ -192,15 +222,16 @@ mod tests {
         let mut updates = Updates::common();
         let numbers = [("a", 1), ("b", 2), ("a", 3)].map(|(id, at)| updates.add(message(id, at)));
         assert_eq!(numbers, [1, 2, 3]);
-        assert_eq!(numbers.map(|number| updates.rivals(number)), [Some(&[1, 3][..]), None, Some(&[1, 3])]);
+        assert_eq!(numbers.map(|number| updates.rivals(number).next()), [Some(3), None, Some(1)]);
+        assert_eq!(updates.add(message("a", 1)), 1);
         let mut needed = Bits::default();
         [2, 3].into_iter().for_each(|number| needed.insert(number));
         let before = updates.clone();
         updates.keep(&needed);
-        assert_eq!(numbers.map(|number| updates.rivals(number)), [None; 3]);
+        assert_eq!([2, 3].map(|number| updates.rivals(number).next()), [None; 2]);
         assert_eq!(updates.add(message("b", 4)), 1);
         assert_eq!((heartbeat(&updates, 1), heartbeat(&before, 1)), (Some(4), Some(1)));
-        assert_eq!(updates.rivals(1), Some(&[2, 1][..]));
+        assert!(updates.rivals(1).eq([2]));
     }
 
     #[test]

@@ -1,11 +1,14 @@
 use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
+use crate::base::bits::each_line;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
+use super::census::Census;
 use super::head::{Head, Part};
 use super::message::Digest;
+use super::updates::Brief;
 
 /// One node's copy of one key.
 ///
@@ -93,6 +96,17 @@ impl Value {
     pub(super) fn entries(&self) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
         let all = self.heads.iter().zip(&self.seconds);
         all.map(|(head, seconds)| (&head.id, &head.entry, head.after(*seconds)))
+    }
+
+    /// Counts all entries.
+    pub(super) fn count(&self, census: &mut Census) {
+        let (heads, seconds) = (self.heads.as_slice(), self.seconds.as_slice());
+        let mut place = 0;
+        while place < heads.len() && place < seconds.len() {
+            let head = &*heads[place];
+            census.count_other(head.tag, head.zone, head.state, head.after(seconds[place]));
+            place += 1;
+        }
     }
 
     /// How many entries there are, with tombstones.
@@ -193,6 +207,12 @@ impl Value {
 
     /// Takes entries as they are, in the order of their IDs. Returns them with their places here.
     pub(super) fn take(&mut self, news: &[News<'_>]) -> Vec<Part> {
+        let new = news.iter().filter(|(_, found)| found.is_err()).count();
+        if new > 0 {
+            // Each node has a list of its own while a cluster joins, so it grows by no more than it needs.
+            Arc::make_mut(&mut self.heads).reserve_exact(new);
+            self.seconds.reserve_exact(new);
+        }
         let mut added = 0;
         let take = |&(part, found): &News<'_>| {
             let (Ok(place) | Err(place)) = found;
@@ -301,10 +321,47 @@ impl Value {
     #[inline]
     pub(super) fn take_heartbeat(&mut self, digest: &Digest) {
         self.set_heartbeat(digest.place as usize, digest.precedence >> 1);
+        self.count_heartbeat();
+    }
+
+    /// The same as [`Self::compare_heartbeat`] for an entry whose head this ring shares, which it need not fetch then.
+    #[inline(always)]
+    pub(super) fn compare_brief(&self, brief: &Brief) -> Option<bool> {
+        let (heads, seconds, place) = (self.heads.as_slice(), self.seconds.as_slice(), brief.place as usize);
+        if place < heads.len() && Arc::as_ptr(&heads[place]).addr() == brief.head {
+            Some(brief.seconds > seconds[place])
+        } else {
+            None
+        }
+    }
+
+    /// Takes a heartbeat that [`Self::compare_brief`] has found to be later.
+    #[inline(always)]
+    pub(super) fn take_brief(&mut self, brief: &Brief) {
+        self.seconds.as_mut_slice()[brief.place as usize] = brief.seconds;
+        self.count_heartbeat();
+    }
+
+    #[inline(always)]
+    fn count_heartbeat(&mut self) {
         if self.seen.get().is_some() {
             self.seen = OnceLock::new();
         }
         self.version += 1;
+    }
+
+    /// See [`super::MemberlistKv::fetch`].
+    #[inline(always)]
+    pub(super) fn fetch(&self, depth: u8) -> usize {
+        match depth {
+            1 => {
+                self.len()
+                    ^ self.version as usize
+                    ^ usize::from(self.seen.get().is_some())
+                    ^ Arc::as_ptr(&self.heads).addr()
+            }
+            _ => each_line(&self.seconds, |seconds| seconds as usize),
+        }
     }
 
     /// Shares the memory of another copy's entries if both say the same but for heartbeats, which stay as they are. Returns

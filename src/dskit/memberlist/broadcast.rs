@@ -85,7 +85,7 @@ impl<M: Clone> TransmitLimitedQueue<M> {
             (turns.messages().iter().map(|queued| queued.message.clone()).collect(), 0)
         });
         let sent = Sent { messages: Arc::clone(messages), gone: *gone, bytes: turns.bytes() };
-        *gone += turns.send_all(nodes).messages;
+        *gone += turns.send_all(nodes);
         if turns.len() == 0 {
             // The news of many members comes once, when they join.
             turns.shrink();

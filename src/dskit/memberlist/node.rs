@@ -183,6 +183,22 @@ impl Memberlist {
         if let Some(head) = packet.head {
             self.handle_head(now, from, head, delegate, out);
         }
+        if !packet.rumours.is_empty() {
+            self.handle_rumours(now, packet, delegate, out);
+        } else if let Some(batch) = &packet.batch {
+            delegate.notify_msg(now, batch);
+        }
+        self.tell_left(out);
+    }
+
+    #[inline(never)]
+    fn handle_rumours<D: Delegate>(
+        &mut self,
+        now: Instant,
+        packet: &Packet<D::Batch>,
+        delegate: &mut D,
+        out: &mut Vec<Output<D>>,
+    ) {
         // While a large cluster joins, most of the work is to wait for these entries. This fetches all of them at once.
         let entries = packet.rumours.iter().filter_map(|rumour| self.members.get(rumour.name()));
         std::hint::black_box(entries.fold(0, |sum, node| sum ^ node.incarnation));
@@ -203,7 +219,6 @@ impl Memberlist {
                 Rumour::Dead { name, incarnation, from } => self.dead_node(now, name, incarnation, from, out),
             }
         }
-        self.tell_left(out);
     }
 
     /// The request of a full state exchange, from the node that opens the stream; `join` if it is joining.

@@ -41,6 +41,7 @@ impl Memberlist {
         out.push(Output::Timer { at: probe.deadline.max(now), timer: Timer::ProbeVerdict { seq_no } });
 
         let mut helpers = std::mem::take(&mut self.targets);
+        helpers.clear();
         let nodes = self.members.as_slice();
         let excluded = |place| {
             let node: &NodeState = &nodes[place as usize];

@@ -27,9 +27,9 @@ impl Memberlist {
         delegate: &mut D,
         out: &mut Vec<Output<D>>,
     ) {
-        let mut targets = self.choose_listeners(now, out);
+        let targets = self.choose_listeners(now, out);
         let limit = self.config.udp_buffer_size.saturating_sub(COMPOUND_HEADER_OVERHEAD);
-        for place in targets.drain(..) {
+        for &place in targets.as_slice() {
             let mut packet = self.queued::<D>(delegate, limit);
             if packet.rumours.is_empty() && packet.batch.is_none() {
                 break;
@@ -42,12 +42,28 @@ impl Memberlist {
         out.push(Output::Timer { at, timer: Timer::Gossip });
     }
 
+    /// Reads what it needs to take a packet, or if it `sends`, for a round of gossip: at `depth` 0 of its own fields, then of
+    /// what they point to.
+    #[inline(always)]
+    pub(crate) fn fetch(&self, depth: u8, sends: bool) -> usize {
+        match (depth, sends) {
+            (0, false) => self.members.not_gone() ^ self.leave as usize,
+            (0, true) => {
+                let times = self.started.nanos() ^ self.ran.as_secs() ^ self.prng.clone().next_u64();
+                self.members.not_gone() ^ self.queue.len() ^ self.targets.len() ^ times as usize
+            }
+            (1, true) => {
+                self.members.as_slice().len() ^ self.targets.first().map_or(0, |first| *first as usize)
+            }
+            _ => 0,
+        }
+    }
+
     /// Draws the members that a round of gossip goes to.
     pub fn draw_listeners<D: Delegate>(&mut self, now: Instant) -> Vec<Name> {
         let chosen = self.choose_listeners::<D>(now, &mut Vec::new());
         let names = chosen.iter().map(|place| self.members.as_slice()[*place as usize].name).collect();
         self.targets = chosen;
-        self.targets.clear();
         names
     }
 
@@ -137,6 +153,7 @@ impl Memberlist {
         out: &mut Vec<Output<D>>,
     ) -> Vec<u32> {
         let mut chosen = std::mem::take(&mut self.targets);
+        chosen.clear();
         let nodes = self.members.as_slice();
         let excluded =
             |place: u32| nodes[place as usize].name == self.name || !eligible(&nodes[place as usize]);

@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use crate::base::prng::Prng;
-use crate::base::time::Instant;
+use crate::base::time::{Instant, nanos_of};
 
 /// How much later than the probe ticker the gossip ticker is created.
 pub(super) const LAG: Duration = Duration::from_micros(10);
@@ -20,10 +20,9 @@ pub(super) fn lag(prng: &mut Prng) -> Duration {
 
 /// The first tick after `now` of a ticker created `before` the instant `start`.
 pub(super) fn next_tick(start: Instant, before: Duration, now: Instant, interval: Duration) -> Instant {
-    let nanos = |duration: Duration| u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
-    let (before, interval) = (nanos(before), nanos(interval).max(1));
+    let (before, interval) = (nanos_of(before), nanos_of(interval).max(1));
     let elapsed = now.nanos().saturating_add(before).saturating_sub(start.nanos());
-    let next = (elapsed / interval).saturating_add(1).saturating_mul(interval);
+    let next = (elapsed - elapsed % interval).saturating_add(interval);
     Instant::from_nanos(start.nanos().saturating_add(next).saturating_sub(before))
 }
 

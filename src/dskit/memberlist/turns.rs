@@ -5,6 +5,8 @@
 
 use std::cmp::Reverse;
 
+use crate::base::bits::each_line;
+
 use super::formula::retransmit_limit;
 
 /// Messages that wait to be sent. Least sent ones go first, then longer ones, then newer ones. A receiver handles them in
@@ -31,13 +33,6 @@ struct Run {
     bytes: usize,
 }
 
-/// What has left the front of the list.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Left {
-    pub(crate) messages: usize,
-    pub(crate) runs: usize,
-}
-
 impl<M: Clone> Turns<M> {
     /// An empty list. The limit is `retransmit_mult` times the number of digits of the cluster's size.
     pub(crate) fn new(retransmit_mult: u32) -> Self {
@@ -47,20 +42,39 @@ impl<M: Clone> Turns<M> {
     /// Adds the newest message, which was `sent` so often before.
     #[inline]
     pub(crate) fn push(&mut self, message: M, bytes: usize, sent: u32) {
-        let unsent_at = self.rounds.wrapping_sub(sent);
-        match self.runs.last_mut() {
-            Some(run) if run.unsent_at == unsent_at => {
-                run.len += 1;
-                run.bytes += bytes;
-            }
-            _ => self.runs.push(Run { unsent_at, len: 1, bytes }),
+        // While a large cluster joins, these lists are a fifth of its memory, so they grow in small steps.
+        if self.messages.len() == self.messages.capacity() {
+            self.messages.reserve_exact(self.messages.len() / 4 + 4);
         }
         self.messages.push(message);
+        self.count(1, bytes, sent);
+    }
+
+    /// Adds the newest messages, which have so many `bytes` together.
+    #[inline(always)]
+    pub(crate) fn push_all(&mut self, messages: &[M], bytes: usize) {
+        match messages {
+            [only] => self.messages.push(only.clone()),
+            _ => self.messages.extend_from_slice(messages),
+        }
+        self.count(messages.len() as u32, bytes, 0);
+    }
+
+    #[inline(always)]
+    fn count(&mut self, len: u32, bytes: usize, sent: u32) {
+        let unsent_at = self.rounds.wrapping_sub(sent);
+        match self.runs.as_mut_slice() {
+            [.., run] if run.unsent_at == unsent_at => {
+                run.len += len;
+                run.bytes += bytes;
+            }
+            _ => self.runs.push(Run { unsent_at, len, bytes }),
+        }
         self.bytes += bytes;
     }
 
-    /// Drops the messages that `go`.
-    pub(crate) fn remove(&mut self, goes: impl Fn(&M) -> bool, size: impl Fn(&M) -> usize) {
+    /// Drops the messages that `go`, and asks for the `size` of each of those once.
+    pub(crate) fn remove(&mut self, goes: impl Fn(&M) -> bool, mut size: impl FnMut(&M) -> usize) {
         let mut end = self.len();
         while let Some(place) = self.messages()[..end].iter().rposition(&goes) {
             let bytes = size(&self.messages.remove(self.gone + place));
@@ -107,13 +121,39 @@ impl<M: Clone> Turns<M> {
     /// Whether the next pick takes everything, and a receiver handles [`Self::runs`] one after the other.
     #[inline]
     pub(crate) fn sends_all(&self, overhead: usize, limit: usize) -> bool {
+        self.fits(overhead, limit) && self.is_in_turn()
+    }
+
+    /// Whether all messages fit into `limit` bytes, each with an `overhead`.
+    #[inline(always)]
+    pub(crate) fn fits(&self, overhead: usize, limit: usize) -> bool {
         self.bytes + overhead * self.len() < limit
-            && self.runs.is_sorted_by(|older, newer| self.sent(older) > self.sent(newer))
+    }
+
+    /// Whether older messages were sent more often. Sending all doesn't change that.
+    #[inline]
+    pub(crate) fn is_in_turn(&self) -> bool {
+        self.runs.is_sorted_by(|older, newer| self.sent(older) > self.sent(newer))
+    }
+
+    /// Reads its first and its last run, so that they are in the cache.
+    #[inline(always)]
+    pub(crate) fn fetch_runs(&self) -> usize {
+        each_line(&self.runs, |run| run.bytes)
+    }
+
+    /// Adds the place in [`Self::messages`] at which each run ends.
+    pub(crate) fn note_ends(&self, ends: &mut Vec<u32>) {
+        let mut end = 0;
+        for run in self.runs.as_slice() {
+            end += run.len;
+            ends.push(end);
+        }
     }
 
     /// The messages in stretches that were sent equally often.
     #[inline]
-    pub(crate) fn runs(&self) -> impl ExactSizeIterator<Item = &[M]> {
+    fn runs(&self) -> impl Iterator<Item = &[M]> {
         let mut rest = self.messages();
         self.runs.iter().map(move |run| {
             let (messages, later) = rest.split_at(run.len as usize);
@@ -132,26 +172,23 @@ impl<M: Clone> Turns<M> {
     }
 
     /// Counts all messages as sent once more, where [`Self::sends_all`] holds. Drops those that a cluster of `nodes` has been
-    /// sent often enough.
+    /// sent often enough, and returns how many.
     #[inline]
-    pub(crate) fn send_all(&mut self, nodes: usize) -> Left {
+    pub(crate) fn send_all(&mut self, nodes: usize) -> usize {
         let limit = retransmit_limit(self.retransmit_mult, nodes);
         self.rounds = self.rounds.wrapping_add(1);
-        let mut left = Left::default();
-        while let Some(run) = self.runs.get(left.runs)
-            && self.sent(run) >= limit
+        let mut left = 0;
+        while let [run, ..] = *self.runs.as_slice()
+            && self.sent(&run) >= limit
         {
-            left.runs += 1;
-            left.messages += run.len as usize;
+            left += run.len as usize;
             self.bytes -= run.bytes;
+            self.runs.remove(0);
         }
-        if left.runs > 0 {
-            self.runs.drain(..left.runs);
-            self.gone += left.messages;
-            if self.gone > self.messages.len() / 8 {
-                self.messages.drain(..self.gone);
-                self.gone = 0;
-            }
+        self.gone += left;
+        if self.gone > self.messages.len() / 4 {
+            self.messages.drain(..self.gone);
+            self.gone = 0;
         }
         left
     }

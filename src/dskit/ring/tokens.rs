@@ -4,8 +4,14 @@ use std::sync::Arc;
 ///
 /// Models dskit ring/tokens.go and the normalisation in ring/model.go:320-351. Differs: dskit sorts a list when it is
 /// merged, so the first value of a key may stay unsorted. Here a list is always sorted.
-#[derive(Clone, PartialEq, Eq, Default)]
+#[derive(Clone, Eq, Default)]
 pub struct Tokens(Option<Arc<[u32]>>);
+
+impl PartialEq for Tokens {
+    fn eq(&self, other: &Self) -> bool {
+        self.shares_storage(other) || self.as_slice() == other.as_slice()
+    }
+}
 
 impl Tokens {
     /// No tokens, as for a PENDING or LEFT instance.

@@ -2,8 +2,8 @@
 
 use crate::base::logfmt::Level;
 use crate::base::time::WallTime;
-use crate::dskit::kv::{Answer, Edit, View};
-use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Operation, Tokens};
+use crate::dskit::kv::{Answer, Census, Edit, View};
+use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
 
 use super::super::token_draw::top_up;
 use super::super::{Context, Effect};
@@ -197,39 +197,22 @@ impl IngesterLifecycler {
     }
 
     /// `updateCounters` for the ring in `view`, with `own` as its own entry.
-    pub(super) fn count<'a>(
-        &'a self,
-        view: Option<View<'a>>,
-        own: Option<&'a InstanceDesc>,
+    pub(super) fn count(
+        &self,
+        view: Option<View<'_>>,
+        own: Option<&InstanceDesc>,
         now: WallTime,
     ) -> RingCounts {
         let health = HeartbeatHealth::at(now, self.config.heartbeat_timeout);
-        let stored = view.and_then(|view| view.get_but_heartbeat(&self.identity.id));
-        let mut counts = RingCounts::default();
-        // The first one is its own.
-        let (mut zones, mut has_own_zone) = (vec![&*self.identity.zone], false);
-        let mut count = |instance: &'a InstanceDesc, heartbeat: i64| {
-            // Every heartbeat counts all instances, and a call to compare two short texts would be most of that.
-            let zone = zones
-                .iter()
-                .position(|zone| zone.len() == instance.zone.len() && zone.bytes().eq(instance.zone.bytes()));
-            if zone.is_none() {
-                zones.push(&instance.zone);
-            }
-            has_own_zone |= zone == Some(0);
-            counts.instances += 1;
-            if Operation::WRITE.is_healthy(instance.state) && health.covers(heartbeat) {
-                counts.healthy_instances += 1;
-                counts.healthy_instances_in_zone += usize::from(zone == Some(0));
-            }
-        };
-        let entries = view.into_iter().flat_map(View::heartbeats);
-        let others =
-            entries.filter(|(_, instance, _)| !stored.is_some_and(|own| std::ptr::eq(own, *instance)));
-        others.for_each(|(_, instance, heartbeat)| count(instance, heartbeat));
-        own.into_iter().for_each(|own| count(own, own.timestamp));
-        counts.zones = zones.len() - usize::from(!has_own_zone);
-        counts
+        let mut census = Census::new(&self.identity.id, &self.identity.zone, health);
+        view.into_iter().for_each(|view| view.count(&mut census));
+        own.into_iter().for_each(|own| census.count_own(own));
+        RingCounts {
+            instances: census.instances,
+            healthy_instances: census.healthy,
+            healthy_instances_in_zone: census.healthy_in_zone,
+            zones: census.zones(),
+        }
     }
 }
 
