@@ -21,7 +21,7 @@ pub(crate) fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 /// For each place, where the item is that belongs there.
 fn sorted_places(len: usize, order: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut from = Vec::from_iter(0..len);
-    from.sort_by(|one, other| order(*one, *other));
+    from.sort_unstable_by(|one, other| order(*one, *other).then(one.cmp(other)));
     from
 }
 

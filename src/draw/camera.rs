@@ -1,7 +1,7 @@
 //! Zooms into a ring. Only the circle grows when zooming. The band and the things beside it keep their size in
 //! pixels, so the picture stays legible down to a single key.
 
-use super::geometry::{KEYS, Point, Size, Span, angle_of, key_at};
+use super::geometry::{KEYS, Point, Size, Span, angle_of, key_at, sin_cos};
 use std::f64::consts::TAU;
 
 /// At the largest zoom one key is this many pixels long.
@@ -59,7 +59,7 @@ impl Camera {
 
     /// The point at `key`, `offset` pixels outside the ring.
     pub fn at(&self, key: f64, offset: f64) -> Point {
-        let (sin, cos) = angle_of(key).sin_cos();
+        let (sin, cos) = sin_cos(angle_of(key));
         let radius = self.radius + offset;
         Point::new(self.center.x + radius * sin, self.center.y - radius * cos)
     }
@@ -87,7 +87,7 @@ impl Camera {
             // Along the line through the pointer the band may move to the middle of the canvas. The key stays under
             // the pointer.
             let (_, offset) = self.place(self.size.middle());
-            let (sin, cos) = angle_of(key).sin_cos();
+            let (sin, cos) = sin_cos(angle_of(key));
             let shift = offset * 0.2 * factor.log2().min(1.0);
             self.center = Point::new(self.center.x + shift * sin, self.center.y - shift * cos);
         }
@@ -109,7 +109,7 @@ impl Camera {
             *self = self.at_home();
             return;
         }
-        let (sin, cos) = angle_of(key).sin_cos();
+        let (sin, cos) = sin_cos(angle_of(key));
         let middle = self.size.middle();
         self.center = Point::new(middle.x - self.radius * sin, middle.y + self.radius * cos);
     }
@@ -189,7 +189,7 @@ impl Camera {
         let reach = self.size.width.min(self.size.height) * 0.45;
         let allowed = offset.clamp(-home.max(reach), reach);
         if allowed != offset {
-            let (sin, cos) = angle_of(key).sin_cos();
+            let (sin, cos) = sin_cos(angle_of(key));
             let shift = offset - allowed;
             self.center = Point::new(self.center.x + shift * sin, self.center.y - shift * cos);
         }

@@ -100,6 +100,19 @@ impl ClusterPicture {
         self.look(simulation, Some(newest), observer, flight);
     }
 
+    /// Looks only at what moves: messages, and a heartbeat that is followed. That takes a fraction of the time in a large cluster.
+    /// Returns `false` where it is not enough, because the cluster has fallen apart.
+    pub fn observe_traffic(&mut self, simulation: &Simulation, flight: Duration) -> bool {
+        let [side] = self.sides.as_mut_slice() else { return false };
+        self.flight = Flight { now: simulation.now(), least: flight };
+        observe::messages(simulation, flight * 2, &mut side.messages);
+        let followed = spread::followed(simulation, flight, &side.view);
+        if followed.is_some() || side.view.followed.is_some() {
+            Arc::make_mut(&mut side.view).followed = followed;
+        }
+        true
+    }
+
     fn look(
         &mut self,
         simulation: &Simulation,

@@ -1,7 +1,8 @@
 //! How a whole cluster fares in the course of a run: which requests fail, and how many ingesters are missing.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
+
+use litemap::LiteMap;
 
 use crate::base::time::Instant;
 use crate::dskit::ring::Ring;
@@ -33,7 +34,7 @@ pub struct Watch {
     rings: Vec<(Option<Ring>, AllPushes)>,
     reach: Reach,
     /// Whose entries are UNHEALTHY in any ring.
-    pub(super) unhealthy: BTreeSet<Arc<str>>,
+    pub(super) unhealthy: LiteMap<Arc<str>, ()>,
 }
 
 /// When a run began to fare differently, as far as it has been seen.
@@ -93,7 +94,7 @@ impl Watch {
             let health = ring.health_at(now);
             for (id, _) in ring.instances().iter().filter(|(_, entry)| !health.covers(entry.timestamp)) {
                 condition.unhealthy += 1;
-                self.unhealthy.insert(Arc::clone(id));
+                self.unhealthy.insert(Arc::clone(id), ());
             }
         }
         condition.pushes = match pushes.first() {

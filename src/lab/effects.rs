@@ -1,8 +1,9 @@
 //! What comes of what is done to a cluster: the ring marks entries as UNHEALTHY, and requests fail or work again.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
+
+use litemap::LiteMap;
 
 use crate::base::text::list;
 use crate::base::time::Instant;
@@ -37,7 +38,7 @@ pub(super) struct Effects {
     /// Whose entry became UNHEALTHY (`true`), or recovered.
     marks: Vec<(Instant, Arc<str>, bool)>,
     /// Whose entries are UNHEALTHY now.
-    unhealthy: BTreeSet<Arc<str>>,
+    unhealthy: LiteMap<Arc<str>, ()>,
     /// When a client's push and query were last refused, and the answer.
     refused: [Option<(Instant, Arc<str>)>; 2],
 }
@@ -59,11 +60,9 @@ impl Effects {
     }
 
     /// Notes whose entries are UNHEALTHY now. Returns those that have become it, and those that have recovered.
-    pub(super) fn mark(&mut self, at: Instant, unhealthy: &BTreeSet<Arc<str>>) -> [Vec<Arc<str>>; 2] {
-        let changes = [
-            Vec::from_iter(unhealthy.difference(&self.unhealthy).cloned()),
-            Vec::from_iter(self.unhealthy.difference(unhealthy).cloned()),
-        ];
+    pub(super) fn mark(&mut self, at: Instant, unhealthy: &LiteMap<Arc<str>, ()>) -> [Vec<Arc<str>>; 2] {
+        let changes = [(unhealthy, &self.unhealthy), (&self.unhealthy, unhealthy)]
+            .map(|(one, other)| Vec::from_iter(one.keys().filter(|id| !other.contains_key(*id)).cloned()));
         for (ids, is_marked) in changes.iter().zip([true, false]) {
             self.marks.extend(ids.iter().map(|id| (at, Arc::clone(id), is_marked)));
         }
@@ -116,7 +115,7 @@ impl Effects {
         self.unhealthy.clear();
         for (_, id, is_marked) in &self.marks {
             match is_marked {
-                true => self.unhealthy.insert(Arc::clone(id)),
+                true => self.unhealthy.insert(Arc::clone(id), ()),
                 false => self.unhealthy.remove(id),
             };
         }
@@ -164,14 +163,14 @@ mod tests {
     fn an_entry_is_marked_once_also_after_the_run_was_taken_back() {
         let mut effects = Effects::default();
         let mut mark = |nanos: u64, unhealthy: &str| {
-            let ids = unhealthy.split_terminator(' ').map(Arc::<str>::from).collect();
+            let ids = unhealthy.split_terminator(' ').map(|id| (Arc::<str>::from(id), ())).collect();
             let changes = effects.mark(Instant::from_nanos(nanos), &ids);
             changes.map(|ids| ids.join(" "))
         };
         assert_eq!(mark(1, "a"), ["a", ""]);
         assert_eq!(mark(2, "a b"), ["b", ""]);
         effects.truncate(Instant::from_nanos(1));
-        let changes = effects.mark(Instant::from_nanos(2), &BTreeSet::from(["b".into()]));
+        let changes = effects.mark(Instant::from_nanos(2), &LiteMap::from_iter([("b".into(), ())]));
         assert_eq!(changes.map(|ids| ids.join(" ")), ["b", "a"]);
     }
 }

@@ -1,6 +1,5 @@
 //! The one picture's view of a simulated cluster: as it really is, or as one of its pods has it.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::base::sort;
@@ -227,11 +226,15 @@ pub fn colours(simulation: &Simulation) -> Vec<Option<u32>> {
 fn ingesters<'s>(simulation: &'s Simulation, ring: Option<&Ring>) -> Vec<(Arc<str>, Option<&'s Pod>)> {
     let pods = simulation.pods.iter().filter(|pod| pod.is_ingester());
     let mut all = Vec::from_iter(pods.map(|pod| (Arc::clone(&pod.name), Some(pod))));
-    let mut names = BTreeSet::new();
-    names.extend(all.iter().map(|(name, _)| Arc::clone(name)));
-    let entries = ring.into_iter().flat_map(|ring| ring.instances()).map(|(id, _)| id);
-    // A pod of another cluster, or none any more.
-    all.extend(entries.filter(|id| !names.contains(*id)).map(|id| (Arc::clone(id), simulation.pod(id))));
+    if let Some(ring) = ring {
+        let mut has_pod = vec![false; ring.instances().len()];
+        all.iter()
+            .filter_map(|(name, _)| ring.index_of(name))
+            .for_each(|place| has_pod[place as usize] = true);
+        // A pod of another cluster, or none any more.
+        let others = ring.instances().iter().zip(has_pod).filter(|(_, has_pod)| !has_pod);
+        all.extend(others.map(|((id, _), _)| (Arc::clone(id), simulation.pod(id))));
+    }
     let zone = |pod: &Option<&Pod>| pod.map_or(0, |pod| usize::from(pod.zone_number));
     sort::by(&mut all, |(name, pod), (other, its)| {
         RingView::order((zone(pod), &**name), (zone(its), &**other))

@@ -4,7 +4,7 @@
 //! (distributor.go:1348-1447,1682-1718, shard_tracker.go, ratestore.go:139-211). Differs: no time sharding, which is
 //! off by default; entries are only counted.
 
-use std::collections::BTreeMap;
+use litemap::LiteMap;
 
 use super::labels::Labels;
 
@@ -116,7 +116,7 @@ pub fn shard_stream(
 /// Remembers the next shard number of each stream, so that small pushes also reach all shards over time.
 #[derive(Debug, Clone, Default)]
 pub struct ShardTracker {
-    next: BTreeMap<(u64, Box<str>), u64>,
+    next: LiteMap<(u64, Box<str>), u64>,
 }
 
 impl ShardTracker {

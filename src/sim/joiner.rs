@@ -4,9 +4,11 @@
 //! own `Join` (ml memberlist.go:300-456), one address at a time. Differs: the TCP query that memberlist tries before
 //! the resolver uses the resolver as well.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
+
+use litemap::LiteMap;
 
 use crate::base::go::duration;
 use crate::base::logfmt::{Level, LogLine};
@@ -42,7 +44,7 @@ struct Task {
     /// Why the attempts so far failed.
     failure: Option<String>,
     nodes: VecDeque<String>,
-    attempted: BTreeSet<Arc<str>>,
+    attempted: LiteMap<Arc<str>, ()>,
     /// Whether more addresses wait than one batch takes.
     more: bool,
     current: Option<Current>,
@@ -206,7 +208,7 @@ impl Joiner {
             pauses: Backoff::new(ctx.options.min_join_backoff.0, ctx.options.max_join_backoff.0),
             failure: None,
             nodes: VecDeque::new(),
-            attempted: BTreeSet::new(),
+            attempted: LiteMap::new_vec(),
             more: false,
             current: None,
             joined: 0,
@@ -289,10 +291,10 @@ impl Joiner {
                 task.nodes = found.into();
             }
             JoinKind::Startup | JoinKind::Rejoin => {
-                let mut fresh = found.into_iter().filter(|node| !task.attempted.contains(node.as_str()));
+                let mut fresh = found.into_iter().filter(|node| !task.attempted.contains_key(node.as_str()));
                 task.nodes = fresh.by_ref().take(BATCH).collect();
                 task.more = fresh.next().is_some();
-                task.attempted.extend(task.nodes.iter().map(|node| Arc::from(node.as_str())));
+                task.nodes.iter().for_each(|node| _ = task.attempted.insert(node.as_str().into(), ()));
             }
         }
         self.next_node(ctx);

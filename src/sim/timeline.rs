@@ -42,10 +42,10 @@ const fn copying(bytes: u64) -> u64 {
 /// The least work between two checkpoints of so many bytes.
 fn least_spacing(bytes: u64) -> u64 {
     /// In copies of one.
-    const COPIES: u64 = 10;
+    const COPIES: u64 = 25;
     /// Of a cluster as large as this only a few are kept, and each holds up the page.
     const LARGE: u64 = 4 << 20;
-    const COPIES_OF_LARGE: u64 = 60;
+    const COPIES_OF_LARGE: u64 = 40;
 
     (copying(bytes) * if bytes < LARGE { COPIES } else { COPIES_OF_LARGE }).max(1_000)
 }

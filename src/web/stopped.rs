@@ -9,6 +9,7 @@ use web_sys::EventTarget;
 use super::browser;
 use crate::lab::Branch;
 use crate::lab::share::Shared;
+use crate::sim::experiment::catalog::Find;
 
 thread_local! {
     /// A place of the page that is gone leaves its number behind.
@@ -17,6 +18,7 @@ thread_local! {
 
 struct Shown {
     place: EventTarget,
+    find: Find,
     /// The last moment that was drawn, and the version of its run.
     moment: Option<(u64, Shared)>,
 }
@@ -25,10 +27,10 @@ struct Shown {
 pub(super) struct LastSeen(usize);
 
 impl LastSeen {
-    /// For a place that shows nothing yet.
-    pub(super) fn at(place: EventTarget) -> Self {
+    /// For a place that shows nothing yet, and has its built-in scenarios from `find`.
+    pub(super) fn at(place: EventTarget, find: Find) -> Self {
         ALL.with_borrow_mut(|all| {
-            all.push(Some(Shown { place, moment: None }));
+            all.push(Some(Shown { place, find, moment: None }));
             Self(all.len() - 1)
         })
     }
@@ -72,7 +74,8 @@ fn tell(name: &str) {
     ALL.with(|all| {
         // If the program stopped while it changed them, they can't be read.
         for shown in all.try_borrow().iter().flat_map(|all| all.iter()).flatten() {
-            if let Some(Ok(link)) = shown.moment.as_ref().map(|(_, shared)| shared.to_link()) {
+            if let Some(Ok(link)) = shown.moment.as_ref().map(|(_, shared)| shared.to_link_among(shown.find))
+            {
                 links.set(&shown.place, &link.into());
             }
         }

@@ -5,6 +5,7 @@
 mod hashed;
 mod learn;
 mod names;
+mod order;
 mod pack;
 mod package;
 mod pictures;
@@ -34,8 +35,8 @@ enum Command {
         #[arg(long)]
         address: Option<String>,
     },
-    /// Put still pictures into the figures and hashes into file names, then write a Brotli and a gzip copy of every
-    /// file that gets smaller
+    /// Put still pictures into the figures, similar functions side by side and hashes into file names, then write a
+    /// Brotli and a gzip copy of every file that gets smaller
     Pack {
         /// The folder that Trunk wrote
         dist: PathBuf,
@@ -88,6 +89,7 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
         }
         Command::Pack { dist, keep } => {
             stills::place(&dist)?;
+            order::order(&dist)?;
             names::hash(&dist)?;
             pack::pack(&dist)?;
             keep.map_or(Ok(()), |earlier| names::keep(&dist, &earlier))?;

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::thread;
 
 use brotli::enc::BrotliEncoderParams;
+use brotli::enc::backward_references::BrotliEncoderMode;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
@@ -19,6 +20,8 @@ pub(crate) enum PackError {
     Read { path: PathBuf, source: io::Error },
     #[error("cannot write {}: {source}", path.display())]
     Write { path: PathBuf, source: io::Error },
+    #[error("cannot reorder {}: {source}; a newer Rust may need a newer wasmparser", path.display())]
+    Program { path: PathBuf, source: wasm_encoder::reencode::Error },
 }
 
 /// Writes `file.br` (quality 11) and `file.gz` (level 9) next to each compressible file in `dist`.
@@ -98,7 +101,11 @@ fn gzip(content: &[u8]) -> io::Result<Vec<u8>> {
 
 fn brotli(content: &[u8]) -> io::Result<Vec<u8>> {
     let mut compressed = Vec::new();
-    let params = BrotliEncoderParams { quality: 11, size_hint: content.len(), ..Default::default() };
+    let mut params = BrotliEncoderParams { quality: 11, size_hint: content.len(), ..Default::default() };
+    if content.starts_with(b"\0asm") {
+        // Otherwise Brotli predicts bytes as it would in a text.
+        params.mode = BrotliEncoderMode::BROTLI_FORCE_MSB_PRIOR;
+    }
     brotli::BrotliCompress(&mut &content[..], &mut compressed, &params)?;
     Ok(compressed)
 }

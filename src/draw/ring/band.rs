@@ -7,7 +7,7 @@ use super::Attention;
 use super::layout::{Layout, Scale, polar};
 use super::traffic::Flight;
 use super::view::RingView;
-use crate::draw::geometry::{KEYS, Point, angle_of};
+use crate::draw::geometry::{KEYS, Point, angle_of, sin_cos};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Layer, Scene, Style};
 
@@ -106,7 +106,7 @@ fn beat(Flight { now, least }: Flight) -> f64 {
         Duration::ZERO => 1.0,
         length => {
             let share = (now.nanos() as u128 % length.as_nanos()) as f64 / length.as_nanos() as f64;
-            0.5 - 0.5 * (share * TAU).cos()
+            0.5 - 0.5 * sin_cos(share * TAU).1
         }
     }
 }
@@ -125,8 +125,12 @@ fn plain(view: &RingView, layout: &Layout, middle: f64, selected: Option<u32>, s
     }
     for (owner, role) in view.coloured(selected) {
         let layer = scene.layer(role, Style::Stroke(layout.band));
-        let is_own = |number: &usize| view.tokens[number % view.tokens.len()].1 == owner;
-        for slice in (start..start + count).filter(is_own).filter_map(|number| slice(view, number)) {
+        // There may be half a million tokens, so this loop does as little as it can.
+        let (tokens, mut number) = (&*view.tokens, start);
+        for _ in 0..count {
+            let own = if tokens[number].1 == owner { slice(view, number) } else { None };
+            number = if number + 1 < tokens.len() { number + 1 } else { 0 };
+            let Some(slice) = own else { continue };
             let keys = slice.keys.max(least);
             arc(layer, layout, middle, slice.from + slice.keys - keys, keys);
         }

@@ -16,6 +16,8 @@ use crate::dskit::ring::InstanceState;
 const LOW: f64 = 0.6;
 /// How wide the edge of a grey disc is.
 const EDGE: f64 = 1.5;
+/// More ingesters than that are a crowd.
+const CROWD: usize = 300;
 
 /// Draws all discs. `pointed` gets a ring of ink, as `selected` does.
 pub(super) fn paint(
@@ -30,11 +32,22 @@ pub(super) fn paint(
     for disc in &layout.discs {
         gap.disc(*disc, radius + layout.rim());
     }
-    for (place, ingester) in view.ingesters.iter().enumerate() {
+    let roles = roles(view, layout, selected);
+    // A call for each disc of a crowd would be half of a frame's work, so its grey ones and those that have heard share layers.
+    let heard = view.followed.as_ref().map_or(Role::Mute, |followed| view.colour(followed.of));
+    let shared = (view.ingesters.len() > CROWD).then(|| {
+        let first = scene.layers_for([Role::Mute, heard].into_iter(), Style::Fill);
+        scene.layer(Role::LineStrong, Style::Stroke(EDGE));
+        first
+    });
+    for (place, (ingester, &role)) in view.ingesters.iter().zip(&roles).enumerate() {
         let (place, at) = (place as u32, layout.discs[place]);
-        let role = role(view, layout, place, selected);
         match ingester.process {
-            ProcessState::Up | ProcessState::Paused => scene.layer(role, Style::Fill).disc(at, radius),
+            ProcessState::Up | ProcessState::Paused => match shared {
+                Some(first) if role == Role::Mute => scene.layer_at(first).disc(at, radius),
+                Some(first) if role == heard => scene.layer_at(first + 1).disc(at, radius),
+                _ => scene.layer(role, Style::Fill).disc(at, radius),
+            },
             ProcessState::Waiting => scene.layer(Role::LineStrong, Style::Dashed(1.5)).disc(at, radius - 1.0),
             ProcessState::Down | ProcessState::Unknown => {
                 let width = (radius * 0.1).clamp(1.2, 2.5);
@@ -44,7 +57,11 @@ pub(super) fn paint(
         }
         // Grey alone hardly stands out from the ground.
         if role == Role::Mute && matches!(ingester.process, ProcessState::Up | ProcessState::Paused) {
-            scene.layer(Role::LineStrong, Style::Stroke(EDGE)).disc(at, radius - EDGE / 2.0);
+            let edges = match shared {
+                Some(first) => scene.layer_at(first + 2),
+                None => scene.layer(Role::LineStrong, Style::Stroke(EDGE)),
+            };
+            edges.disc(at, radius - EDGE / 2.0);
         }
         match ingester.entry {
             Some(entry) if layout.scale == Scale::Few => dial(entry, at, radius, role, scene),
@@ -60,20 +77,19 @@ pub(super) fn paint(
         }
         badge(ingester, at, radius, scene);
     }
-    numbers(view, layout, selected, scene);
+    numbers(view, layout, &roles, scene);
 }
 
 /// An owner's colour stays with it, dead or alive; where there are many, only those that matter have one.
-fn role(view: &RingView, layout: &Layout, place: u32, selected: Option<u32>) -> Role {
-    match &view.followed {
+fn roles(view: &RingView, layout: &Layout, selected: Option<u32>) -> Vec<Role> {
+    let coloured = Vec::from_iter(view.coloured(selected));
+    let role = |place: u32| match &view.followed {
         Some(followed) if followed.heard.get(place as usize) == Some(&true) => view.colour(followed.of),
         Some(_) => Role::Mute,
         None if layout.scale == Scale::Few => view.colour(place),
-        None => {
-            let own = view.coloured(selected).find(|(one, _)| *one == place);
-            own.map_or(Role::Mute, |(_, role)| role)
-        }
-    }
+        None => coloured.iter().find(|(one, _)| *one == place).map_or(Role::Mute, |(_, role)| *role),
+    };
+    (0..view.ingesters.len() as u32).map(role).collect()
 }
 
 /// What is left of the heartbeat's time-out.
@@ -140,14 +156,14 @@ fn badge(ingester: &Ingester, at: Point, radius: f64, scene: &mut Scene) {
 }
 
 /// What tells an ingester from the others, in its disc.
-fn numbers(view: &RingView, layout: &Layout, selected: Option<u32>, scene: &mut Scene) {
+fn numbers(view: &RingView, layout: &Layout, roles: &[Role], scene: &mut Scene) {
     let common = view.common_name().len();
     for (place, ingester) in view.ingesters.iter().enumerate() {
         let name = &ingester.name[common..];
         let Some(size) = size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
         let role = match is_filled {
-            true => role(view, layout, place as u32, selected).of_letters(),
+            true => roles[place].of_letters(),
             false => Role::InkSoft,
         };
         let at = layout.discs[place];

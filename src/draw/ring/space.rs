@@ -78,16 +78,19 @@ impl Space {
         /// Of a thousand discs, few are near a piece of so many points.
         const PIECE: usize = 12;
 
-        let mut free = 0;
+        let (mut free, mut near) = (0, Vec::new());
         for piece in line.chunks(PIECE) {
             let reach = piece.iter().map(|point| point.distance(piece[0])).fold(0.0, f64::max) + 3.0;
-            let is_near = |(place, (disc, radius)): &(usize, &(Point, f64))| {
-                *place != own
-                    && (disc.x - piece[0].x).abs().max((disc.y - piece[0].y).abs()) <= radius + reach
-            };
-            let near = Vec::from_iter(self.discs.iter().enumerate().filter(is_near));
+            near.clear();
+            for (place, &(disc, radius)) in self.discs.as_slice().iter().enumerate() {
+                let most = radius + reach;
+                if (disc.x - piece[0].x).abs() <= most && (disc.y - piece[0].y).abs() <= most && place != own
+                {
+                    near.push((disc, radius));
+                }
+            }
             let is_clear =
-                |point: &&Point| near.iter().all(|(_, (disc, radius))| disc.distance(**point) > radius + 2.0);
+                |point: &&Point| near.iter().all(|(disc, radius)| disc.distance(**point) > radius + 2.0);
             let clear = piece.iter().take_while(is_clear).count();
             free += clear;
             if clear < piece.len() {

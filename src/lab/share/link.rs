@@ -1,7 +1,7 @@
 use crate::base::go::duration;
 use crate::base::query;
 use crate::base::time::Instant;
-use crate::sim::experiment::catalog;
+use crate::sim::experiment::catalog::{self, Find};
 use crate::sim::{Scenario, ScenarioError};
 
 use super::packed::{Unpacked, pack, unpack};
@@ -17,7 +17,12 @@ impl Shared {
     /// The query of a link: `scenario=NAME&seed=7&t=42.18s&view=mesh`. A scenario that is not built in is packed into
     /// `s=`.
     pub fn to_link(&self) -> Result<String, TooLong> {
-        let link = self.query(self.is_built_in());
+        self.to_link_among(catalog::find)
+    }
+
+    /// The same for a program that has its built-in scenarios from `find`.
+    pub(crate) fn to_link_among(&self, find: Find) -> Result<String, TooLong> {
+        let link = self.query(self.is_among(find));
         if link.len() > LONGEST_LINK { Err(TooLong { length: link.len() }) } else { Ok(link) }
     }
 
@@ -50,13 +55,18 @@ impl Shared {
 
     /// Reads the query of a link; `None` if it has no scenario. Ignores unknown names.
     pub fn from_link(link: &str) -> Result<Option<Self>, LinkError> {
+        Self::from_link_among(link, catalog::find)
+    }
+
+    /// The same for a program that has its built-in scenarios from `find`.
+    pub(crate) fn from_link_among(link: &str, find: Find) -> Result<Option<Self>, LinkError> {
         if link.len() > LONGEST_READ {
             return Err(LinkError::TooLong { what: "the link", length: link.len(), most: LONGEST_READ });
         }
         let scenario = match (text(link, "s", LONGEST_READ)?, text(link, "scenario", LONGEST_NAME)?) {
             (Some(packed), _) => packed_scenario(&packed)?,
             (None, Some(name)) => {
-                let mut scenario = built_in(&name)?;
+                let mut scenario = built_in(&name, find)?;
                 if let Some(seed) = parsed(link, "seed", "a whole number", |seed| seed.parse().ok())? {
                     scenario.seed = seed;
                 }
@@ -90,7 +100,11 @@ impl Shared {
 
     /// Whether a scenario is built in and unchanged, except for its seed.
     pub fn is_built_in(&self) -> bool {
-        let known = catalog::find(&self.scenario.name);
+        self.is_among(catalog::find)
+    }
+
+    fn is_among(&self, find: Find) -> bool {
+        let known = find(&self.scenario.name);
         known.is_some_and(|known| Scenario { seed: self.scenario.seed, ..known } == self.scenario)
     }
 }
@@ -138,8 +152,8 @@ fn is_mark(c: char) -> bool {
 }
 
 /// The built-in scenario that a link names. If there is none, the error has the whole value.
-fn built_in(name: &str) -> Result<Scenario, LinkError> {
-    catalog::find(name.trim_end_matches(is_mark)).ok_or_else(|| LinkError::UnknownScenario {
+fn built_in(name: &str, find: Find) -> Result<Scenario, LinkError> {
+    find(name.trim_end_matches(is_mark)).ok_or_else(|| LinkError::UnknownScenario {
         name: name.to_owned(),
         known: catalog::names().collect::<Vec<_>>().join(", "),
     })

@@ -1,11 +1,11 @@
 //! Packs text for a link: deflated, with a checksum behind it, in base 64. Older links have no checksum.
 
-use std::io::Read;
-
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use flate2::Compression;
-use flate2::read::{DeflateDecoder, DeflateEncoder};
+use miniz_oxide::deflate::compress_to_vec;
+use miniz_oxide::inflate::TINFLStatus;
+use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF as IN_ONE_PIECE;
+use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 use xxhash_rust::xxh64::xxh64;
 
 use super::LinkError;
@@ -14,9 +14,7 @@ use super::LinkError;
 pub(super) const MOST_UNPACKED: usize = 2_000_000;
 
 pub(in crate::lab) fn pack(text: &str) -> String {
-    let mut packed = Vec::new();
-    // A vector takes whatever is written to it.
-    let _ = DeflateEncoder::new(text.as_bytes(), Compression::best()).read_to_end(&mut packed);
+    let mut packed = compress_to_vec(text.as_bytes(), 9);
     packed.extend(checksum(text.as_bytes()));
     BASE64_URL_SAFE_NO_PAD.encode(packed)
 }
@@ -37,21 +35,24 @@ pub(in crate::lab) struct Unpacked {
 pub(in crate::lab) fn unpack(packed: &str) -> Result<Unpacked, LinkError> {
     let damaged = |reason: String| LinkError::Packed { reason };
     let deflated = BASE64_URL_SAFE_NO_PAD.decode(packed).map_err(|error| damaged(error.to_string()))?;
-    let mut bytes = Vec::new();
-    let mut decoder = DeflateDecoder::new(&deflated[..]);
-    decoder
-        .by_ref()
-        .take(MOST_UNPACKED as u64 + 1)
-        .read_to_end(&mut bytes)
-        .map_err(|error| damaged(error.to_string()))?;
-    if bytes.len() > MOST_UNPACKED {
-        return Err(LinkError::TooLong {
-            what: "the link's scenario",
-            length: bytes.len(),
-            most: MOST_UNPACKED,
-        });
+    let (mut decoder, mut bytes, mut rest) = (Box::<DecompressorOxide>::default(), Vec::new(), &deflated[..]);
+    loop {
+        let length = bytes.len();
+        bytes.resize((2 * length).clamp(4 << 10, MOST_UNPACKED + 1), 0);
+        let (status, read, written) = decompress(&mut decoder, rest, &mut bytes, length, IN_ONE_PIECE);
+        bytes.truncate(length + written);
+        rest = rest.get(read..).unwrap_or_default();
+        match status {
+            _ if bytes.len() > MOST_UNPACKED => {
+                let (what, length) = ("the link's scenario", bytes.len());
+                return Err(LinkError::TooLong { what, length, most: MOST_UNPACKED });
+            }
+            TINFLStatus::HasMoreOutput => {}
+            TINFLStatus::Done => break,
+            TINFLStatus::FailedCannotMakeProgress => return Err(damaged("its end is missing".to_owned())),
+            _ => return Err(damaged("it can't be unpacked".to_owned())),
+        }
     }
-    let rest = deflated.get(decoder.total_in() as usize..).unwrap_or_default();
     if !rest.is_empty() && rest != checksum(&bytes) {
         return Err(damaged("its checksum is wrong".to_owned()));
     }

@@ -2,89 +2,110 @@
 
 use crate::sim::Scenario;
 
-/// A name and its text.
+/// The text of a scenario. The site serves the same files.
 macro_rules! file {
     ($name:literal) => {
-        ($name, include_str!(concat!("../../../public/scenarios/", $name, ".json")))
+        include_str!(concat!("../../../public/scenarios/", $name, ".json"))
     };
 }
 
-/// Names and files by group, in display order. The site serves the same files.
-const GROUPS: &[(&str, &[(&str, &str)])] = &[
-    (
-        "Healthy",
-        &[
-            file!("healthy-3"),
-            file!("six-ingesters"),
-            file!("healthy-30-3-zones"),
-            file!("one-heartbeat-100"),
-            file!("healthy-1000"),
-            file!("simple-scalable"),
-        ],
-    ),
-    (
-        "Starting up",
-        &[
-            file!("fast-join-first-pod"),
-            file!("fast-join-unresolvable-name"),
-            file!("fast-join-dns-prefix"),
-            file!("all-at-once-late-dns"),
-            file!("abort-if-join-fails"),
-            file!("no-pod-can-be-first"),
-        ],
-    ),
-    (
-        "Wrong configuration",
-        &[
-            file!("wrong-join-list"),
-            file!("wrong-bind-address"),
-            file!("port-7946-blocked"),
-            file!("single-replica-rf3"),
-            file!("no-memberlist-service"),
-            file!("heartbeat-timeout-too-short"),
-            file!("mixed-heartbeat-timeouts"),
-            file!("same-instance-id"),
-        ],
-    ),
-    (
-        "Faults",
-        &[
-            file!("sigkill-one-of-three"),
-            file!("two-of-three-killed"),
-            file!("second-ghost"),
-            file!("zone-outage"),
-            file!("some-streams-fail"),
-            file!("wal-replay-blackout"),
-            file!("cpu-starvation"),
-            file!("clock-ahead"),
-        ],
-    ),
-    (
-        "Network",
-        &[
-            file!("split-that-stays"),
-            file!("split-and-rejoin"),
-            file!("one-way-cut"),
-            file!("two-clusters-mix"),
-            file!("cluster-label"),
-        ],
-    ),
-    (
-        "Operations",
-        &[
-            file!("graceful-shutdown"),
-            file!("final-sleep"),
-            file!("rolling-restart"),
-            file!("scale-3-to-6"),
-            file!("scale-6-to-3"),
-            file!("scale-down-leaves-entries"),
-            file!("three-zones-at-once"),
-            file!("forget-a-living-ingester"),
-            file!("autoforget-does-nothing"),
-        ],
-    ),
-    ("Key-value stores", &[file!("consul-outage"), file!("memberlist-has-no-outage")]),
-];
+macro_rules! catalog {
+    ($($heading:literal: [$($name:literal,)*],)*) => {
+        /// Names and files by group, in display order.
+        const GROUPS: &[(&str, &[(&str, &str)])] = &[$(($heading, &[$(($name, file!($name))),*])),*];
+
+        /// Names, and what `find_run` needs of the files. These are copies, so that the linker can leave the files out.
+        const RUNS: &[(&str, [&[u8]; 2])] = &[$($({
+            const PARTS: [&[u8]; 2] = run_of(file!($name).as_bytes());
+            ($name, [&copy::<{ PARTS[0].len() }>(PARTS[0]), &copy::<{ PARTS[1].len() }>(PARTS[1])])
+        }),*),*];
+    };
+}
+
+catalog! {
+    "Healthy": [
+        "healthy-3",
+        "six-ingesters",
+        "healthy-30-3-zones",
+        "one-heartbeat-100",
+        "healthy-1000",
+        "simple-scalable",
+    ],
+    "Starting up": [
+        "fast-join-first-pod",
+        "fast-join-unresolvable-name",
+        "fast-join-dns-prefix",
+        "all-at-once-late-dns",
+        "abort-if-join-fails",
+        "no-pod-can-be-first",
+    ],
+    "Wrong configuration": [
+        "wrong-join-list",
+        "wrong-bind-address",
+        "port-7946-blocked",
+        "single-replica-rf3",
+        "no-memberlist-service",
+        "heartbeat-timeout-too-short",
+        "mixed-heartbeat-timeouts",
+        "same-instance-id",
+    ],
+    "Faults": [
+        "sigkill-one-of-three",
+        "two-of-three-killed",
+        "second-ghost",
+        "zone-outage",
+        "some-streams-fail",
+        "wal-replay-blackout",
+        "cpu-starvation",
+        "clock-ahead",
+    ],
+    "Network": [
+        "split-that-stays",
+        "split-and-rejoin",
+        "one-way-cut",
+        "two-clusters-mix",
+        "cluster-label",
+    ],
+    "Operations": [
+        "graceful-shutdown",
+        "final-sleep",
+        "rolling-restart",
+        "scale-3-to-6",
+        "scale-6-to-3",
+        "scale-down-leaves-entries",
+        "three-zones-at-once",
+        "forget-a-living-ingester",
+        "autoforget-does-nothing",
+    ],
+    "Key-value stores": [
+        "consul-outage",
+        "memberlist-has-no-outage",
+    ],
+}
+
+/// The fields of a file before `about`, and those between it and `watch`. All files have them in that order, each on a new line
+/// after one space.
+const fn run_of(file: &[u8]) -> [&[u8]; 2] {
+    /// Splits a text before the comma of the first field whose name begins with a letter.
+    const fn split(text: &[u8], letter: u8) -> (&[u8], &[u8]) {
+        let mut rest = text;
+        while let [_, after @ ..] = rest
+            && !matches!(*rest, [b',', b'\n', b' ', b'"', first, ..] if first == letter)
+        {
+            rest = after;
+        }
+        text.split_at(text.len() - rest.len())
+    }
+
+    let (before, rest) = split(file, b'a');
+    [before, split(split(rest, b'u').1, b'w').0]
+}
+
+const fn copy<const LEN: usize>(bytes: &[u8]) -> [u8; LEN] {
+    let mut copy = [0; LEN];
+    copy.copy_from_slice(bytes);
+    copy
+}
 
 /// All scenarios by kind, for a menu: the heading, and what is under it.
 pub fn groups() -> impl Iterator<Item = (&'static str, Vec<Scenario>)> {
@@ -94,7 +115,7 @@ pub fn groups() -> impl Iterator<Item = (&'static str, Vec<Scenario>)> {
 
 /// The names, in the order of the groups.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    files().map(|(name, _)| name)
+    RUNS.iter().map(|(name, _)| *name)
 }
 
 /// All scenarios, in the order of the groups.
@@ -106,6 +127,16 @@ pub fn all() -> impl Iterator<Item = Scenario> {
 pub fn find(name: &str) -> Option<Scenario> {
     let (_, text) = files().find(|(known, _)| *known == name)?;
     Scenario::parse(text).ok()
+}
+
+/// Finds a built-in scenario: [`find`], or `find_run` in a figure.
+pub(crate) type Find = fn(&str) -> Option<Scenario>;
+
+/// The scenario of this name without `about`, `watch` and `expect`. Figures show none of them, and download 9 kB less.
+#[cfg(any(test, feature = "web"))]
+pub(crate) fn find_run(name: &str) -> Option<Scenario> {
+    let (_, [before, after]) = RUNS.iter().find(|(known, _)| *known == name)?;
+    Scenario::parse(str::from_utf8(&[before, after, &b"}"[..]].concat()).ok()?).ok()
 }
 
 fn files() -> impl Iterator<Item = (&'static str, &'static str)> {
@@ -145,6 +176,14 @@ mod tests {
             assert!(!scenario.watch.is_empty(), "{name} has nothing to look at");
             assert!(!scenario.expect.is_empty(), "{name} expects nothing");
             assert!(scenario.until <= Span::secs(600), "{name} is long");
+        }
+    }
+
+    #[test]
+    fn a_figure_has_all_of_every_scenario_that_its_run_needs() {
+        for whole in all() {
+            let run = Scenario { about: String::new(), watch: Vec::new(), expect: Vec::new(), ..whole };
+            assert_eq!(find_run(&run.name), Some(run));
         }
     }
 

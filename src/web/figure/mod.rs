@@ -22,6 +22,7 @@ use crate::lab::share::{LinkError, Shared};
 use crate::lab::{Found, LabError, Until};
 use crate::loki::Labels;
 use crate::sim::Command;
+use crate::sim::experiment::catalog::find_run;
 
 use super::browser;
 use super::stopped::LastSeen;
@@ -97,7 +98,7 @@ impl Figure {
         let attribute = |name: &str| host.get_attribute(name);
         let opening = match scenario {
             Some(text) => Opening::of(Shared::from_file(text)?, attribute)?,
-            None => Opening::read(attribute)?,
+            None => Opening::read_among(attribute, find_run)?,
         };
         let (play, controls) = (opening.play, opening.controls);
         let mut running = Running::new(opening)?;
@@ -107,7 +108,7 @@ impl Figure {
         let surface = Surface::new(parts.canvas.clone()).ok_or(FigureError::NoCanvas)?;
         let inner = Rc::new(RefCell::new(Inner {
             running,
-            seen: LastSeen::at(host.clone().into()),
+            seen: LastSeen::at(host.clone().into(), find_run),
             host,
             surface,
             parts,
@@ -208,7 +209,7 @@ impl Figure {
             "sentence": running.sentence(),
             "verdicts": verdicts(running),
             "facts": running.facts(),
-            "state": running.link(),
+            "state": running.link_among(find_run),
         })
     }
 

@@ -139,6 +139,15 @@ impl Pane {
         self.cluster.observe_from(newest, shown, snapshot.observer, window);
     }
 
+    /// Looks only at the messages of the present instant. Returns whether that is enough for its picture.
+    pub(super) fn observe_traffic(&mut self, content: PaneContent<'_>) -> bool {
+        match self.kind {
+            PictureKind::Cluster => self.cluster.observe_traffic(content.shown, content.window),
+            PictureKind::Beliefs => false,
+            PictureKind::Timeline => true,
+        }
+    }
+
     /// Paints what was seen last.
     pub(super) fn paint(&mut self, content: PaneContent<'_>, selection: Target) {
         let Some(size) = self.surface.fit() else { return };

@@ -9,11 +9,12 @@ use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::Snapshot;
 use crate::dskit::ring::Ring;
 use crate::lab::menu::Target;
-use crate::lab::observe::{Observer, SnapshotRequest, look_at_ring_from};
+use crate::lab::observe::{Observer, SnapshotRequest, look_at_ring_from, messages};
 use crate::lab::remedy::Remedy;
 use crate::lab::story::{STREAM, opens_at, stream_of};
 use crate::lab::{AllPushes, LabError, Laboratory, Speed, Until};
 use crate::loki::Labels;
+use crate::sim::experiment::catalog;
 use crate::sim::{Command, MOST_MEGABYTES, Scenario};
 
 use super::super::browser;
@@ -97,14 +98,19 @@ pub(crate) struct LabSession {
 }
 
 /// Time budgets per frame in milliseconds. While the clock runs, the simulation gets what snapshots and painting
-/// leave, but at least the second value. While the reader waits, it gets the third: most jumps need no second frame.
-/// Pictures on the way would make the wait longer, so there is one only as often as panels update.
+/// leave, but at least the second value. While the reader waits, it gets [`BUSY_MILLIS`].
 const FRAME_MILLIS: f64 = 11.0;
 const LEAST_MILLIS: f64 = 2.0;
 /// A picture that takes longer than a frame, such as that of a thousand ingesters, leaves half of its time to the simulation:
 /// otherwise it would show hardly any progress.
 const SLOW_MILLIS: f64 = 16.0;
-const BUSY_MILLIS: f64 = 80.0;
+/// No input waits longer than this and one more slice.
+const BUSY_MILLIS: f64 = 42.0;
+/// While the reader waits, at most a tenth of the time goes to pictures on the way.
+const BUSY_SHARE: f64 = 10.0;
+/// Of more pods than that, everything but the messages is looked at only this often while time passes.
+const CROWD: usize = 300;
+const CROWD_MILLIS: f64 = 600.0;
 const TICK_MILLIS: f64 = 100.0;
 /// A run that is opened is computed at once for so long, which is usually enough; then the picture before it stays for a while.
 const OPENING_MILLIS: f64 = 300.0;
@@ -328,7 +334,11 @@ impl LabSession {
             if state.last_frame.is_none() {
                 state.last_painted = start;
             }
+            let patience =
+                if state.opens { PATIENCE_MILLIS } else { TICK_MILLIS.max(BUSY_SHARE * state.painting) };
+            let is_overdue = start - state.last_painted >= patience;
             let budget = match state.painting {
+                painting if state.lab.is_busy() && is_overdue => (BUSY_MILLIS - painting).max(LEAST_MILLIS),
                 _ if state.lab.is_busy() => BUSY_MILLIS,
                 SLOW_MILLIS.. => state.painting / 2.0,
                 painting => (FRAME_MILLIS - painting).max(LEAST_MILLIS),
@@ -343,11 +353,11 @@ impl LabSession {
             let ran = browser::performance_now();
             let active = state.lab.clock.playing || state.lab.is_busy();
             state.last_frame = active.then_some(start);
-            let patience = if state.opens { PATIENCE_MILLIS } else { TICK_MILLIS };
-            let is_due = !state.lab.is_busy() || start - state.last_painted >= patience;
+            let is_playing = state.lab.clock.playing && !state.lab.is_busy();
+            let is_due = !state.lab.is_busy() || is_overdue;
             state.opens &= !is_due;
             if is_due {
-                if state.seen != Some(state.lab.version()) {
+                if state.seen != Some(state.lab.version()) && !(is_playing && state.glance(start)) {
                     state.look(observer, start, !active);
                     state.each_pane(|pane, content| pane.observe(content, &tenant, labels.as_ref()));
                     state.untold = true;
@@ -429,8 +439,20 @@ impl LabState {
             scheduled: false,
             untold: true,
             record: browser::recorder("__ringside_lab_frames"),
-            last_seen: browser::window().map(|window| LastSeen::at(window.into())),
+            last_seen: browser::window().map(|window| LastSeen::at(window.into(), catalog::find)),
         }
+    }
+
+    /// Between two looks at a crowd, follows only its messages. Returns whether that is enough.
+    fn glance(&mut self, now: f64) -> bool {
+        let is_recent = self.seen.is_some() && now - self.ring_at < CROWD_MILLIS;
+        let mut is_enough = is_recent && self.snapshot.nodes.len() > CROWD && self.lab.compared().is_none();
+        self.each_pane(|pane, content| is_enough = is_enough && pane.observe_traffic(content));
+        if is_enough {
+            self.snapshot.now = self.lab.now();
+            messages(self.lab.simulation(), self.window(), &mut self.snapshot.messages);
+        }
+        is_enough
     }
 
     /// Takes the snapshots for the panes. `rests`: no further frame follows by itself.
