@@ -25,3 +25,11 @@ pub(crate) fn warm(nodes: usize) -> Simulation {
     simulation.run_until(Instant::START + Duration::from_secs(100));
     simulation
 }
+
+/// The cluster as one that has been running for a long time, without the wait for its join.
+pub(crate) fn settled(nodes: usize) -> Simulation {
+    let Ok(simulation) = Simulation::new(Options { settled: true, ..options(nodes) }, 1) else {
+        panic!("{nodes} nodes are no cluster")
+    };
+    simulation
+}

@@ -5,26 +5,23 @@ mod clusters;
 
 use std::time::Duration;
 
-use criterion::{BatchSize, Criterion, criterion_group, criterion_main};
+use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
 use ringside::sim::{Options, Scenario, Simulation, Span, Timeline};
 
-use clusters::{options, warm};
+use clusters::{options, settled, warm};
 
 fn run(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");
     group.sample_size(10);
-    for (nodes, seconds) in [(10, 20), (100, 5), (300, 1), (1000, 1)] {
-        let cluster = warm(nodes);
-        group.bench_function(format!("{seconds} s of {nodes} nodes"), |b| {
-            b.iter_batched(
-                || cluster.clone(),
-                |mut cluster| {
-                    cluster.run_until(cluster.now() + Duration::from_secs(seconds));
-                    cluster
-                },
-                BatchSize::PerIteration,
-            );
+    group.sampling_mode(SamplingMode::Flat);
+    for nodes in [10, 100, 300, 1000, 3000] {
+        // Made only if this size is asked for. It goes on and on, since a fresh copy would not be in the cache.
+        let mut cluster = None;
+        group.bench_function(format!("{nodes} nodes"), |b| {
+            let cluster =
+                cluster.get_or_insert_with(|| if nodes > 1000 { settled(nodes) } else { warm(nodes) });
+            b.iter(|| cluster.run_until(cluster.now() + Duration::from_secs(1)));
         });
     }
     group.finish();

@@ -10,20 +10,21 @@ mod web {
 
     use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
-    use super::clusters::warm;
+    use super::clusters::{settled, warm};
 
     wasm_bindgen_test_configure!(run_in_browser);
 
     /// A little time a call, of a cluster that goes on and on.
     #[wasm_bindgen_bench]
     fn simulated_time(c: &mut Criterion) {
-        let mut cluster = warm(100);
-        c.bench_function("50 ms of 100 nodes", |b| {
-            b.iter(|| {
-                cluster.run_until(cluster.now() + Duration::from_millis(50));
-                cluster.steps()
+        for (nodes, mut cluster) in [(100, warm(100)), (300, settled(300)), (1000, settled(1000))] {
+            c.bench_function(&format!("50 ms of {nodes} nodes"), |b| {
+                b.iter(|| {
+                    cluster.run_until(cluster.now() + Duration::from_millis(50));
+                    cluster.steps()
+                });
             });
-        });
+        }
     }
 }
 

@@ -20,7 +20,8 @@ pub fn read<'t, T: Deserialize<'t>>(text: &'t str) -> Result<T, JsonError> {
     // Not generic over the way of reading, as crates are that follow the path: in the page, each type weighs once.
     serde_json::from_str(text).map_err(|source| {
         let message = source.to_string();
-        let reason = message.rsplit_once(" at line ").map_or(&*message, |(reason, _)| reason).to_owned();
+        let place = format!(" at line {} column {}", source.line(), source.column());
+        let reason = message.strip_suffix(&place).unwrap_or(&message).to_owned();
         JsonError { path: path_at(text, source.line(), source.column(), &reason), reason, source }
     })
 }

@@ -143,7 +143,7 @@ pub fn percent(value: f64) -> String {
 /// A percentage for a sentence, without zeros at its end: `50 %`, `33.3 %`.
 pub fn short_percent(value: f64) -> String {
     let text = percent(value);
-    let number = text.trim_end_matches("\u{202f}%");
+    let number = text.strip_suffix("\u{202f}%").unwrap_or(&text);
     let number = if number.contains('.') { number.trim_end_matches('0') } else { number };
     format!("{}\u{202f}%", number.trim_end_matches('.'))
 }

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use litemap::LiteMap;
+
 use super::dns::HostPort;
 use super::{Options, OptionsError, Span, StoreKind};
 
@@ -118,7 +120,7 @@ impl Options {
             Err(OptionsError { field, value, allowed })
         };
         let settled = self.groups.iter().enumerate().filter(|(_, group)| self.begins_settled(group));
-        let mut names = BTreeSet::new();
+        let mut names = LiteMap::new_vec();
         let mut addresses = BTreeSet::new();
         for (index, group) in settled {
             if group.foreign {
@@ -140,14 +142,14 @@ impl Options {
             }
             for ordinal in 0..group.starting() {
                 let name = Arc::<str>::from(group.pod_name(ordinal));
-                if names.contains(&name) {
+                if names.contains_key(&name) {
                     return wrong(
                         format!("groups[{index}]"),
                         format!("a second {name}"),
                         "a name for each pod",
                     );
                 }
-                names.insert(name);
+                names.insert(name, ());
                 addresses.insert(group.first_ip(index).wrapping_add(ordinal as u32));
             }
         }

@@ -1,4 +1,4 @@
-//! Puts similar functions of a program next to each other, which makes its compressed file 3 % smaller.
+//! Puts similar functions of a program next to each other, which makes its compressed file 4 % smaller.
 //!
 //! wasm-bindgen sorts them by size. But generic code is in a program many times, and the nearer an earlier copy is, the fewer bits
 //! it takes to point to it.
@@ -13,12 +13,13 @@ use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Payload, Type
 
 use crate::pack::{self, PackError};
 
-/// Functions are compared by their pieces of so many bytes.
-const PIECE: usize = 8;
+/// Functions are compared by their pieces of so many bytes. The numbers here gave the smallest figure of those that were tried.
+const PIECE: usize = 6;
 /// A piece that more functions have says little about them.
-const COMMON: usize = 300;
-/// How much less a function counts with each one that follows it.
-const FADING: f32 = 0.8;
+const COMMON: usize = 1_000;
+/// How much less a piece counts after a function of ordinary length has followed it.
+const FADING: f32 = 0.9;
+const ORDINARY: f32 = 180.0;
 
 /// Rewrites the programs in a folder that is not packed yet.
 pub(crate) fn order(dist: &Path) -> Result<(), PackError> {
@@ -62,34 +63,40 @@ fn ordered(program: &[u8]) -> Result<Vec<u8>, Error> {
 fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
     let mut pieces = Vec::new();
     for (function, body) in bodies.iter().enumerate() {
-        pieces.extend(body.array_windows::<PIECE>().map(|piece| (u64::from_le_bytes(*piece), function)));
+        let number = |piece: &[u8]| piece.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
+        pieces.extend(body.windows(PIECE).map(|piece| (number(piece), function)));
     }
     pieces.sort_unstable();
     pieces.dedup();
-    // For each function, and each of its pieces: all that have it.
-    let mut shared = vec![Vec::new(); bodies.len()];
-    for same in pieces.chunk_by(|one, next| one.0 == next.0).filter(|same| (2..=COMMON).contains(&same.len()))
-    {
-        same.iter().for_each(|(_, function)| shared[*function].push(same));
+    // For each piece the functions that have it, and for each function its pieces.
+    let shared =
+        pieces.chunk_by(|one, next| one.0 == next.0).filter(|same| (2..=COMMON).contains(&same.len()));
+    let shared = Vec::from_iter(shared);
+    let mut pieces_of = vec![Vec::new(); bodies.len()];
+    for (piece, same) in shared.iter().enumerate() {
+        same.iter().for_each(|(_, function)| pieces_of[*function].push(piece));
     }
     // A long function has something in common with everything.
-    let weights = Vec::from_iter(bodies.iter().map(|body| (body.len() as f32).powf(-0.75)));
+    let weights = Vec::from_iter(bodies.iter().map(|body| (body.len() as f32).powf(-0.9)));
     let (mut scores, mut left) = (vec![0.0; bodies.len()], Vec::from_iter(0..bodies.len()));
-    let mut order = Vec::new();
-    while !left.is_empty() {
-        let mut best = (0, 0.0);
-        for (place, function) in left.iter().enumerate() {
-            let score: &mut f32 = &mut scores[*function];
-            if *score > best.1 {
-                best = (place, *score);
-            }
-            *score = if *score > 1e-9 { *score * FADING } else { 0.0 };
-        }
-        let next = left.remove(best.0);
-        for same in &shared[next] {
-            same.iter().for_each(|(_, other)| scores[*other] += weights[*other] / same.len() as f32);
-        }
+    let (mut order, mut best) = (Vec::new(), 0);
+    let (mut now, mut seen) = (0.0, vec![f32::MIN; shared.len()]);
+    while best < left.len() {
+        let next = left.remove(best);
         order.push(next);
+        let takes = (bodies[next].len() as f32 / ORDINARY).sqrt();
+        now += takes;
+        let fades = FADING.powf(takes);
+        scores.iter_mut().for_each(|score| *score = if *score > 1e-9 { *score * fades } else { 0.0 });
+        for &piece in &pieces_of[next] {
+            // A piece counts once, from where it stood last; a rare one counts more.
+            let faded = 1.0 - FADING.powf(now - std::mem::replace(&mut seen[piece], now));
+            let gain = faded * (shared[piece].len() as f32).powf(-0.3);
+            shared[piece].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
+        }
+        let better =
+            |best: usize, place: usize| if scores[left[place]] > scores[left[best]] { place } else { best };
+        best = (0..left.len()).fold(0, better);
     }
     order
 }

@@ -6,6 +6,7 @@
 use std::cmp::Reverse;
 
 use crate::base::bits::each_line;
+use crate::base::sort;
 
 use super::formula::retransmit_limit;
 
@@ -237,7 +238,7 @@ impl<M: Clone> Turns<M> {
     fn order<S: Fn(&M) -> usize>(&self, size: S) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
         let all = self.counts().zip(self.messages()).enumerate();
         let mut keys = Vec::from_iter(all.map(|(place, (sent, it))| (sent, Reverse((size(it), place)))));
-        keys.sort_unstable();
+        sort::by(&mut keys, Ord::cmp);
         keys.into_iter().map(|(sent, Reverse((bytes, place)))| (sent, bytes, place))
     }
 

@@ -48,11 +48,17 @@ pub struct Reached {
     pub steps: u32,
 }
 
+/// What stands before and behind the last ` in `. `rsplit_once` would add a search backwards to the figure.
+fn split_limit(text: &str) -> Option<(&str, &str)> {
+    let (place, word) = text.match_indices(" in ").last()?;
+    Some((&text[..place], &text[place + word.len()..]))
+}
+
 impl FromStr for Goal {
     type Err = GoalError;
 
     fn from_str(text: &str) -> Result<Self, GoalError> {
-        let limit = text.trim().rsplit_once(" in ").and_then(|(goal, limit)| {
+        let limit = split_limit(text.trim()).and_then(|(goal, limit)| {
             let (count, steps) = limit.split_once(' ')?;
             Some((goal, count.parse().ok().filter(|_| matches!(steps, "step" | "steps"))?))
         });
@@ -131,7 +137,7 @@ impl Pursuit {
             (Some(Reached { steps: 0, .. }), _) => format!("Goal reached: {words}."),
             // The words have the number already, or a larger one.
             (Some(Reached { steps, .. }), _) => {
-                let goal = words.rsplit_once(" in ").filter(|_| self.goal.most_steps.is_some());
+                let goal = split_limit(&words).filter(|_| self.goal.most_steps.is_some());
                 let goal = goal.map_or(&*words, |(goal, _)| goal);
                 format!("Goal reached in {}: {goal}.", plain_plural(*steps as usize, "step"))
             }
