@@ -1,3 +1,5 @@
+use super::cache::each_line;
+
 /// A set of small numbers.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Bits(Vec<u64>);
@@ -112,18 +114,6 @@ impl Bits {
     pub(crate) fn clear(&mut self) {
         self.0.fill(0);
     }
-}
-
-/// Reads an item in each line of the cache that the items take.
-#[inline(always)]
-pub(crate) fn each_line<T: Copy>(items: &[T], read: impl Fn(T) -> usize) -> usize {
-    let [.., last] = *items else { return 0 };
-    let (mut sum, mut place) = (read(last), 0);
-    while place < items.len() {
-        sum ^= read(items[place]);
-        place += 64 / size_of::<T>();
-    }
-    sum
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Basics without any Loki in them: time, random numbers, log lines, Go's formats, numbers as text.
 
 pub(crate) mod bits;
+pub(crate) mod cache;
 pub mod encoding;
 pub mod go;
 pub mod json;

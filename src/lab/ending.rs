@@ -39,7 +39,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
     ),
     (
         "healthy-1000",
-        "Each ingester told 3 others, and in about 2 seconds all 1,000 had the heartbeat.",
+        "Each ingester told 3 others, and in about a second all 1,000 had the heartbeat.",
         GOSSIP,
     ),
     ("simple-scalable", "8 pods gossip, and only the 3 write pods are in the ingesters\u{2019} ring.", USERS),

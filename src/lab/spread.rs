@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use crate::base::text::count;
 use crate::base::time::Instant;
 use crate::draw::ring::{Followed, RingView, Way};
 use crate::dskit::lifecycle::RingKind;
@@ -98,21 +99,22 @@ pub(super) fn sentence(view: &RingView) -> Option<String> {
     let followed = view.followed.as_ref()?;
     let name = &view.ingesters[followed.of as usize].name;
     let (heard, all) = (followed.count(), followed.heard.len());
-    Some(match followed.took() {
+    let [some, every, missing] = [heard, all, all - heard].map(|number| count(number as u64));
+    // A line must not break between a number and its unit.
+    Some(match followed.took().map(|took| took.replace(' ', "\u{a0}")) {
         None => format!("{name} is about to send its heartbeat, as it does every few seconds."),
         Some(_) if !followed.is_over => {
             format!("Time is slowed down. Each ingester that hears of {name} tells a few others.")
         }
         Some(_) if all == 1 => format!("{name} is alone, so no other ingester has to hear its heartbeat."),
         Some(took) if heard == all => {
-            let all = if all == 2 { "Both".to_owned() } else { format!("All {all}") };
+            let all = if all == 2 { "Both".to_owned() } else { format!("All {every}") };
             format!("{all} have heard it, {took} after {name} sent it.")
         }
         Some(took) => {
-            let others =
-                if all - heard == 1 { "other one".to_owned() } else { format!("other {}", all - heard) };
+            let others = if all - heard == 1 { "other one".to_owned() } else { format!("other {missing}") };
             format!(
-                "{heard} of {all} have heard it, {took} after {name} sent it. It hasn't reached the {others}."
+                "{some} of {every} have heard it, {took} after {name} sent it. It hasn't reached the {others}."
             )
         }
     })

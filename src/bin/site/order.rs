@@ -9,7 +9,7 @@ use std::path::Path;
 
 use wasm_encoder::reencode::{Error, Reencode};
 use wasm_encoder::{CodeSection, FunctionSection, Module};
-use wasmparser::{CodeSectionReader, FunctionSectionReader, Parser, Payload, TypeRef};
+use wasmparser::{CodeSectionReader, CustomSectionReader, FunctionSectionReader, Parser, Payload, TypeRef};
 
 use crate::pack::{self, PackError};
 
@@ -113,6 +113,11 @@ impl Reencode for Reorder {
 
     fn function_index(&mut self, function: u32) -> Result<u32, Error> {
         Ok(self.numbers.get(function as usize).copied().unwrap_or(function))
+    }
+
+    /// No browser needs these. One has names, in the old order.
+    fn parse_custom_section(&mut self, _: &mut Module, _: CustomSectionReader<'_>) -> Result<(), Error> {
+        Ok(())
     }
 
     fn parse_function_section(

@@ -11,7 +11,8 @@ use crate::base::time::Instant;
 use crate::dskit::memberlist::Delegate;
 use crate::dskit::ring::{Desc, InstanceState};
 
-use super::queue::{Batch, Queue, Sent};
+use super::batch::{Batch, Sent};
+use super::queue::Queue;
 use super::updates::{NO_MESSAGE, Table};
 use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
 

@@ -1,5 +1,6 @@
 //! Key-value stores for rings: dskit's store over memberlist, and central ones.
 
+mod batch;
 mod census;
 mod edit;
 mod head;
@@ -12,11 +13,11 @@ mod tests;
 mod updates;
 mod value;
 
+pub use batch::Batch;
 pub(crate) use census::Census;
 pub use edit::{Answer, Edit, View};
 pub use memberlist::{Attempt, KvCounters, MemberlistKv, tombstones};
 pub use message::{Clock, Digest, Key, KvMessage, RingBroadcast};
-pub use queue::Batch;
 pub use store::{Contested, Store, Transition};
 pub use updates::Updates;
 pub use value::Value;

@@ -6,9 +6,9 @@ use litemap::LiteMap;
 
 use crate::base::bits::Bits;
 
+use super::batch::Picks;
 use super::head::sign;
 use super::message::{Key, KvMessage};
-use super::queue::Picks;
 
 /// Gives numbers to messages, and takes them back. All nodes of a simulated cluster share one, and each borrows it while it
 /// acts; any other node has its own.

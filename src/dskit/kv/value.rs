@@ -1,7 +1,7 @@
 use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
-use crate::base::bits::each_line;
+use crate::base::cache::each_line;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 

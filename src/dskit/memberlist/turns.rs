@@ -5,7 +5,7 @@
 
 use std::cmp::Reverse;
 
-use crate::base::bits::each_line;
+use crate::base::cache::each_line;
 use crate::base::sort;
 
 use super::formula::retransmit_limit;
@@ -137,7 +137,7 @@ impl<M: Clone> Turns<M> {
         self.runs.is_sorted_by(|older, newer| self.sent(older) > self.sent(newer))
     }
 
-    /// Reads its first and its last run, so that they are in the cache.
+    /// Reads its runs, so that they are in the cache.
     #[inline(always)]
     pub(crate) fn fetch_runs(&self) -> usize {
         each_line(&self.runs, |run| run.bytes)

@@ -83,22 +83,31 @@ catalog! {
     ],
 }
 
-/// The fields of a file before `about`, and those between it and `watch`. All files have them in that order, each on a new line
-/// after one space.
+/// The fields of a file before `about`, and those between it and `watch`. The file has them in the order of [`Scenario`], each on
+/// a new line, as `ringside scenarios NAME` writes it.
 const fn run_of(file: &[u8]) -> [&[u8]; 2] {
-    /// Splits a text before the comma of the first field whose name begins with a letter.
-    const fn split(text: &[u8], letter: u8) -> (&[u8], &[u8]) {
+    /// Splits a text before the comma of the first field with this indent whose name begins with one of two letters.
+    const fn split(text: &[u8], indent: usize, [one, other]: [u8; 2]) -> (&[u8], &[u8]) {
         let mut rest = text;
-        while let [_, after @ ..] = rest
-            && !matches!(*rest, [b',', b'\n', b' ', b'"', first, ..] if first == letter)
-        {
+        while let [first, after @ ..] = rest {
+            if *first == b',' && after[0] == b'\n' && after[1 + indent] == b'"' {
+                let letter = after[2 + indent];
+                if letter == one || letter == other {
+                    break;
+                }
+            }
             rest = after;
         }
         text.split_at(text.len() - rest.len())
     }
 
-    let (before, rest) = split(file, b'a');
-    [before, split(split(rest, b'u').1, b'w').0]
+    let mut indent = 0;
+    while file["{\n".len() + indent] == b' ' {
+        indent += 1;
+    }
+    let (before, about) = split(file, indent, *b"aa");
+    let (_, after) = split(about, indent, *b"su");
+    [before, split(after, indent, *b"we").0]
 }
 
 const fn copy<const LEN: usize>(bytes: &[u8]) -> [u8; LEN] {
@@ -185,6 +194,14 @@ mod tests {
             let run = Scenario { about: String::new(), watch: Vec::new(), expect: Vec::new(), ..whole };
             assert_eq!(find_run(&run.name), Some(run));
         }
+    }
+
+    #[test]
+    fn the_texts_are_also_left_out_of_a_file_as_the_command_line_writes_it() {
+        let whole = Scenario { seed: 7, ..find("healthy-3").unwrap() };
+        let text = [&run_of(whole.to_json().as_bytes()).concat()[..], b"}"].concat();
+        let run = Scenario { about: String::new(), watch: Vec::new(), expect: Vec::new(), ..whole };
+        assert_eq!(Scenario::parse(str::from_utf8(&text).unwrap()).unwrap(), run);
     }
 
     #[test]
