@@ -17,8 +17,8 @@ use crate::pack::{self, PackError};
 const PIECE: usize = 6;
 /// A piece that more functions have says little about them.
 const COMMON: usize = 1_000;
-/// How much less a piece counts after a function of ordinary length has followed it.
-const FADING: f32 = 0.9;
+/// How fast a piece loses its worth with each function of ordinary length that follows it.
+const FADING: f32 = 0.105;
 const ORDINARY: f32 = 180.0;
 
 /// Rewrites the programs in a folder that is not packed yet.
@@ -77,7 +77,7 @@ fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
         same.iter().for_each(|(_, function)| pieces_of[*function].push(piece));
     }
     // A long function has something in common with everything.
-    let weights = Vec::from_iter(bodies.iter().map(|body| (body.len() as f32).powf(-0.9)));
+    let weights = Vec::from_iter(bodies.iter().map(|body| power(body.len(), 29)));
     let (mut scores, mut left) = (vec![0.0; bodies.len()], Vec::from_iter(0..bodies.len()));
     let (mut order, mut best) = (Vec::new(), 0);
     let (mut now, mut seen) = (0.0, vec![f32::MIN; shared.len()]);
@@ -86,12 +86,12 @@ fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
         order.push(next);
         let takes = (bodies[next].len() as f32 / ORDINARY).sqrt();
         now += takes;
-        let fades = FADING.powf(takes);
+        let fades = left_after(takes);
         scores.iter_mut().for_each(|score| *score = if *score > 1e-9 { *score * fades } else { 0.0 });
         for &piece in &pieces_of[next] {
             // A piece counts once, from where it stood last; a rare one counts more.
-            let faded = 1.0 - FADING.powf(now - std::mem::replace(&mut seen[piece], now));
-            let gain = faded * (shared[piece].len() as f32).powf(-0.3);
+            let faded = 1.0 - left_after(now - std::mem::replace(&mut seen[piece], now));
+            let gain = faded * power(shared[piece].len(), 10);
             shared[piece].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
         }
         let better =
@@ -99,6 +99,17 @@ fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
         best = (0..left.len()).fold(0, better);
     }
     order
+}
+
+/// One over `number` to the power of so many 32nds. Square roots are the same on every machine, so the order is too.
+fn power(number: usize, thirty_seconds: u32) -> f32 {
+    let root = (0..5).fold(number as f32, |root, _| root.sqrt());
+    (0..thirty_seconds).fold(1.0, |power, _| power / root)
+}
+
+/// The share of its worth that a piece has after so many ordinary functions; it falls about exponentially.
+fn left_after(functions: f32) -> f32 {
+    (0..4).fold(1.0 / (1.0 + functions * FADING / 16.0), |share, _| share * share)
 }
 
 /// Writes a module again, with its own functions in this `order`.

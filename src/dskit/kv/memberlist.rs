@@ -13,7 +13,8 @@ use crate::dskit::ring::{Desc, InstanceState};
 
 use super::batch::{Batch, Sent};
 use super::queue::Queue;
-use super::updates::{NO_MESSAGE, Table};
+use super::table::Table;
+use super::updates::NO_MESSAGE;
 use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
 
 /// One node's store, its queues, and its counters.

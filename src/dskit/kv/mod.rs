@@ -6,8 +6,10 @@ mod edit;
 mod head;
 mod memberlist;
 mod message;
+mod pick;
 mod queue;
 mod store;
+mod table;
 #[cfg(test)]
 mod tests;
 mod updates;

@@ -6,9 +6,10 @@ use crate::base::bits::Bits;
 use crate::base::cache::each_line;
 use crate::dskit::memberlist::turns::Turns;
 
-use super::batch::{Pick, Sent};
+use super::batch::Sent;
 use super::head::sign;
 use super::message::KvMessage;
+use super::pick::Pick;
 use super::updates::Updates;
 
 /// One of a node's two queues.

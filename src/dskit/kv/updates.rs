@@ -6,9 +6,10 @@ use litemap::LiteMap;
 
 use crate::base::bits::Bits;
 
-use super::batch::Picks;
 use super::head::sign;
 use super::message::{Key, KvMessage};
+use super::pick::Picks;
+use super::table::Table;
 
 /// Gives numbers to messages, and takes them back. All nodes of a simulated cluster share one, and each borrows it while it
 /// acts; any other node has its own.
@@ -33,15 +34,6 @@ pub(super) struct Scratch {
     pub(super) picks: Picks,
 }
 
-/// Messages by their numbers. A place is filled once, so queues and packets can read their messages at any later time; to
-/// give a number again takes a new table.
-#[derive(Debug)]
-pub(super) struct Table {
-    places: Box<[OnceLock<Arc<KvMessage>>]>,
-    /// Whether its numbers mean the same to all nodes.
-    pub(super) is_common: bool,
-}
-
 /// A message in a few bytes, so that those of all messages stay in the processor's cache.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Brief {
@@ -64,24 +56,6 @@ pub(super) const NO_MESSAGE: u32 = 0;
 
 /// A table is renewed before it is full, since a node may need several numbers at once.
 const SPARE: usize = 8;
-
-impl Table {
-    #[inline]
-    pub(super) fn get(&self, number: u32) -> Option<&Arc<KvMessage>> {
-        self.places.get(number as usize)?.get()
-    }
-
-    /// The size of a message.
-    #[inline]
-    pub(super) fn bytes(&self, number: u32) -> usize {
-        self.get(number).map_or(0, |message| message.bytes)
-    }
-
-    /// All numbers are below this.
-    fn len(&self) -> usize {
-        self.places.len()
-    }
-}
 
 impl Brief {
     const NONE: Self =
