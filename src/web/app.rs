@@ -10,7 +10,8 @@ use crate::cluster::endpoint;
 use super::browser;
 use super::cluster::{self, ClusterPage, ClusterSession};
 use super::drill::DrillPage;
-use super::lab::{LabPage, PendingScenario};
+use super::handover::PendingScenario;
+use super::lab::LabPage;
 use super::page::{Page, listen};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

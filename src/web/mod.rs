@@ -13,10 +13,12 @@ mod cluster;
 mod drill;
 mod fetch;
 pub mod figure;
+mod handover;
 mod lab;
 mod page;
 pub mod stopped;
 mod surface;
+mod text;
 mod worker;
 
 use wasm_bindgen::JsCast;

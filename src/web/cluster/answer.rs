@@ -11,11 +11,12 @@ use crate::diagnose::evidence::{Finding, First, Verdict};
 use crate::diagnose::report::{Report, Urgency, markdown};
 
 use super::super::browser;
+use super::super::text::unbroken;
 use super::judging::{Judged, Judgement};
 use super::logs::show_me;
 use super::no_verdict::NoVerdict;
 use super::parts::Fold;
-use super::prose::{Command, prose, told, unbroken};
+use super::prose::{Command, prose, told};
 use super::session::ClusterSession;
 use super::step::Step;
 

@@ -10,7 +10,7 @@ use crate::diagnose::evidence;
 use crate::diagnose::report::{ConfigPart, Urgency, counts, origin};
 use crate::lab::from_ring::ScenarioAt;
 
-use super::super::lab::PendingScenario;
+use super::super::handover::PendingScenario;
 use super::logs::show_me;
 use super::parts::{finding, unless_told, word};
 use super::prose::{CopyButton, prose, sources, told};

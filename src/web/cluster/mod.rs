@@ -78,7 +78,6 @@ use trace_panel::TracePanel;
 use unreadable::Unreadable;
 
 pub(super) use link::is_here;
-pub(super) use prose::unbroken;
 pub(super) use session::ClusterSession;
 
 /// The page at `#/cluster`.

@@ -6,7 +6,7 @@ use crate::cluster::watch::Source;
 use crate::lab::from_ring::scenario_from_ring;
 
 use super::super::browser;
-use super::super::lab::PendingScenario;
+use super::super::handover::PendingScenario;
 use super::parts::Fold;
 use super::session::ClusterSession;
 use super::timeline::Timeline;

@@ -15,21 +15,6 @@ pub(super) fn prose(text: &str) -> impl IntoView + use<> {
     pieces(text).into_iter().map(piece).collect_view()
 }
 
-/// A sentence like that, in which no short name is broken at its hyphens.
-pub(in crate::web) fn unbroken(text: &str) -> impl IntoView + use<> {
-    // Longer names may be wider than a phone.
-    const SHORT: usize = 24;
-    let word = |word: &str| match word.contains('-') && word.len() <= SHORT {
-        true => view! { <span class="whole">{word.to_owned()}</span> }.into_any(),
-        false => word.to_owned().into_any(),
-    };
-    let piece = |piece: Piece<'_>| match piece {
-        Piece::Words(words) => words.split_inclusive(' ').map(word).collect_view().into_any(),
-        Piece::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
-    };
-    pieces(text).into_iter().map(piece).collect_view()
-}
-
 /// A text with a short heading, and its commands for copying. Nothing if it is empty.
 pub(super) fn told(heading: &'static str, text: &str) -> Option<impl IntoView + use<>> {
     let part = |(place, Passage { words, command }): (usize, Passage<'_>)| {

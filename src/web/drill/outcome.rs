@@ -10,7 +10,7 @@ use crate::lab::drill::review::told;
 use crate::lab::drill::trial::WATCHED;
 use crate::lab::drill::{Call, Deed, Invitation, Level, Outcome, Review};
 
-use super::super::cluster::unbroken;
+use super::super::text::unbroken;
 use super::address;
 use super::session::{DrillSession, Stage};
 

@@ -14,7 +14,7 @@ use crate::lab::menu::Target;
 use crate::lab::observe::{Observer, SnapshotRequest};
 
 use super::super::browser;
-use super::super::cluster::unbroken;
+use super::super::text::unbroken;
 use super::brief::Brief;
 use super::facts::Facts;
 use super::menu_items::MenuItems;

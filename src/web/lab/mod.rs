@@ -60,8 +60,6 @@ use stage::Stage;
 use transport::Transport;
 use verdict_bar::VerdictBar;
 
-pub(super) use share::PendingScenario;
-
 /// The page at `#/simulate`.
 #[component]
 pub(super) fn LabPage() -> impl IntoView {

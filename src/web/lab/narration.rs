@@ -7,7 +7,7 @@ use crate::lab::cluster_picture::ClusterPicture;
 use crate::lab::ending::{Ending, ending};
 use crate::lab::narration::{damage, invitation, narrate};
 
-use super::super::cluster::unbroken;
+use super::super::text::unbroken;
 use super::pane::cluster;
 use super::session::{LabSession, LabState};
 

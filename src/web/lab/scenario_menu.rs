@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
 
-use super::super::cluster::unbroken;
+use super::super::text::unbroken;
 use super::session::LabSession;
 
 /// The description of the current scenario.

@@ -18,6 +18,7 @@ use crate::lab::story::{opens_at, stream_of};
 use crate::sim::experiment::catalog;
 
 use super::super::browser;
+use super::super::handover::PendingScenario;
 use super::super::page::{carries_files, listen};
 use super::session::LabSession;
 
@@ -37,18 +38,6 @@ enum Arrival {
     Other { shared: u64, here: u64 },
 }
 
-/// A cluster passed from another page to the simulator.
-#[derive(Clone, Copy, Default)]
-pub(in crate::web) struct PendingScenario(RwSignal<Option<ScenarioAt>>);
-
-impl PendingScenario {
-    /// Passes a cluster, and opens the simulator.
-    pub(in crate::web) fn leave(self, handover: ScenarioAt) {
-        self.0.set(Some(handover));
-        browser::go("#/simulate");
-    }
-}
-
 /// The state of the last opened link or file.
 #[derive(Clone, Copy)]
 pub(super) struct Arrivals(RwSignal<Option<Arrival>>);
@@ -57,7 +46,7 @@ pub(super) struct Arrivals(RwSignal<Option<Arrival>>);
 pub(super) fn open_address(session: LabSession) {
     let arrivals = Arrivals(RwSignal::new(None));
     provide_context(arrivals);
-    let left = expect_context::<PendingScenario>().0.try_update(Option::take).flatten();
+    let left = expect_context::<PendingScenario>().take();
     let inherits = left.is_some_and(|ScenarioAt { scenario, at }| {
         let shared = Shared { at, ..Shared::new(scenario) };
         open_shared(session, arrivals, shared, false)

@@ -6,7 +6,7 @@ use crate::base::text::cut;
 use crate::draw::snapshot::Why;
 use crate::lab::moments::{Kind, Moment, moments};
 
-use super::super::cluster::unbroken;
+use super::super::text::unbroken;
 use super::session::LabSession;
 
 /// Longer texts are cut, in letters.

@@ -16,7 +16,7 @@ use crate::loki::service::Service;
 use crate::loki::{Labels, with_service_name};
 use crate::sim::Simulation;
 
-use super::super::cluster::unbroken;
+use super::super::text::unbroken;
 use super::actions::Action;
 use super::pane::{Pane, cluster};
 use super::popover::is_left;

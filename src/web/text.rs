@@ -1,0 +1,20 @@
+//! Text formatting that several pages use.
+
+use leptos::prelude::*;
+
+use crate::diagnose::prose::{Piece, pieces};
+
+/// A sentence in which text between backticks is code, and no short name is broken at its hyphens.
+pub(super) fn unbroken(text: &str) -> impl IntoView + use<> {
+    // Longer names may be wider than a phone.
+    const SHORT: usize = 24;
+    let word = |word: &str| match word.contains('-') && word.len() <= SHORT {
+        true => view! { <span class="whole">{word.to_owned()}</span> }.into_any(),
+        false => word.to_owned().into_any(),
+    };
+    let piece = |piece: Piece<'_>| match piece {
+        Piece::Words(words) => words.split_inclusive(' ').map(word).collect_view().into_any(),
+        Piece::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
+    };
+    pieces(text).into_iter().map(piece).collect_view()
+}
