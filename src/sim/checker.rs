@@ -12,7 +12,7 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::State;
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
-use super::{Advance, Pod, ServiceState, Simulation, StoreKind};
+use super::{Pod, ServiceState, Simulation, StoreKind};
 
 /// A rule that did not hold.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -61,7 +61,7 @@ impl Checker {
                 })?;
             }
         }
-        debug_assert_eq!(simulation.advance(until, u64::MAX), Advance::Reached);
+        simulation.run_until(until);
         simulation.check_accounting().map_err(|detail| Violation {
             at: until,
             rule: "the books balance",
@@ -293,3 +293,19 @@ fn difference(mine: View<'_>, theirs: View<'_>) -> String {
 
 /// How long news may take without faults: a few rounds of full exchanges.
 pub const SETTLING: Duration = Duration::from_secs(240);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::Scenario;
+
+    #[test]
+    fn a_checked_run_ends_at_the_given_time_and_not_at_its_last_event() {
+        let scenario: Scenario =
+            serde_json::from_str(include_str!("../../public/scenarios/healthy-3.json")).unwrap();
+        let mut simulation = Simulation::of(&scenario).unwrap();
+        let until = Instant::START + Duration::from_millis(10_123);
+        Checker::default().run(&mut simulation, until).unwrap();
+        assert_eq!(simulation.now(), until);
+    }
+}
