@@ -33,10 +33,14 @@ pub(super) fn is_diff(text: &str) -> bool {
 /// The file before and after, given one of them and the diff.
 pub(super) fn both(file: &str, name: &str, diff: &str) -> Result<(String, String), PatchError> {
     let hunks = hunks(diff, name)?;
-    match applied(file, &hunks, '-') {
-        Ok(after) => Ok((file.to_owned(), after)),
-        // People who work on a change often have only the new file.
-        Err(error) => applied(file, &hunks, '+').map(|before| (before, file.to_owned())).map_err(|_| error),
+    let count = |sign| hunks.iter().flat_map(|hunk| &hunk.lines).filter(|line| line.1 == sign).count();
+    // People who work on a change often have only the new file.
+    match (applied(file, &hunks, '-'), applied(file, &hunks, '+')) {
+        // A diff that appends lines also fits the file that has them, so the side that matches more lines wins.
+        (Ok(_), Ok(before)) if count('+') > count('-') => Ok((before, file.to_owned())),
+        (Ok(after), _) => Ok((file.to_owned(), after)),
+        (Err(_), Ok(before)) => Ok((before, file.to_owned())),
+        (Err(error), Err(_)) => Err(error),
     }
 }
 
@@ -92,6 +96,12 @@ fn hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchError> {
                 *left = left.checked_sub(taken).ok_or(PatchError::Shape { at: at + 1 })?;
             }
             found.push((at + 1, sign, text));
+        }
+        // A hunk that was edited by hand may be longer than its header says.
+        let is_change =
+            |line: &str| line.starts_with(['+', '-']) && !line.starts_with("--") && !line.starts_with("+++ ");
+        if let Some((at, _)) = lines.next_if(|(_, line)| is_change(line)) {
+            return Err(PatchError::Shape { at: at + 1 });
         }
         if let Some((_, hunks)) = files.last_mut() {
             hunks.push(Hunk { sides, lines: found });
@@ -165,6 +175,25 @@ mod tests {
         assert!(is_diff(DIFF) && !is_diff(FILE));
         assert_eq!(both(FILE, "values.yaml", DIFF), pair(FILE, AFTER));
         assert_eq!(both(AFTER, "values.yaml", DIFF), pair(FILE, AFTER));
+    }
+
+    #[test]
+    fn a_diff_that_only_adds_or_only_removes_lines_is_applied_once() {
+        let (short, long) = ("a: 1\n", "a: 1\nb: 2\n");
+        for (diff, before, after) in [
+            ("@@ -1 +1,2 @@\n a: 1\n+b: 2\n", short, long),
+            ("@@ -1,0 +2 @@\n+b: 2\n", short, long),
+            ("@@ -1,2 +1 @@\n a: 1\n-b: 2\n", long, short),
+            ("@@ -0,0 +1 @@\n+a: 1\n", "b: 2\n", long),
+        ] {
+            assert_eq!(both(before, "", diff), pair(before, after), "{diff}");
+            assert_eq!(both(after, "", diff), pair(before, after), "{diff}");
+        }
+    }
+
+    #[test]
+    fn a_change_beyond_the_length_of_its_hunk_is_refused() {
+        assert_eq!(both(FILE, "", &format!("{DIFF}+g: 8\n")), Err(PatchError::Shape { at: 12 }));
     }
 
     #[test]
