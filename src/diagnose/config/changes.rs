@@ -35,8 +35,7 @@ pub fn changes(old: (&str, &Examined), new: (&str, &Examined)) -> Vec<Change> {
     let (Ok(before), Ok(after)) = (File::read(old.0), File::read(new.0)) else {
         return of_effective(old.1, new.1);
     };
-    let mut differ =
-        Differ { old: &before.tree, new: &after.tree, same: BTreeSet::new(), looks: 0, found: Vec::new() };
+    let mut differ = Differ::new(&before, &after);
     differ.maps("", Some(before.root), Some(after.root), None, 0);
     differ.found
 }
@@ -57,17 +56,33 @@ fn of_effective(old: &Examined, new: &Examined) -> Vec<Change> {
     differ.map(change).collect()
 }
 
-struct Differ<'a> {
+pub(super) struct Differ<'a> {
     old: &'a Tree,
     new: &'a Tree,
+    /// The old and the new text. Trees have templates masked.
+    texts: [&'a str; 2],
     /// Pairs of nodes that were found to be the same.
-    same: BTreeSet<(NodeId, NodeId)>,
+    pub(super) same: BTreeSet<(NodeId, NodeId)>,
     looks: usize,
-    found: Vec<Change>,
+    pub(super) found: Vec<Change>,
+    /// The keys among `found` whose old or new value is a template.
+    pub(super) templates: Vec<String>,
 }
 
-impl Differ<'_> {
-    fn maps(
+impl<'a> Differ<'a> {
+    pub(super) fn new(old: &'a File<'_>, new: &'a File<'_>) -> Self {
+        Self {
+            old: &old.tree,
+            new: &new.tree,
+            texts: [old.text, new.text],
+            same: BTreeSet::new(),
+            looks: 0,
+            found: Vec::new(),
+            templates: Vec::new(),
+        }
+    }
+
+    pub(super) fn maps(
         &mut self,
         path: &str,
         old: Option<NodeId>,
@@ -112,11 +127,16 @@ impl Differ<'_> {
         }
         let text = |tree: &Tree, node: Option<NodeId>| node.map(|node| value(&path, tree.node(node)));
         let (was, is) = (text(self.old, old), text(self.new, new));
+        let is_template =
+            |tree: &Tree, node: Option<NodeId>| node.is_some_and(|node| tree.node(node).is_template);
+        if is_template(self.old, old) || is_template(self.new, new) {
+            self.templates.push(path.clone());
+        }
         self.found.push(Change { key: path, was, is, line });
     }
 
     /// Whether two values mean the same. When in doubt they differ.
-    fn is_same(&mut self, old: NodeId, new: NodeId, depth: usize) -> bool {
+    pub(super) fn is_same(&mut self, old: NodeId, new: NodeId, depth: usize) -> bool {
         self.looks += 1;
         if self.looks > MOST_LOOKS || depth > DEEPEST {
             return false;
@@ -133,6 +153,9 @@ impl Differ<'_> {
                         one == other && self.is_same(old.value.node, new.value.node, depth + 1)
                     })
             }
+            (false, false) if before.is_template && after.is_template => {
+                template(self.texts[0], before).eq(template(self.texts[1], after))
+            }
             (false, false) => {
                 let (items, others) = (before.items(), after.items());
                 is_same_text(before, after)
@@ -146,6 +169,12 @@ impl Differ<'_> {
         }
         is_same
     }
+}
+
+/// The source of a scalar with a template, without quotes and whitespace.
+fn template<'a>(text: &'a str, node: &Node) -> impl Iterator<Item = char> + use<'a> {
+    let source = text.get(node.span.clone()).unwrap_or_default();
+    source.trim_matches(['"', '\'']).chars().filter(|c| !c.is_whitespace())
 }
 
 /// Whether two scalars mean the same: `True` is `true`, unless it is in quotes.
@@ -195,7 +224,6 @@ fn value(path: &str, node: &Node) -> String {
 
 /// Whether a value says nothing that only some may know.
 pub(super) fn is_harmless(path: &str, text: &str) -> bool {
-    const SECRETS: [&str; 7] = ["pass", "secret", "token", "key", "credential", "auth", "cert"];
     const NAMES: [&str; 13] = [
         "deploymentMode",
         "type",
@@ -216,13 +244,18 @@ pub(super) fn is_harmless(path: &str, text: &str) -> bool {
     if NAMES.contains(&last) {
         return true;
     }
-    let lower = path.to_lowercase();
     // A number with a unit, or a switch.
     let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     let is_number = unit.len() < text.len() && unit.len() <= 3 && text.len() < 12;
     let is_plain = is_number || matches!(text, "true" | "false") || duration::parse(text).is_ok();
-    let may_be_secret = SECRETS.iter().any(|word| lower.contains(word)) && !last.ends_with("_tokens");
-    is_plain && !may_be_secret
+    is_plain && !may_be_secret(path)
+}
+
+pub(super) fn may_be_secret(path: &str) -> bool {
+    const SECRETS: [&str; 7] = ["pass", "secret", "token", "key", "credential", "auth", "cert"];
+
+    let lower = path.to_lowercase();
+    SECRETS.iter().any(|word| lower.contains(word)) && !path.ends_with("_tokens")
 }
 
 #[cfg(test)]

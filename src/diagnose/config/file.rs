@@ -16,6 +16,10 @@ use super::{ConfigError, Flavour, paste, product, recognise};
 pub(super) struct File<'a> {
     pub(super) text: &'a str,
     pub(super) tree: Tree,
+    /// The bytes of the text that were parsed as YAML.
+    pub(super) parsed: Range<usize>,
+    /// Whether lines of prose were skipped in order to parse it.
+    pub(super) has_prose: bool,
     /// The mapping to examine: a document, or what it is wrapped in.
     pub(super) root: NodeId,
     pub(super) flavour: Flavour,
@@ -55,7 +59,9 @@ impl<'a> File<'a> {
         }
         let clean = paste::cleaned(text);
         Self::blocks(text, &clean).or_else(|error| match paste::without_sentences(&clean) {
-            Some(bare) if error.is_syntax() => Self::blocks(text, &bare).map_err(|_| error),
+            Some(bare) if error.is_syntax() => {
+                Self::blocks(text, &bare).map(|file| Self { has_prose: true, ..file }).map_err(|_| error)
+            }
             _ => Err(error),
         })
     }
@@ -77,7 +83,7 @@ impl<'a> File<'a> {
     }
 
     fn part(text: &'a str, clean: &str, part: Range<usize>, above: usize) -> Result<Self, ConfigError> {
-        let mut tree = Tree::parse(clean, part, above)?;
+        let mut tree = Tree::parse(clean, part.clone(), above)?;
         let documents = |tree: &Tree| {
             let is_something = |root: &NodeId| !tree.node(*root).is_null();
             Vec::from_iter(tree.documents.iter().copied().filter(is_something))
@@ -119,6 +125,8 @@ impl<'a> File<'a> {
         let mut file = Self {
             text,
             tree,
+            parsed: part,
+            has_prose: false,
             root,
             flavour,
             topology: None,

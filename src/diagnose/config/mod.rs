@@ -29,6 +29,7 @@ mod releases;
 mod rules;
 mod scenario;
 mod sets;
+mod unread;
 mod updates;
 mod value;
 mod yaml;
@@ -54,6 +55,7 @@ pub(super) use recognise::has_section;
 pub(crate) use releases::kind as kind_of_pods;
 pub(super) use rules::finding;
 pub use scenario::{Simulated, scenario};
+pub(crate) use unread::unread_change;
 pub use updates::{Migration, Updates};
 pub use value::{Value, without_password};
 

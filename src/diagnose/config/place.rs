@@ -80,7 +80,7 @@ fn embedded(tree: &Tree, node: NodeId, text: &str) -> Option<(std::ops::Range<us
 
 /// The mapping with most of Loki's keys.
 pub(super) fn find(tree: &Tree) -> Option<Found> {
-    let mut best: Option<(usize, Found)> = None;
+    let mut best: Option<((bool, usize), Found)> = None;
     for document in tree.documents.iter().copied() {
         if let Some((product, root)) = product::in_chart(tree, document) {
             let (flavour, path) = (Flavour::Sibling(product), String::new());
@@ -103,11 +103,14 @@ pub(super) fn find(tree: &Tree) -> Option<Found> {
             }
             let chart = named(tree, map).unwrap_or(chart);
             let known = recognise::within(tree, map).filter(|_| !path.is_empty());
+            // The charts of Tempo and Mimir share keys with Loki’s.
+            let may_be_loki = chart.name.as_ref().is_none_or(|name| name.contains("loki"));
             if let Some((flavour, weight)) = known
-                && best.as_ref().is_none_or(|(most, _)| weight > *most)
+                && best.as_ref().is_none_or(|(most, _)| (may_be_loki, weight) > *most)
             {
                 let path = path.join(".");
-                best = Some((weight, Found { root: map, flavour, path, chart: chart.clone() }));
+                best =
+                    Some(((may_be_loki, weight), Found { root: map, flavour, path, chart: chart.clone() }));
             }
             let entries = node.entries().iter().rev().filter(|entry| !entry.value.is_alias);
             next.extend(

@@ -82,6 +82,8 @@ pub(super) const BEFORE_3: &str = "loki before release 3";
 pub(super) fn old_chart(tree: &Tree, root: NodeId) -> Option<&'static str> {
     let has = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
     match () {
+        // Recent versions of today’s chart have keys of loki-distributed, such as `compactor.enabled`.
+        () if has("deploymentMode") => None,
         () if KEYS.chart_loki_distributed.iter().any(|key| has(key)) => Some("loki-distributed"),
         () if KEYS.chart_loki.iter().any(|key| has(key)) => None,
         () if has("loki") && KEYS.chart_loki_stack.iter().any(|key| has(key)) => Some("loki-stack"),

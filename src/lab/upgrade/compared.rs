@@ -1,7 +1,7 @@
 //! The cluster before and after a change, and what the two rings can bear.
 
 use crate::cluster::ring_page::RingPage;
-use crate::diagnose::config::{Change, EffectiveValue, Value, changes};
+use crate::diagnose::config::{Change, EffectiveValue, Value, changes, unread_change};
 
 use super::PlanError;
 use super::deployed::{AWARE, Deployed, FACTOR, members_of, resized};
@@ -17,6 +17,8 @@ pub(super) struct Compared {
     pub(super) old: Option<Deployed>,
     pub(super) new: Deployed,
     pub(super) changes: Vec<Change>,
+    /// The first part of the texts that differs but wasn’t read.
+    pub(super) unread: Option<String>,
     pub(super) settings: Settings,
     pub(super) page: Option<RingPage>,
     pub(super) upgrade: Upgrade,
@@ -48,6 +50,7 @@ impl Compared {
         if was.is_some() && was != is {
             changes.insert(0, Change { key: "chart".into(), was, is, line: None });
         }
+        let unread = old.as_ref().and_then(|old| unread_change(&old.text, &new.text, &changes));
         let upgrade = Upgrade::of(old.as_ref(), &new, &changes);
         let now = old.as_ref().unwrap_or(&new);
         let known = page.as_ref().map(members_of);
@@ -80,6 +83,7 @@ impl Compared {
             old,
             new,
             changes,
+            unread,
             settings,
             page,
             upgrade,

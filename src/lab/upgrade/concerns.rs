@@ -67,6 +67,7 @@ pub(super) fn find(compared: &Compared) -> Vec<Concern> {
         mixed(compared),
         elsewhere(compared),
         hidden(compared),
+        unread(compared),
         loaded(compared),
     ];
     all.into_iter().flatten().collect()
@@ -472,6 +473,15 @@ fn hidden(compared: &Compared) -> Option<Concern> {
         verdict: Verdict::Unknown,
         what: format!("a template decides {key}"),
         ..worse("", "Give the values as Helm gets them, with all variables replaced.")
+    })
+}
+
+fn unread(compared: &Compared) -> Option<Concern> {
+    let part = compared.unread.as_ref()?;
+    let why = "That change may affect the ingesters. Check it yourself, or compare the values that Helm gets, as two plain YAML files.";
+    Some(Concern {
+        verdict: Verdict::Unknown,
+        ..worse(format!("the files differ in {part}, which the plan doesn’t read"), why)
     })
 }
 

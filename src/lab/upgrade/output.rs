@@ -101,6 +101,7 @@ impl Plan {
             None => first,
         };
         let hidden = compared.hidden().into_iter().map(|key| format!("{key} is a template."));
+        let unread = compared.unread.iter().map(|part| format!("The change in {part} wasn’t read."));
         let restarts = matches!(compared.upgrade.how, How::Rolling | How::Operator);
         let can_run = concerns.iter().all(|concern| concern.can_run);
         let is_missing = !is_first && restarts && can_run && compared.simulated.is_none();
@@ -118,7 +119,7 @@ impl Plan {
             rollout: rollout(compared),
             rows: rows(compared),
             assumed: assumed(compared),
-            unknown: hidden.chain(missing).chain([LIMITS.to_owned()]).collect(),
+            unknown: hidden.chain(unread).chain(missing).chain([LIMITS.to_owned()]).collect(),
             link: None,
         }
     }

@@ -395,3 +395,75 @@ fn the_runs_behind_the_rows_show_what_the_rows_say() {
         assert!(tally.queries_ok > 0, "{}", row.key);
     }
 }
+
+/// `SCALABLE` as a Flux release of this chart.
+fn flux(chart: &str, version: &str) -> String {
+    let values: String = SCALABLE.lines().map(|line| format!("    {line}\n")).collect();
+    format!(
+        "kind: HelmRelease\nspec:\n  suspend: false\n  chart: {{spec: {{chart: {chart}, version: {version}}}}}\n  values:\n{values}"
+    )
+}
+
+fn terraform() -> String {
+    format!(
+        "resource \"helm_release\" \"loki\" {{\n  chart = \"loki\"\n  version = \"6.54.0\"\n  namespace = \"a\"\n  values = [<<EOT\n{SCALABLE}EOT\n  ]\n}}\n"
+    )
+}
+
+#[test]
+fn a_difference_that_was_not_read_is_named_and_never_safe() {
+    let embedded = flux("loki", "6.55.0").replace("values:", "values: |");
+    for (old, change, part) in [
+        (format!("{SCALABLE}---\nwrite: {{replicas: 5}}\n"), ("5}", "1}"), "write.replicas in document 2"),
+        (format!("{SCALABLE}---\na: b\n"), ("---\na: b\n", ""), "document 2 of the old file"),
+        (flux("loki", "6.55.0"), ("suspend: false", "suspend: true"), "spec.suspend"),
+        (flux("loki", "6.x"), ("6.x", "7.x"), "spec.chart.spec.version"),
+        (format!("{embedded}    ---\n    a: b\n"), ("a: b", "a: c"), "line 16"),
+        (terraform(), ("\"a\"", "\"b\""), "line 4"),
+        (format!("{SCALABLE}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"), ("if .a", "if .b"), "line 10"),
+        (format!("{SCALABLE}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
+    ] {
+        let new = with(&old, &[change]);
+        for new in [with(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
+            let plan = asked(&old, &new).first().unwrap();
+            assert_eq!(plan.verdict, Verdict::Unknown, "{new}");
+            assert!(plan.headline.contains("the files differ in"), "{}", plan.headline);
+        }
+        let plan = asked(&old, &with(&old, &[change])).first().unwrap();
+        assert!(plan.headline.contains(part), "{part}: {}", plan.headline);
+    }
+    let command =
+        "helm upgrade loki grafana/loki --set deploymentMode=SimpleScalable,write.replicas=3,write.kind=A\n";
+    let new = with(command, &[("=3", "=4"), ("=A", "=B")]);
+    assert_eq!(asked(command, &new).first().unwrap().verdict, Verdict::Unknown);
+}
+
+#[test]
+fn comments_layout_and_a_version_that_was_read_are_not_unread() {
+    let release = flux("loki", "6.54.0");
+    let secret = "kind: Secret\ndata: {a: b, c: d}\n";
+    let reordered = "# Why\ndata:\n  c: 'd'\n  a: b\nkind: Secret\n";
+    for (old, new) in [
+        (format!("{release}---\n{secret}"), format!("---\n{reordered}---\n{release}---\n")),
+        (release.clone(), format!("\u{feff}{}", release.replace('\n', "\r\n"))),
+        (release, flux("loki", "6.55.0")),
+        (terraform(), with(&terraform(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")])),
+        (terraform(), with(&terraform(), &[("6.54.0", "6.55.0")])),
+    ] {
+        let plan = asked(&old, &new).first().unwrap();
+        assert_eq!(plan.verdict, Verdict::Safe, "{new}: {}", plan.headline);
+    }
+}
+
+#[test]
+fn values_of_loki_are_read_beside_keys_and_releases_of_other_charts() {
+    let tempo = flux("tempo-distributed", "1.0.0")
+        .replace("    write:\n      replicas: 3\n", "    ingester: {replicas: 2}\n");
+    let compactor =
+        with(SCALABLE, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
+    for old in [format!("{tempo}---\n{}", flux("loki", "6.55.0")), compactor + "compactor: {enabled: true}\n"]
+    {
+        let plan = asked(&old, &with(&old, &[("  replicas: 3", "  replicas: 1")])).first().unwrap();
+        assert_eq!(plan.verdict, Verdict::Worse, "{old}: {}", plan.headline);
+    }
+}
