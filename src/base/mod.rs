@@ -11,6 +11,7 @@ pub mod logfmt;
 pub mod markdown;
 pub mod prng;
 pub mod query;
+pub mod redact;
 pub(crate) mod sort;
 pub mod text;
 pub mod time;

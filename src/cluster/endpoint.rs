@@ -1,5 +1,6 @@
 //! The address of a ring page as people type it, and the command that fetches it.
 
+use crate::base::redact::redact;
 use crate::cluster::paths::RING_PATHS;
 
 /// Why a text is not a usable address.
@@ -7,9 +8,9 @@ use crate::cluster::paths::RING_PATHS;
 pub enum EndpointError {
     #[error("enter the address of a ring page, such as http://loki:3100/ring")]
     Empty,
-    /// A user name and password in front of the host. The text is not repeated.
+    /// A user name and password in front of the host, or a secret in the query. The text is not repeated.
     #[error(
-        "remove the user and password before the @: browsers refuse such an address, and they would end up in \
+        "remove the credentials (a user and password before the @, or a token after the ?): they would end up in \
          links and recordings. In My cluster, enter them under \u{201c}Options\u{201d}"
     )]
     User,
@@ -35,7 +36,7 @@ pub fn complete(typed: &str) -> Result<String, EndpointError> {
         return Err(EndpointError::Empty);
     }
     // No ring page has an @ in its path, but a password may contain a slash, so the whole text is searched.
-    if typed.contains('@') {
+    if typed.contains('@') || redact(typed) != typed {
         return Err(EndpointError::User);
     }
     if typed.chars().any(|c| c.is_whitespace() || c.is_control() || matches!(c, '"' | '\'' | '<' | '>' | '`'))
@@ -187,6 +188,7 @@ mod tests {
             "http://bob:s3cret@host/ring",
             "bob:s3cret@host",
             "//bob:s3cret@host",
+            "http://host/ring?token=s3cret",
             "ftp://bob:s3cret@host",
             "http://bob:s3cret /'@host",
             "/x:s3cret@host",

@@ -7,6 +7,8 @@ use std::borrow::Cow;
 use std::fmt;
 use std::net::{Ipv4Addr, Ipv6Addr};
 
+use crate::base::redact::redact;
+
 /// The longest host name of DNS, in bytes.
 const MAX_HOST_BYTES: usize = 253;
 
@@ -107,21 +109,7 @@ impl std::str::FromStr for Origin {
 
 /// Removes user names and passwords from the addresses in a text: `http://bob:secret@host/` becomes `http://host/`.
 pub fn without_user(text: &str) -> Cow<'_, str> {
-    if !text.contains('@') {
-        return Cow::Borrowed(text);
-    }
-    let mut clean = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some(at) = rest.find("://") {
-        let (before, after) = rest.split_at(at + 3);
-        clean.push_str(before);
-        let ends =
-            |c: char| c.is_whitespace() || matches!(c, '/' | '\\' | '?' | '#' | '"' | '\'' | '`' | '<' | '>');
-        let host = &after[..after.find(ends).unwrap_or(after.len())];
-        rest = &after[host.rfind('@').map_or(0, |at| at + 1)..];
-    }
-    clean.push_str(rest);
-    Cow::Owned(clean)
+    redact(text)
 }
 
 fn parse_host(host: &str) -> Option<String> {

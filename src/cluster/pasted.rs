@@ -9,12 +9,12 @@ use serde::{Deserialize, Serialize};
 
 use super::memberlist_page::{self, MemberlistPage};
 use super::metrics_page::{self, MetricsPage};
-use super::origin::without_user;
 use super::partition_page::{self, Partition};
 use super::pod_list::ListedPod;
 use super::response::Saved;
 use super::ring_page::{self, PageError, RingPage};
 use super::which_ring::{self, OtherRing};
+use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::dskit::lifecycle::RingKind;
 
@@ -95,6 +95,7 @@ struct CapturedPage {
 
 /// Reads a text. If nothing fits, the error is that of a ring page.
 pub fn parse(text: &str) -> Result<Pages, PageError> {
+    let text = &*redact(text);
     if let Some(capture) = capture(text) {
         return of_capture(capture);
     }
@@ -135,7 +136,7 @@ fn capture(text: &str) -> Option<Capture> {
 
 fn of_capture(capture: Capture) -> Result<Pages, PageError> {
     let mut pages = Pages {
-        origin: Some(without_user(&capture.origin).into_owned()).filter(|origin| !origin.is_empty()),
+        origin: Some(redact(&capture.origin).into_owned()).filter(|origin| !origin.is_empty()),
         at: WallTime::parse_rfc3339(&capture.at).ok(),
         ..Pages::default()
     };

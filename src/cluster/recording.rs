@@ -10,11 +10,11 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::base::json;
+use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{ShownState, Tokens};
 
 use super::history::{Entry, Frame, History, Miss, Roster};
-use super::origin::without_user;
 use super::partition_page::Partition;
 
 /// Size limit in bytes.
@@ -171,10 +171,10 @@ pub fn read(text: &str, gap: Duration) -> Result<Vec<Recorded>, RecordingError> 
 
 /// Removes passwords from a source's name and address. Older recordings may contain them.
 fn without_password(name: &str, address: &str) -> (String, String) {
-    let clean = without_user(address);
+    let clean = redact(address);
     let name = match clean == address {
         true => name.to_owned(),
-        false => without_user(&format!("://{name}"))[3..].to_owned(),
+        false => redact(&format!("://{name}"))[3..].to_owned(),
     };
     (name, clean.into_owned())
 }

@@ -14,6 +14,7 @@ use serde::Deserialize;
 use serde::de::{Deserializer, Error as _, IgnoredAny, Visitor};
 
 use crate::base::json::{self, JsonError};
+use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{Desc, HeartbeatHealth, InstanceDesc, InstanceState, ShownState, Tokens};
 
@@ -139,7 +140,8 @@ pub fn parse(text: &str) -> Result<RingPage, PageError> {
     if text.len() > MAX_PAGE_BYTES {
         return Err(PageError::TooLarge { bytes: text.len() });
     }
-    let body = body(text)?;
+    let text = redact(text);
+    let body = body(&text)?;
     if !body.starts_with('{')
         && let Some(json) = shown::to_json(body)
     {

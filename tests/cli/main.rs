@@ -5,6 +5,7 @@
 mod check;
 mod command;
 mod config;
+mod credentials;
 mod plan;
 
 use std::path::Path;

@@ -2,7 +2,10 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
 
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
 use clap::Args;
+use ringside::base::redact::{redact, split_user_info};
 use ringside::base::text::short_list;
 use ringside::base::time::WallTime;
 use ringside::cluster::endpoint::without_scheme;
@@ -156,7 +159,8 @@ impl Given {
             Vec::from_iter(asked.into_iter().map(|one| one.join().unwrap_or_default()))
         });
         for (address, pages) in addresses.iter().zip(answers) {
-            let host = without_scheme(address);
+            let address = redact(&split_user_info(address).1).into_owned();
+            let host = without_scheme(&address);
             let is_there = pages.iter().any(|(_, answer)| answer.is_ok());
             let witnesses = &mut self.case.witnesses;
             for (page, answer) in pages {
@@ -187,8 +191,15 @@ impl Given {
 fn pages_of(address: &str) -> Answers {
     let config = ureq::Agent::config_builder().max_redirects(0).max_redirects_will_error(false);
     let agent = config.http_status_as_error(false).timeout_global(Some(PATIENCE)).build().new_agent();
+    // The client would take a password with a slash for a host and a path, and quote it in errors.
+    let (user_info, address) = split_user_info(address);
     let get = |page: &str| {
-        let request = agent.get(format!("{address}{page}")).header("Accept", "application/json");
+        let mut request = agent.get(format!("{address}{page}")).header("Accept", "application/json");
+        if let Some(user_info) = user_info {
+            let colon = if user_info.contains(':') { "" } else { ":" };
+            let credentials = BASE64_STANDARD.encode(format!("{user_info}{colon}"));
+            request = request.header("Authorization", format!("Basic {credentials}"));
+        }
         let mut response = request.call().map_err(|error| error.to_string())?;
         let body = response.body_mut().with_config().limit(MAX_PAGE_BYTES as u64).read_to_string();
         body.map(|body| (response.status().as_u16(), body)).map_err(|error| error.to_string())

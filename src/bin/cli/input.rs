@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use ringside::base::go::duration;
+use ringside::base::redact::{redact, split_user_info};
 use ringside::base::time::WallTime;
 use ringside::cluster::pasted::Pages;
 use ringside::cluster::ring_page::{self, MAX_PAGE_BYTES};
@@ -191,9 +192,14 @@ pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
 
 /// The name of an input in messages.
 pub(crate) fn name(path: &Path) -> String {
-    match path == Path::new("-") {
-        true => "standard input".to_owned(),
-        false => path.display().to_string(),
+    let name = path.to_string_lossy();
+    if name == "-" {
+        "standard input".to_owned()
+    } else if name.contains(':') && !path.exists() {
+        // It may be an address that was given in place of a file.
+        redact(&split_user_info(&name).1).into_owned()
+    } else {
+        name.into_owned()
     }
 }
 

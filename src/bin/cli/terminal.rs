@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::io::{self, BufWriter, StdoutLock, Write as _};
 
 use ringside::base::go::strconv;
-use ringside::cluster::origin::without_user;
+use ringside::base::redact::redact;
 
 /// Buffered standard output, for millions of lines.
 pub(crate) struct Output(BufWriter<StdoutLock<'static>>);
@@ -19,7 +19,7 @@ impl Output {
     }
 
     pub(crate) fn write(&mut self, text: &str) -> io::Result<()> {
-        self.0.write_all(escaped(text).as_bytes())
+        self.0.write_all(escaped(&redact(text)).as_bytes())
     }
 
     pub(crate) fn flush(&mut self) -> io::Result<()> {
@@ -36,13 +36,13 @@ pub(crate) fn answer(text: &str) -> io::Result<()> {
 
 /// Writes an error to standard error, always on one line.
 pub(crate) fn complain(error: &str) {
-    let error = without_user(error).replace('\n', "\\n");
+    let error = redact(error).replace('\n', "\\n");
     let _ = writeln!(io::stderr(), "ringside: {}", escaped(&error));
 }
 
 /// Writes a usage error to standard error.
 pub(crate) fn explain_usage(error: &clap::Error) {
-    let _ = write!(io::stderr(), "{}", escaped(&without_user(&error.render().to_string())));
+    let _ = write!(io::stderr(), "{}", escaped(&redact(&error.render().to_string())));
 }
 
 /// `text` with control characters escaped as in JSON. JSON stays equivalent.

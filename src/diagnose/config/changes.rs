@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::go::duration;
+use crate::base::redact::redact;
 
 use super::file::File;
 use super::value::{shown, truth};
@@ -92,7 +93,8 @@ impl<'a> Differ<'a> {
     ) {
         let (before, after) = (fields(self.old, old), fields(self.new, new));
         for key in BTreeSet::from_iter(before.keys().chain(after.keys())) {
-            let path = if path.is_empty() { (*key).to_owned() } else { format!("{path}.{key}") };
+            let name = redact(key);
+            let path = if path.is_empty() { name.into_owned() } else { format!("{path}.{name}") };
             let (old, new) = (before.get(key).copied(), after.get(key).copied());
             self.entries(path, old, new, line, depth + 1);
         }
@@ -121,7 +123,12 @@ impl<'a> Differ<'a> {
             .into_iter()
             .flatten()
             .any(|node| !node.entries().is_empty());
-        if is_section && has_keys(self.old, old) && has_keys(self.new, new) && depth < DEEPEST {
+        if is_section
+            && !has_secret_keys(&path)
+            && has_keys(self.old, old)
+            && has_keys(self.new, new)
+            && depth < DEEPEST
+        {
             self.maps(&path, old, new, line, depth);
             return;
         }
@@ -214,6 +221,9 @@ fn value(path: &str, node: &Node) -> String {
         1 => return "1 item".to_owned(),
         count => return format!("{count} items"),
     }
+    if !node.entries().is_empty() {
+        return "…".to_owned();
+    }
     let Some(text) = node.text() else { return if node.is_null() { "null" } else { "empty" }.to_owned() };
     if text.len() <= LONGEST && !text.contains('\n') && is_harmless(path, text) {
         shown(text)
@@ -242,13 +252,22 @@ pub(super) fn is_harmless(path: &str, text: &str) -> bool {
 
     let last = path.rsplit('.').next().unwrap_or(path);
     if NAMES.contains(&last) {
-        return true;
+        // Other charts use such keys for URLs, and a webhook has its token in the path.
+        return !text.contains("://")
+            && !text.contains(['@', '?'])
+            && (last == "repository" || !text.contains('/'));
     }
     // A number with a unit, or a switch.
     let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     let is_number = unit.len() < text.len() && unit.len() <= 3 && text.len() < 12;
     let is_plain = is_number || matches!(text, "true" | "false") || duration::parse(text).is_ok();
     is_plain && !may_be_secret(path)
+}
+
+/// Whether the keys of a section may be secrets themselves, as in `apiKeys: {KEY: tenant}`.
+pub(super) fn has_secret_keys(path: &str) -> bool {
+    let lower = path.to_lowercase();
+    ["keys", "tokens", "passwords"].iter().any(|word| lower.ends_with(word))
 }
 
 pub(super) fn may_be_secret(path: &str) -> bool {

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::sync::LazyLock;
 
+use crate::base::redact::redact;
 use crate::dskit::settings::SECTIONS;
 
 use super::edit::Edit;
@@ -212,7 +213,7 @@ fn is_ours(line: &str, items: bool, is_safe: &dyn Fn(&str) -> bool) -> bool {
     if text.is_empty() {
         return true;
     }
-    if text.starts_with('#') || text.contains('@') {
+    if text.starts_with('#') || text.contains('@') || redact(text) != text {
         return false;
     }
     let is_word = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-' || c == '.';

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::base::redact::redact;
+
 use super::edit::Editor;
 use super::file::File;
 use super::flags::{self, CommandLine};
@@ -171,7 +173,7 @@ fn try_fixes(text: &str, examined: &mut Examined) {
 fn from_flags(command: &CommandLine) -> Result<Examined, ConfigError> {
     let CommandLine { yaml, file, .. } = command;
     if let (true, Some((path, line))) = (yaml.is_empty(), file) {
-        return Err(ConfigError::Named { path: path.chars().take(80).collect(), line: *line });
+        return Err(ConfigError::Named { path: redact(path).chars().take(80).collect(), line: *line });
     }
     let mut examined = laid_out(command, Chart::default(), file.is_some())?;
     let file = file.as_ref().map(|(path, line)| (path.as_str(), *line));

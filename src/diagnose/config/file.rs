@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use crate::base::redact::redact;
 use crate::base::text::list;
 
 use super::error::MAX_BYTES;
@@ -215,7 +216,11 @@ fn unknown(tree: &Tree, root: NodeId) -> ConfigError {
     if let (Some(kind), Some(_)) = (kind, tree.own(root, "apiVersion")) {
         return ConfigError::Wrapped { kind: kind.chars().take(40).collect() };
     }
-    let names = node.entries().iter().take(SHOWN).map(|entry| entry.key.chars().take(30).collect::<String>());
+    let names = node
+        .entries()
+        .iter()
+        .take(SHOWN)
+        .map(|entry| redact(&entry.key).chars().take(30).collect::<String>());
     let names = names.collect::<Vec<_>>();
     let found = match node.entries().len() {
         0 => "it has no keys".to_owned(),

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::changes::is_harmless;
+use crate::base::redact::redact;
+
+use super::changes::{has_secret_keys, is_harmless};
 use super::place;
 use super::yaml::{NodeId, NodeKind, Tree};
 
@@ -32,7 +34,7 @@ pub fn masked(text: &str, differing: &BTreeSet<usize>) -> Option<String> {
         at = range.end;
     }
     masked.push_str(text.get(at..)?);
-    Some(masked)
+    Some(redact(&masked).into_owned())
 }
 
 struct Mask<'a> {
@@ -53,8 +55,11 @@ impl Mask<'_> {
         let node = self.tree.node(id);
         match &node.kind {
             NodeKind::Map { entries, .. } => {
-                for entry in entries.iter().filter(|entry| !entry.value.is_alias) {
+                for (index, entry) in entries.iter().filter(|entry| !entry.value.is_alias).enumerate() {
                     self.words.push(entry.span.clone());
+                    if has_secret_keys(path) {
+                        self.edits.push((entry.span.clone(), format!("x{index}")));
+                    }
                     self.node(&format!("{path}.{}", entry.key), entry.value.node);
                 }
             }

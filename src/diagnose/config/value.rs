@@ -2,6 +2,7 @@ use std::fmt;
 use std::time::Duration;
 
 use crate::base::go::duration;
+use crate::base::redact::redact;
 use crate::dskit::settings::{Kind, Setting};
 
 use super::paste;
@@ -93,7 +94,7 @@ impl Value {
                     let node = tree.node(item.node);
                     match node.text() {
                         _ if is_unknown(node) => return Ok(Self::Unknown),
-                        Some(text) => items.push(text.to_owned()),
+                        Some(text) => items.push(without_credentials(text)),
                         None => return Err("a list of words"),
                     }
                 }
@@ -120,7 +121,7 @@ impl Value {
             },
             Kind::Count { .. } => text.replace('_', "").parse().ok().map(Self::Int),
             Kind::Span { .. } => duration::parse(text).ok().map(Self::Span),
-            Kind::Text | Kind::Store | Kind::List => Some(Self::Text(text.to_owned())),
+            Kind::Text | Kind::Store | Kind::List => Some(Self::Text(without_credentials(text))),
         };
         value.ok_or(wanted(kind))
     }
@@ -164,6 +165,11 @@ impl fmt::Display for Value {
     }
 }
 
+/// Rules split and quote values, after which a password can no longer be recognised.
+fn without_credentials(text: &str) -> String {
+    if redact(text) == text { text.to_owned() } else { without_password(text) }
+}
+
 /// The start of a value, without user names and passwords in addresses.
 pub(super) fn shown(text: &str) -> String {
     cut(&without_password(text))
@@ -178,7 +184,7 @@ fn cut(text: &str) -> String {
 
 /// A value without the user name and password of an address, which may lack a scheme.
 pub fn without_password(text: &str) -> String {
-    let Some(at) = text.rfind('@') else { return text.to_owned() };
+    let Some(at) = text.rfind('@') else { return redact(text).into_owned() };
     let start = text[..at].find("://").map_or(0, |scheme| scheme + 3);
-    format!("{}…{}", &text[..start], &text[at..])
+    format!("{}…{}", &text[..start], redact(&text[at..]))
 }

@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
+use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::cluster::endpoint;
 use crate::cluster::failure::host_of;
@@ -22,6 +23,7 @@ const MOST_AT_ONCE: usize = 500;
 
 /// Adds saved pages to the processes that they are from. Returns whether it was one, or several after each other.
 pub fn add(witnesses: &mut Vec<Witness>, file: &str, text: &str) -> bool {
+    let text = &*redact(text);
     let mut processes = Vec::<Witness>::new();
     let is_named = text.contains("\n==> ");
     let (mut listed, mut others) = (Vec::new(), Vec::new());

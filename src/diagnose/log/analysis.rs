@@ -3,6 +3,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use crate::base::redact::redact;
+
 use super::catalogue::{Catalogue, Role};
 use super::csv::Columns;
 use super::envelope::{self, Unwrapped};
@@ -288,7 +290,12 @@ impl<'o> Analysis<'o> {
         let mut unwrapped = envelope::unwrap(&held.cut_at_columns());
         if held.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).line.is_none() {
             // Or it was always wrapped between words.
-            unwrapped = envelope::unwrap(&held.pieces.join(" "));
+            let spaced = held.pieces.join(" ");
+            // A space inside a URL would hide its password from `redact`.
+            let redacted = |text: &str| text.len().abs_diff(redact(text).len());
+            if redacted(&spaced) == redacted(&held.cut_at_columns()) {
+                unwrapped = envelope::unwrap(&spaced);
+            }
         }
         self.read(&unwrapped, &unwrapped.body.fields(), held.number);
     }

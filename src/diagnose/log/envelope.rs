@@ -8,6 +8,7 @@ use serde_json::{Map, Value};
 use super::console;
 use super::fields::Fields;
 use super::stamp::Stamp;
+use crate::base::redact::redact;
 use crate::cluster::place::{Place, Tool};
 
 /// A line without the wrapper of Docker, containerd, journald or the like.
@@ -59,10 +60,10 @@ const MOST_LAYERS: usize = 5;
 /// Maximum position at which the line itself may start.
 pub(super) const LONGEST_PREFIX: usize = 300;
 
-/// Removes the wrappers of a line.
+/// Removes the wrappers of a line, and credentials in its URLs.
 pub(super) fn unwrap(line: &str) -> Unwrapped {
     let mut unwrapped = Unwrapped::default();
-    let mut text = straight(&bare(&plain(line))).into_owned();
+    let mut text = redact(&straight(&bare(&plain(line)))).into_owned();
     for _ in 0..MOST_LAYERS {
         if let Some(line) = console::logfmt(&text) {
             text = line;

@@ -32,6 +32,10 @@ pub(crate) enum BaseError {
 
 impl Base {
     pub(crate) fn parse(text: &str) -> Result<Self, BaseError> {
+        // A password may contain a slash, and errors would quote its parts as a port or a path.
+        if text.contains('@') {
+            return Err(OriginError::User.into());
+        }
         let text = text.strip_suffix('/').unwrap_or(text);
         let host = text.find("://").map_or(0, |colon| colon + 3);
         let (origin, path) = text.split_at(text[host..].find('/').map_or(text.len(), |slash| host + slash));

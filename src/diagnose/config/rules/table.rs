@@ -8,6 +8,7 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use crate::base::go::duration;
+use crate::base::redact::redact;
 use crate::base::text::{fill, plain_plural};
 use crate::diagnose::texts::{Words, id, read, word};
 
@@ -54,7 +55,8 @@ impl Rule {
     }
 
     fn told(&'static self, line: Option<usize>, word: &dyn Fn(&str) -> Option<String>) -> Finding {
-        let [what, why, advice] = [&self.what, &self.why, &self.advice].map(|text| fill(text, word));
+        let [what, why, advice] =
+            [&self.what, &self.why, &self.advice].map(|text| redact(&fill(text, word)).into_owned());
         Finding {
             rule: id(&self.name),
             severity: self.severity,
