@@ -126,7 +126,7 @@ pub fn split(address: &str) -> (&str, &str) {
 
 /// The command that fetches the same page, for pasting.
 pub fn curl(address: &str) -> String {
-    format!("curl -s -H 'Accept: application/json' '{address}'")
+    format!("curl -s -H 'Accept: application/json' '{}'", address.replace('\'', r"'\''"))
 }
 
 #[cfg(test)]
@@ -249,5 +249,6 @@ mod tests {
     #[test]
     fn the_command_quotes_the_address() {
         assert_eq!(curl("http://l:1/ring"), "curl -s -H 'Accept: application/json' 'http://l:1/ring'");
+        assert!(curl("http://l/a'b").ends_with(r" 'http://l/a'\''b'"));
     }
 }

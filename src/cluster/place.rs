@@ -111,7 +111,7 @@ impl Place {
             });
         }
         let mut text = text.to_owned();
-        if let Some(namespace) = &self.namespace {
+        if let Some(namespace) = self.namespace.as_deref().filter(|name| is_namespace(name)) {
             for [before, after] in [["-n ", " "], ["ns=", ";"], ["/namespaces/", "/"]] {
                 text = text.replace(&format!("{before}loki{after}"), &format!("{before}{namespace}{after}"));
             }
@@ -190,6 +190,18 @@ pub fn is_pod(name: &str) -> bool {
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_'))
 }
 
+/// A name from the input for use in a command, or the placeholder if a shell would interpret it.
+pub(crate) fn name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
+    if is_pod(name) { name } else { placeholder }
+}
+
+/// A host, with or without its port, for use in a command, or the placeholder if a shell would interpret it.
+pub(crate) fn address_or<'a>(address: &'a str, placeholder: &'a str) -> &'a str {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | ':' | '[' | ']');
+    let is_valid = !address.is_empty() && !address.starts_with('-') && address.chars().all(is_allowed);
+    if is_valid { address } else { placeholder }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -206,6 +218,7 @@ mod tests {
         let monitoring = "`oc -n monitoring logs -p loki-0`: why? ns=monitoring; oc get --raw /api/v1/namespaces/monitoring/pods/";
         assert_eq!(at(Tool::Oc, "monitoring").fit(text), monitoring);
         assert_eq!(Place::default().fit(text), text);
+        assert_eq!(at(Tool::Kubectl, "a;b").fit(text), text);
         assert_eq!(
             at(Tool::Podman, "").fit("kubectl -n loki logs loki-0 --previous --tail=50"),
             "podman logs loki-0 --tail=50"

@@ -3,6 +3,7 @@
 use std::io::Read;
 
 use ringside::diagnose::log::{Decoder, Reading, Verdict};
+use ringside::diagnose::prose;
 
 use crate::{lines_of, read, read_files};
 
@@ -113,4 +114,13 @@ fn names_as_long_as_a_line_are_cut() {
     );
     let reading = read_files(&[(&long, text.as_bytes())], usize::MAX).0;
     assert!(size(&reading) < 20_000, "{}", size(&reading));
+}
+
+#[test]
+fn a_name_that_a_shell_would_interpret_is_in_no_command() {
+    for name in ["x$(echo${IFS}HI)", "x;HI", "x.y|HI", "--HI"] {
+        let reading = read(&KNOWN.replace("loki-1", name));
+        let commands = prose::commands(&reading.incidents[0].check);
+        assert!(!commands.is_empty() && !commands.concat().contains("HI"), "{commands:?}");
+    }
 }

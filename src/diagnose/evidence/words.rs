@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::base::go::duration;
 use crate::base::text::{short_list, short_percent};
-use crate::cluster::place::is_pod;
+use crate::cluster::place::{address_or, name_or};
 use crate::loki::service::Service;
 
 use super::outcome::Outcome;
@@ -98,7 +98,7 @@ pub(super) fn names_of(names: impl IntoIterator<Item = impl AsRef<str>>) -> Stri
 
 /// A name for a shell; a placeholder for one that a shell would obey.
 pub(super) fn plain(id: &str) -> &str {
-    if is_pod(id) { id } else { "POD" }
+    name_or(id, "POD")
 }
 
 /// Asks a process for its ring.
@@ -151,9 +151,7 @@ fn host(witness: &Witness) -> &str {
 
 /// An address for a shell.
 pub(super) fn address(host: &str) -> &str {
-    let is_plain = !host.is_empty()
-        && host.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | ':' | '[' | ']'));
-    if is_plain { host } else { "LOKI" }
+    address_or(host, "LOKI")
 }
 
 #[cfg(test)]
@@ -163,6 +161,7 @@ mod tests {
     #[test]
     fn what_a_shell_would_obey_is_not_in_a_command() {
         assert_eq!(plain("loki-0"), "loki-0");
+        assert_eq!(address("-e"), "LOKI");
         for id in ["", "-n", "a;b", "$(x)", "a b"] {
             assert_eq!(plain(id), "POD", "{id}");
         }

@@ -1,6 +1,7 @@
 //! What speaks against a change, most important first. Each concern rests on what the files show, on counting, or on a run.
 
 use crate::base::text::{are, capital, plain_plural, sentences, short_list};
+use crate::cluster::place::name_or;
 use crate::cluster::ring_page::RingPage;
 use crate::diagnose::config::{Change, Finding, Migration, Severity, Value, compare};
 use crate::dskit::ring::ShownState;
@@ -108,7 +109,7 @@ fn fixed(compared: &Compared) -> Option<Concern> {
         None => return None,
     };
     let field = if change.is_some() { "the volumes" } else { "the service" };
-    let sets = Vec::from_iter(new.sets().map(|set| set.name.as_str())).join(" ");
+    let sets = new.sets().map(|set| name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
     let delete = format!("Run kubectl delete statefulset --cascade=orphan {sets}: the pods keep running.");
     let concern = worse(what, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
     let merge = "Merge. The new StatefulSets take over the pods and update them.";

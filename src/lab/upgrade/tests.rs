@@ -467,3 +467,11 @@ fn values_of_loki_are_read_beside_keys_and_releases_of_other_charts() {
         assert_eq!(plan.verdict, Verdict::Worse, "{old}: {}", plan.headline);
     }
 }
+
+#[test]
+fn a_name_that_a_shell_would_interpret_is_in_no_command() {
+    let old = format!("{ZONES}fullnameOverride: a$(b)\n");
+    let new = with(&old, &[("persistence: {", "persistence: {size: 20Gi, ")]);
+    let order = asked(&old, &new).first().unwrap().order;
+    assert!(order[0].contains("--cascade=orphan STATEFULSET"), "{order:?}");
+}

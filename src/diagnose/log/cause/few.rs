@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::base::text::{capital, short_list};
+use crate::cluster::place::address_or;
 use crate::diagnose::log::analysis::Analysis;
 use crate::diagnose::log::catalogue::{Effect, Role};
 use crate::diagnose::log::program;
@@ -102,7 +103,7 @@ fn no_compactor(analysis: &Analysis<'_>, harm: &Harm) -> Option<Cause> {
     let words: &Words<'_> = &[
         ("since", &since.map_or_else(String::new, |at| format!(" since {}", at.clock()))),
         ("instances", &short_list(&hosts, NAMED)),
-        ("first", first),
+        ("first", &address_or(first, "ADDRESS")),
     ];
     Some(Cause::new("compactor", words).at(since, None).with_lines(analysis, None))
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 
 use crate::base::text::short_list;
+use crate::cluster::place::{address_or, name_or};
 use crate::diagnose::log::analysis::Analysis;
 use crate::diagnose::log::reading::Peer;
 use crate::diagnose::log::words::{self, times};
@@ -298,14 +299,17 @@ fn reasons(losses: &[&Loss]) -> impl Iterator<Item = String> {
 fn advice(losses: &[&Loss]) -> (String, String) {
     let Some(loss) = losses.first() else { return Default::default() };
     let name = &loss.name;
+    let (argument, address) = (name_or(name, "POD"), address_or(name, "ADDRESS"));
     let is_address = name.contains('.') || name.contains(':');
     let pod = match is_address {
         true => {
-            format!("Does a pod still have the address {name}? `kubectl get pods -A -o wide | grep {name}`")
+            format!(
+                "Does a pod still have the address {name}? `kubectl get pods -A -o wide | grep {address}`"
+            )
         }
         false => format!(
             "Look at the last state (OOMKilled, exit code), the restarts and the events of the pod: `kubectl -n loki describe pod \
-             {name}`"
+             {argument}`"
         ),
     };
     let is_one = losses.iter().all(|other| other.name == *name);
@@ -318,7 +322,7 @@ fn advice(losses: &[&Loss]) -> (String, String) {
                 (false, false) => "Bring all of them back, and fix what stopped them.".to_owned(),
             };
             (
-                format!("{pod}. `kubectl -n loki logs -p {name}` shows its last lines."),
+                format!("{pod}. `kubectl -n loki logs -p {argument}` shows its last lines."),
                 format!(
                     "{fix} If a pod was OOMKilled, raise its memory limit. If a probe failed, relax the probe."
                 ),
@@ -334,7 +338,7 @@ fn advice(losses: &[&Loss]) -> (String, String) {
             format!("Give {it} more CPU, or open TCP port 7946 to {it}."),
         ),
         _ if loss.starts > 1 => (
-            format!("Why does {name} exit? `kubectl -n loki logs -p {name}` shows its last lines. {pod}"),
+            format!("Why does {name} exit? `kubectl -n loki logs -p {argument}` shows its last lines. {pod}"),
             format!("Fix what makes {name} exit. Its old names disappear by themselves."),
         ),
         _ => {
