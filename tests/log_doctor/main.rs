@@ -6,6 +6,7 @@ mod captures;
 mod catalogue;
 mod causes;
 mod formats;
+mod fragments;
 mod hostile;
 mod long;
 mod mistakes;

@@ -8,6 +8,7 @@ use crate::base::redact::redact;
 use super::catalogue::{Catalogue, Role};
 use super::csv::Columns;
 use super::envelope::{self, Unwrapped};
+use super::fragment;
 use super::groups::{Group, Groups};
 use super::lines::{Reason, Sink};
 use super::message::Messages;
@@ -362,6 +363,18 @@ impl Sink for Analysis<'_> {
         self.note_program(&text, reason);
         self.keep_before(&text);
         wants_next
+    }
+
+    fn fragment(&mut self, text: &str) -> bool {
+        let unwrapped = envelope::unwrap(text);
+        let mut fields = unwrapped.body.fields();
+        if recognise(self.catalogue, &fields).line.is_none() {
+            fields.fragment_of = fragment::entry(self.catalogue, &fields);
+        }
+        if fields.fragment_of.is_some() {
+            self.read(&unwrapped, &fields, 1);
+        }
+        fields.fragment_of.is_some()
     }
 
     fn routine(&mut self, bytes: &[u8], number: u64) {

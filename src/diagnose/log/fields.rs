@@ -25,6 +25,8 @@ pub(super) struct Fields<'l> {
     pub(super) pairs: Vec<Pair<'l>>,
     /// Whether the line ends inside a quoted value or before its message. A terminal may have wrapped it.
     pub(super) open: bool,
+    /// The catalogue entry of whose message the line is a fragment, if the line is the whole input.
+    pub(super) fragment_of: Option<usize>,
 }
 
 /// Maximum number of fields. The rest is ignored.
@@ -86,7 +88,7 @@ impl<'l> Fields<'l> {
         let level = first(&["level", "lvl", "severity", "detected_level"]).map(|word| level_of(&word));
         let level = level.unwrap_or_default();
         let time = first(&TIMES).and_then(|text| Stamp::parse(&text));
-        Self { level, time, msg, structured: true, pairs, open: false }
+        Self { level, time, msg, structured: true, pairs, open: false, fragment_of: None }
     }
 
     /// Whether a field of this name has the time.

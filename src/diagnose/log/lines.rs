@@ -39,6 +39,11 @@ pub(super) trait Sink {
 
     /// A line without a known message, of which only the time may matter.
     fn routine(&mut self, bytes: &[u8], number: u64);
+
+    /// The only line of a short file, which may be a fragment of a known message. Returns whether it was read as one.
+    fn fragment(&mut self, _text: &str) -> bool {
+        false
+    }
 }
 
 impl Lines {

@@ -19,6 +19,7 @@ mod envelope;
 mod events;
 mod failing;
 mod fields;
+mod fragment;
 mod groups;
 mod gunzip;
 mod introduce;

@@ -101,5 +101,6 @@ pub(super) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l Fields<'_
             Some(_) => recognised.inner.push(hit),
         }
     }
+    recognised.line = recognised.line.or(fields.fragment_of.map(|entry| Hit { entry, captures: Vec::new() }));
     recognised
 }

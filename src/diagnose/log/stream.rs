@@ -129,6 +129,10 @@ impl Text {
 
     fn end(mut self, matcher: &Matcher, sink: &mut impl Sink) -> (u64, u64) {
         if self.kind.is_none() {
+            let text = String::from_utf8_lossy(&self.opening);
+            if text.trim().lines().count() == 1 && sink.fragment(text.trim()) {
+                return (1, self.bytes);
+            }
             self.open(matcher, sink);
         }
         self.lines.end(matcher, sink);

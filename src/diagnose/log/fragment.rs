@@ -1,0 +1,42 @@
+//! Recognises a few words of a known message, as people type them from memory or copy them from a headline.
+
+use super::catalogue::Catalogue;
+use super::fields::Fields;
+
+/// Words that many messages have, also unknown ones.
+const COMMON_WORDS: [&str; 30] = [
+    "a", "an", "and", "at", "be", "been", "can", "cannot", "could", "err", "error", "failed", "for", "from",
+    "has", "in", "is", "it", "loki", "no", "not", "of", "on", "t", "the", "this", "to", "unable", "was",
+    "with",
+];
+
+/// The number of other words that make a fragment distinctive.
+const MIN_WORDS: usize = 2;
+
+/// The entry of the only known message that contains the words of a line.
+pub(super) fn entry(catalogue: &Catalogue, fields: &Fields<'_>) -> Option<usize> {
+    // A line with more fields is as Loki wrote it, so its message is whole.
+    if fields.pairs.iter().any(|(name, _)| !matches!(&**name, "level" | "msg")) {
+        return None;
+    }
+    let typed = words(&fields.msg);
+    if typed.iter().filter(|word| !COMMON_WORDS.contains(&word.as_str())).count() < MIN_WORDS {
+        return None;
+    }
+    let contains = |pattern: &String| {
+        // Every other piece is the name of a gap.
+        let mut literals = pattern.split(['{', '}']).step_by(2);
+        literals.any(|literal| words(literal).windows(typed.len()).any(|window| window == typed))
+    };
+    let mut found =
+        (0..catalogue.entries.len()).filter(|index| catalogue.entries[*index].patterns.iter().any(contains));
+    let first = found.next()?;
+    found.all(|other| catalogue.canonical(other) == catalogue.canonical(first)).then_some(first)
+}
+
+fn words(text: &str) -> Vec<String> {
+    text.split(|c: char| !c.is_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .map(str::to_lowercase)
+        .collect()
+}

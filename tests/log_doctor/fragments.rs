@@ -1,0 +1,31 @@
+//! A few words of a message, typed by hand.
+
+use crate::{id_of, read};
+
+#[test]
+fn a_distinctive_fragment_is_recognised_as_its_message() {
+    for typed in [
+        "failed to fast-join",
+        "\n  “Failed to fast join…”\r\n",
+        "failed to fast-join the memberlist cluster\n",
+        "level=error msg=\"failed to fast-join",
+        "level=error … msg=\"failed to fast-join the memberlist cluster at startup\" …",
+    ] {
+        assert_eq!(id_of(typed).as_deref(), Some("A01"), "{typed}");
+    }
+    let whole = id_of("Marking a as failed, suspect timeout reached (2 peer confirmations)");
+    assert!(whole.is_some() && id_of("suspect timeout reached") == whole);
+}
+
+#[test]
+fn common_or_ambiguous_words_and_lines_of_a_real_log_are_not_completed() {
+    for text in [
+        "failed to",
+        "at startup",
+        "memberlist cluster",
+        "level=error caller=a.go:1 msg=\"failed to fast-join\"",
+        "failed to fast-join\nand more\n",
+    ] {
+        assert_eq!(read(text).totals.matched, 0, "{text}");
+    }
+}
