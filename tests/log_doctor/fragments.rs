@@ -13,8 +13,13 @@ fn a_distinctive_fragment_is_recognised_as_its_message() {
     ] {
         assert_eq!(id_of(typed).as_deref(), Some("A01"), "{typed}");
     }
-    let whole = id_of("Marking a as failed, suspect timeout reached (2 peer confirmations)");
-    assert!(whole.is_some() && id_of("suspect timeout reached") == whole);
+    for (typed, whole) in [
+        ("suspect timeout reached", "Marking a as failed, suspect timeout reached (2 peer confirmations)"),
+        ("too many unhealthy instances", "too many unhealthy instances in the ring"),
+        ("live replicas required", "at least 2 live replicas required, could only find 1"),
+    ] {
+        assert_eq!(id_of(typed).unwrap(), id_of(whole).unwrap(), "{typed}");
+    }
 }
 
 #[test]

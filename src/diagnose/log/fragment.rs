@@ -13,7 +13,7 @@ const COMMON_WORDS: [&str; 30] = [
 /// The number of other words that make a fragment distinctive.
 const MIN_WORDS: usize = 2;
 
-/// The entry of the only known message that contains the words of a line.
+/// The entry of the only known message that contains the words of a line. Longer variants of it don’t count.
 pub(super) fn entry(catalogue: &Catalogue, fields: &Fields<'_>) -> Option<usize> {
     // A line with more fields is as Loki wrote it, so its message is whole.
     if fields.pairs.iter().any(|(name, _)| !matches!(&**name, "level" | "msg")) {
@@ -23,15 +23,22 @@ pub(super) fn entry(catalogue: &Catalogue, fields: &Fields<'_>) -> Option<usize>
     if typed.iter().filter(|word| !COMMON_WORDS.contains(&word.as_str())).count() < MIN_WORDS {
         return None;
     }
-    let contains = |pattern: &String| {
-        // Every other piece is the name of a gap.
-        let mut literals = pattern.split(['{', '}']).step_by(2);
-        literals.any(|literal| words(literal).windows(typed.len()).any(|window| window == typed))
+    let mut found = Vec::new();
+    for (index, entry) in catalogue.entries.iter().enumerate() {
+        for pattern in &entry.patterns {
+            // Every other piece is the name of a gap.
+            let literals: Vec<_> = pattern.split(['{', '}']).step_by(2).map(words).collect();
+            if literals.iter().any(|literal| literal.windows(typed.len()).any(|window| window == typed)) {
+                found.push((index, literals.concat()));
+            }
+        }
+    }
+    let (shortest, own) = found.iter().min_by_key(|(_, words)| words.len())?;
+    let is_variant = |(index, words): &(usize, Vec<String>)| {
+        catalogue.canonical(*index) == catalogue.canonical(*shortest)
+            || own.iter().all(|word| words.contains(word))
     };
-    let mut found =
-        (0..catalogue.entries.len()).filter(|index| catalogue.entries[*index].patterns.iter().any(contains));
-    let first = found.next()?;
-    found.all(|other| catalogue.canonical(other) == catalogue.canonical(first)).then_some(first)
+    found.iter().all(is_variant).then_some(*shortest)
 }
 
 fn words(text: &str) -> Vec<String> {
