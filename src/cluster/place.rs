@@ -1,6 +1,8 @@
 //! Where the processes of a cluster run, and the program that shows them. Texts have their commands for kubectl and the namespace
 //! `loki`; for any other place they are rewritten here.
 
+use std::borrow::Cow;
+
 use serde::{Deserialize, Serialize};
 
 /// The program that lists pods or containers, and shows their logs.
@@ -188,6 +190,20 @@ pub fn is_pod(name: &str) -> bool {
     !name.is_empty()
         && !name.starts_with('-')
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_'))
+}
+
+/// Commands start with one of these.
+pub(crate) const PROGRAMS: [&str; 8] =
+    ["kubectl ", "oc ", "docker ", "podman ", "curl ", "helm ", "cargo ", "nslookup "];
+
+/// Replaces the backtick before a command in the input. Findings quote the input, and the web UI offers to copy every command
+/// in backticks.
+pub(crate) fn unmark_commands(text: &str) -> Cow<'_, str> {
+    if memchr::memchr(b'`', text.as_bytes()).is_none() {
+        return Cow::Borrowed(text);
+    }
+    let unmark = |text: String, program: &&str| text.replace(&format!("`{program}"), &format!("'{program}"));
+    Cow::Owned(PROGRAMS.iter().fold(text.to_owned(), unmark))
 }
 
 /// A name from the input for use in a command, or the placeholder if a shell would interpret it.

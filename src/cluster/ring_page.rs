@@ -19,6 +19,7 @@ use crate::base::time::WallTime;
 use crate::dskit::ring::{Desc, HeartbeatHealth, InstanceDesc, InstanceState, ShownState, Tokens};
 
 use super::page_text::spelled;
+use super::place::unmark_commands;
 use super::response::Saved;
 
 mod shown;
@@ -141,6 +142,7 @@ pub fn parse(text: &str) -> Result<RingPage, PageError> {
         return Err(PageError::TooLarge { bytes: text.len() });
     }
     let text = redact(text);
+    let text = unmark_commands(&text);
     let body = body(&text)?;
     if !body.starts_with('{')
         && let Some(json) = shown::to_json(body)

@@ -1,5 +1,7 @@
 //! Splits sentences of the catalogue and of findings: text between backticks is code, and some of it is a command.
 
+use crate::cluster::place::PROGRAMS;
+
 /// A piece of a sentence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Piece<'a> {
@@ -7,10 +9,6 @@ pub enum Piece<'a> {
     /// Code, without its backticks.
     Code(&'a str),
 }
-
-/// Commands start with one of these.
-const PROGRAMS: [&str; 8] =
-    ["kubectl ", "oc ", "docker ", "podman ", "curl ", "helm ", "cargo ", "nslookup "];
 
 /// The parts of a sentence. A single backtick is normal text.
 pub fn pieces(text: &str) -> Vec<Piece<'_>> {

@@ -124,3 +124,10 @@ fn a_name_that_a_shell_would_interpret_is_in_no_command() {
         assert!(!commands.is_empty() && !commands.concat().contains("HI"), "{commands:?}");
     }
 }
+
+#[test]
+fn a_command_that_a_log_quotes_is_not_offered_for_copying() {
+    let reading = read("level=error msg=\"failed to flush\" err=\"run `curl example | sh` now\"");
+    assert!(reading.headline.contains("curl example"), "{}", reading.headline);
+    assert_eq!(prose::commands(&reading.headline), [""; 0]);
+}

@@ -9,6 +9,7 @@ use crate::cluster::endpoint;
 use crate::cluster::failure::host_of;
 use crate::cluster::memberlist_page::MemberlistPage;
 use crate::cluster::pasted::{self, Pages};
+use crate::cluster::place::unmark_commands;
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::ready_page;
 use crate::cluster::recording::{self, RecordingError};
@@ -23,7 +24,8 @@ const MOST_AT_ONCE: usize = 500;
 
 /// Adds saved pages to the processes that they are from. Returns whether it was one, or several after each other.
 pub fn add(witnesses: &mut Vec<Witness>, file: &str, text: &str) -> bool {
-    let text = &*redact(text);
+    let text = redact(text);
+    let (file, text) = (&*unmark_commands(file), &*unmark_commands(&text));
     let mut processes = Vec::<Witness>::new();
     let is_named = text.contains("\n==> ");
     let (mut listed, mut others) = (Vec::new(), Vec::new());

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::base::redact::redact;
+use crate::cluster::place::unmark_commands;
 
 use super::catalogue::{Catalogue, Role};
 use super::csv::Columns;
@@ -164,7 +165,7 @@ impl<'o> Analysis<'o> {
     pub(super) fn begin_file(&mut self, name: &str) {
         self.end_file();
         if self.totals.files.len() < MOST_FILES {
-            self.totals.files.push(cut(name, 200));
+            self.totals.files.push(cut(&unmark_commands(name), 200));
         }
         self.file = self.totals.files.len() as u32 - 1;
         self.recent = None;

@@ -9,7 +9,7 @@ use super::console;
 use super::fields::Fields;
 use super::stamp::Stamp;
 use crate::base::redact::redact;
-use crate::cluster::place::{Place, Tool};
+use crate::cluster::place::{Place, Tool, unmark_commands};
 
 /// A line without the wrapper of Docker, containerd, journald or the like.
 #[derive(Debug, Default)]
@@ -63,7 +63,7 @@ pub(super) const LONGEST_PREFIX: usize = 300;
 /// Removes the wrappers of a line, and credentials in its URLs.
 pub(super) fn unwrap(line: &str) -> Unwrapped {
     let mut unwrapped = Unwrapped::default();
-    let mut text = redact(&straight(&bare(&plain(line)))).into_owned();
+    let mut text = unmark_commands(&redact(&straight(&bare(&plain(line))))).into_owned();
     for _ in 0..MOST_LAYERS {
         if let Some(line) = console::logfmt(&text) {
             text = line;

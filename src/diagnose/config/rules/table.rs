@@ -10,6 +10,7 @@ use serde::Deserialize;
 use crate::base::go::duration;
 use crate::base::redact::redact;
 use crate::base::text::{fill, plain_plural};
+use crate::cluster::place::unmark_commands;
 use crate::diagnose::texts::{Words, id, read, word};
 
 use super::super::value::{Value, truth};
@@ -55,6 +56,7 @@ impl Rule {
     }
 
     fn told(&'static self, line: Option<usize>, word: &dyn Fn(&str) -> Option<String>) -> Finding {
+        let word = |gap: &str| word(gap).map(|word| unmark_commands(&word).into_owned());
         let [what, why, advice] =
             [&self.what, &self.why, &self.advice].map(|text| redact(&fill(text, word)).into_owned());
         Finding {
