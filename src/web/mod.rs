@@ -11,6 +11,7 @@ mod browser;
 mod canvas2d;
 mod cluster;
 mod drill;
+mod executor;
 mod fetch;
 pub mod figure;
 mod handover;
@@ -33,6 +34,7 @@ pub fn start() {
     if let Some(place) = place {
         // What stood there until now.
         place.set_text_content(None);
+        executor::install();
         leptos::mount::mount_to(place, app::App).forget();
     }
 }

@@ -27,7 +27,7 @@ impl Page {
 
     /// Copies a text and announces it. `otherwise` says what to do if the browser refuses.
     pub(super) fn copy(self, text: String, otherwise: &'static str) {
-        leptos::task::spawn_local(async move {
+        wasm_bindgen_futures::spawn_local(async move {
             let said = match browser::copy(text).await {
                 true => "Copied".to_owned(),
                 false => format!("The browser blocked copying. {otherwise}"),

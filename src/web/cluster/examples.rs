@@ -110,7 +110,7 @@ impl ClusterSession {
             return false;
         }
         let address = format!("samples/{}", example.file);
-        leptos::task::spawn_local(async move {
+        wasm_bindgen_futures::spawn_local(async move {
             let answer =
                 gloo_net::http::Request::get(&address).send().await.ok().filter(|answer| answer.ok());
             let text = match answer {

@@ -56,7 +56,7 @@ impl ClusterSession {
         self.drop_examples();
         let known = self.watched.with_untracked(Vec::len);
         self.opening.update(|opening| *opening += 1);
-        leptos::task::spawn_local(async move {
+        wasm_bindgen_futures::spawn_local(async move {
             let mut papers = Vec::new();
             for (name, blob) in inputs {
                 match log_reader::unpacked(name, blob).await {
@@ -161,7 +161,7 @@ impl ClusterSession {
             Some((paper.name.clone(), paper.blob.clone()))
         });
         let Some((name, blob)) = found else { return };
-        leptos::task::spawn_local(async move {
+        wasm_bindgen_futures::spawn_local(async move {
             let content = self.content(kind, &name, &blob, false).await;
             self.papers.update(|papers| match content {
                 None => papers.retain(|one| one.id != id),

@@ -126,7 +126,7 @@ impl ClusterSession {
         if is_first {
             self.touch();
         }
-        leptos::task::spawn_local(async move {
+        wasm_bindgen_futures::spawn_local(async move {
             let answer = self.get(&address, &headers, &controller).await;
             if !self.answered(id, answer) {
                 return;

@@ -252,7 +252,7 @@ impl LabSession {
 
     /// Copies a text, or says what to do where the browser does not allow it.
     pub(super) fn copy(self, text: String, otherwise: &'static str) {
-        leptos::task::spawn_local(async move {
+        wasm_bindgen_futures::spawn_local(async move {
             match browser::copy(text).await {
                 true => self.say("Copied."),
                 false => self.say(format!("The browser blocked copying. {otherwise}")),

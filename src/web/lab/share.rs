@@ -152,13 +152,17 @@ fn shown(session: LabSession) -> Option<Shared> {
 
 /// Reads a chosen or dropped file.
 fn open_file(session: LabSession, arrivals: Arrivals, file: web_sys::File) {
-    leptos::task::spawn_local(async move {
+    wasm_bindgen_futures::spawn_local(async move {
         let name = file.name();
         if file.size() > LONGEST_FILE as f64 {
             session.problem.set(Some(format!("{name} is larger than 20 MB, so it is not a Ringside file.")));
             return;
         }
         let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
+        // The reader may have left while the file was read.
+        if arrivals.0.is_disposed() {
+            return;
+        }
         let Some(text) = text else {
             session.problem.set(Some(format!("Could not read {name}. Has it been moved or deleted?")));
             return;

@@ -110,12 +110,10 @@ pub(super) fn Editor(draft: Draft, shared: Memo<Option<Shared>>, has_picture: Si
     // Authors see the caption that they write: it is the last line of the preview.
     Effect::new(move |before: Option<String>| {
         let caption = wished.with(|wish| wish.caption.clone());
-        if before.is_some_and(|before| before != caption) {
-            request_animation_frame(move || {
-                if let Some(preview) = preview.get_untracked() {
-                    browser::scroll_down_to_end(&preview);
-                }
-            });
+        if before.is_some_and(|before| before != caption)
+            && let Some(preview) = preview.get_untracked()
+        {
+            request_animation_frame(move || browser::scroll_down_to_end(&preview));
         }
         caption
     });
@@ -454,7 +452,7 @@ fn SaveFile(
         let title =
             if title.trim().is_empty() { "A Loki cluster, simulated by Ringside".to_owned() } else { title };
         said.set(Some(Ok(BUSY)));
-        leptos::task::spawn_local(async move {
+        wasm_bindgen_futures::spawn_local(async move {
             let page = one_file::page(&title, &attributes).await;
             said.set(Some(match page {
                 Ok(page) => {
