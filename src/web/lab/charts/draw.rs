@@ -108,12 +108,13 @@ impl ChartPainter {
     ) {
         self.ratio = ratio;
         let context = canvas.get_context("2d").ok().flatten();
-        if let Some(context) = context.and_then(|context| context.dyn_into::<Context>().ok()) {
-            // A mitred corner would reach far below the axis.
-            context.set_line_join("round");
-        }
-        if let Some(backend) = CanvasBackend::with_canvas_object(canvas) {
-            let _ = self.chart(&backend.into_drawing_area(), frame, width, alone);
+        let Some(context) = context.and_then(|context| context.dyn_into::<Context>().ok()) else { return };
+        // A mitred corner would reach far below the axis.
+        context.set_line_join("round");
+        let Some(backend) = CanvasBackend::with_canvas_object(canvas) else { return };
+        let root = backend.into_drawing_area();
+        if self.chart(&root, frame, width, alone).is_ok() && alone {
+            let _ = self.title(&root, &context, frame);
         }
     }
 
@@ -179,7 +180,7 @@ impl ChartPainter {
             let style = colour(Role::Ink).stroke_width(self.wide(1.5));
             root.draw(&PathElement::new([foot(*cursor), head(*cursor)], style))?;
         }
-        if alone { self.title(root, frame) } else { Ok(()) }
+        Ok(())
     }
 
     /// CSS pixels to screen pixels.
@@ -251,7 +252,7 @@ impl ChartPainter {
     }
 
     /// The title, and each line's marker with its name.
-    fn title(&self, root: &Area, frame: &Frame) -> Painted {
+    fn title(&self, root: &Area, context: &Context, frame: &Frame) -> Painted {
         let ink = self.colour(Role::Ink);
         let left = self.px(LEFT);
         let title = (FACE, self.px(16.0)).into_font().color(&ink);
@@ -262,7 +263,9 @@ impl ChartPainter {
         for line in frame.chart.lines.iter().filter(|line| !line.is_other) {
             self.sign(root, line, (x, y))?;
             root.draw_text(line.trace.name, &named, (x + self.px(9.0), y))?;
-            let (wide, _) = root.estimate_text_size(line.trace.name, &named)?;
+            // plotters measures text in an element with a `style` attribute, which the Content-Security-Policy forbids.
+            // The context still has the font of the text that was just drawn.
+            let wide = context.measure_text(line.trace.name).map_or(0.0, |metrics| metrics.width());
             x += wide as i32 + self.px(32.0);
         }
         let [main, other] = &frame.names;
