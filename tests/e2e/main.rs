@@ -30,6 +30,7 @@ mod picture;
 mod policy;
 #[path = "../reach/proxy.rs"]
 mod proxy;
+mod random_walk;
 mod reader;
 mod rings;
 mod screens;

@@ -1,5 +1,7 @@
 //! The laboratory, the way a learner goes: break something, see what it means, go back, try something else.
 
+use serde_json::json;
+
 use crate::laboratory::LabPage;
 use crate::page::Screen;
 use crate::reader::PAINTED;
@@ -172,5 +174,44 @@ fn the_end_of_a_scenario_says_what_was_shown_and_has_its_lesson() {
     assert_eq!(at.count("[data-testid=ending] a[href='learn/when-it-is-real.html']"), 1);
     at.click("[data-testid=ending] button");
     at.wait_until("it is gone", |at| at.count("[data-testid=ending]") == 0);
+    at.assert_console_is_clean();
+}
+
+#[test]
+fn going_to_the_start_while_a_verdict_has_the_focus_does_not_panic() {
+    let site = Site::start();
+    let at = LabPage::open_at(&site.address, "#/simulate?scenario=six-ingesters", Screen::DESK);
+    at.sees("[data-testid=verdict-1]", "queries work");
+    at.click("[data-testid=verdict-1]");
+    at.sees("[data-testid=explained]", "How it is counted");
+    at.press("Home");
+    at.wait_until("the verdicts are gone", |at| {
+        at.count("[data-testid=verdict-1]") == 0 || at.count("#stopped") == 1
+    });
+    at.assert_console_is_clean();
+}
+
+#[test]
+fn leaving_the_page_while_a_field_is_being_edited_does_not_panic() {
+    let site = Site::start();
+    let at = LabPage::open(&site);
+    at.click("[data-testid=side-settings]");
+    at.type_into("[data-testid=\"field-groups.0.count\"] input", "0");
+    at.eval("location.hash = '#/nowhere'", &[]);
+    at.wait_until("another page", |at| at.count(".lost, #stopped") > 0);
+    at.assert_console_is_clean();
+}
+
+#[test]
+fn saving_a_chart_does_not_violate_the_content_security_policy() {
+    let site = Site::start();
+    let at = LabPage::open(&site);
+    at.devtools("Page.setDownloadBehavior", json!({ "behavior": "deny" }));
+    at.scrub(WELL);
+    at.click("[data-testid=open-charts]");
+    at.click("[data-testid^=chart-png-]");
+    at.wait_until("the file is saved", |at| {
+        at.eval("return document.querySelector('#said').textContent.startsWith('Saved')", &[]) == true
+    });
     at.assert_console_is_clean();
 }
