@@ -1,5 +1,7 @@
 //! Recognises a few words of a known message, as people type them from memory or copy them from a headline.
 
+use crate::base::logfmt::Level;
+
 use super::catalogue::Catalogue;
 use super::fields::Fields;
 
@@ -17,6 +19,10 @@ const MIN_WORDS: usize = 2;
 pub(super) fn entry(catalogue: &Catalogue, fields: &Fields<'_>) -> Option<usize> {
     // A line with more fields is as Loki wrote it, so its message is whole.
     if fields.pairs.iter().any(|(name, _)| !matches!(&**name, "level" | "msg")) {
+        return None;
+    }
+    // So is a quoted message below a warning: "processing request" is not "error processing request".
+    if fields.structured && !fields.open && fields.level < Level::Warn {
         return None;
     }
     let typed = words(&fields.msg);
