@@ -29,7 +29,7 @@ pub(crate) fn unread_change(old: &str, new: &str, changes: &[Change]) -> Option<
 /// Whether the tree lacks something that the parsed text has.
 fn is_incomplete(file: &File<'_>) -> bool {
     let has_masked_key = entries(file).any(|entry| entry.is_template && !entry.span.is_empty());
-    file.tree.has_branches || file.tree.has_dropped_documents || file.has_prose || has_masked_key
+    file.tree.has_branches || file.has_prose || has_masked_key
 }
 
 fn entries<'a>(file: &'a File<'_>) -> impl Iterator<Item = &'a Entry> {

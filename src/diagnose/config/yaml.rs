@@ -58,8 +58,6 @@ pub(super) struct Tree {
     pub(super) documents: Vec<NodeId>,
     /// Whether there are lines with only a template, such as `{{- if … }}`. Then both branches may be present.
     pub(super) has_branches: bool,
-    /// Whether an embedded text has several documents, of which the tree keeps one.
-    pub(super) has_dropped_documents: bool,
 }
 
 impl Node {
@@ -121,12 +119,7 @@ impl<'a> Values<'a> {
 impl Tree {
     /// Reads a part of a text. `above` is the number of lines before it.
     pub(super) fn parse(text: &str, part: Range<usize>, above: usize) -> Result<Self, ConfigError> {
-        let mut tree = Self {
-            nodes: Vec::new(),
-            documents: Vec::new(),
-            has_branches: false,
-            has_dropped_documents: false,
-        };
+        let mut tree = Self { nodes: Vec::new(), documents: Vec::new(), has_branches: false };
         tree.read(text, part, above)?;
         Ok(tree)
     }
@@ -143,7 +136,6 @@ impl Tree {
         let read = self.read(text, part, line);
         let mut found = self.documents.split_off(before).into_iter();
         read?;
-        self.has_dropped_documents |= found.clone().filter(|root| !self.nodes[*root].is_null()).count() > 1;
         if let Some(root) = found.find(|root| self.nodes[*root].is_map()) {
             self.nodes.swap(scalar, root);
         }

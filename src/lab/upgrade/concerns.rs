@@ -67,8 +67,7 @@ pub(super) fn find(compared: &Compared) -> Vec<Concern> {
         interrupted(compared),
         mixed(compared),
         elsewhere(compared),
-        hidden(compared),
-        unread(compared),
+        hidden(compared).or_else(|| unread(compared)),
         loaded(compared),
     ];
     all.into_iter().flatten().collect()

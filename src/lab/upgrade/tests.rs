@@ -412,13 +412,11 @@ fn terraform() -> String {
 
 #[test]
 fn a_difference_that_was_not_read_is_named_and_never_safe() {
-    let embedded = flux("loki", "6.55.0").replace("values:", "values: |");
     for (old, change, part) in [
         (format!("{SCALABLE}---\nwrite: {{replicas: 5}}\n"), ("5}", "1}"), "write.replicas in document 2"),
         (format!("{SCALABLE}---\na: b\n"), ("---\na: b\n", ""), "document 2 of the old file"),
         (flux("loki", "6.55.0"), ("suspend: false", "suspend: true"), "spec.suspend"),
         (flux("loki", "6.x"), ("6.x", "7.x"), "spec.chart.spec.version"),
-        (format!("{embedded}    ---\n    a: b\n"), ("a: b", "a: c"), "line 16"),
         (terraform(), ("\"a\"", "\"b\""), "line 4"),
         (format!("{SCALABLE}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"), ("if .a", "if .b"), "line 10"),
         (format!("{SCALABLE}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
