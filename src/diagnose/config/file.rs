@@ -214,7 +214,7 @@ fn unknown(tree: &Tree, root: NodeId) -> ConfigError {
     let node = tree.node(root);
     let kind = tree.own(root, "kind").and_then(|entry| tree.node(entry.value.node).text());
     if let (Some(kind), Some(_)) = (kind, tree.own(root, "apiVersion")) {
-        return ConfigError::Wrapped { kind: kind.chars().take(40).collect() };
+        return ConfigError::Wrapped { kind: redact(kind).chars().take(40).collect() };
     }
     let names = node
         .entries()
