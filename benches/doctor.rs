@@ -6,7 +6,7 @@ mod logs;
 use std::fmt::Write as _;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use ringside::diagnose::log::Decoder;
+use ringside::doctor::logs::Decoder;
 
 /// What members log about each other, and what follows when one of them does not answer.
 const RING: [&str; 6] = [

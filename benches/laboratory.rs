@@ -15,8 +15,8 @@ use std::time::Duration;
 use browser::page::{Page, Screen};
 use browser::server::Site;
 use ringside::base::time::Instant;
-use ringside::lab::share::Shared;
 use ringside::sim::Scenario;
+use ringside::simulator::share::Shared;
 use serde_json::{Value, json};
 
 /// How long each picture runs, in seconds.

@@ -5,11 +5,10 @@ mod clusters;
 
 use std::time::Duration;
 
+use clusters::{options, settled, warm};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
 use ringside::sim::{Options, Scenario, Simulation, Span, Timeline};
-
-use clusters::{options, settled, warm};
 
 fn run(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");

@@ -5,7 +5,7 @@ mod logs;
 
 #[cfg(target_arch = "wasm32")]
 mod web {
-    use ringside::diagnose::log::Decoder;
+    use ringside::doctor::logs::Decoder;
     use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
     use super::logs;

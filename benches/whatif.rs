@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "a measurement whose question makes no sense has failed")]
 
 use criterion::{Criterion, criterion_group, criterion_main};
-use ringside::lab::whatif::Asked;
+use ringside::whatif::Asked;
 
 fn asked(name: &str, settings: &[(&str, &str)]) -> Asked {
     let mut asked = Asked::new(name).unwrap();

@@ -16,11 +16,19 @@
 
 pub mod base;
 pub mod cluster;
-pub mod diagnose;
+mod compat;
+pub mod doctor;
 pub mod draw;
+pub mod drill;
 pub mod dskit;
-pub mod lab;
+pub mod figure;
 pub mod loki;
+pub mod plan;
 pub mod sim;
+pub mod simulator;
 #[cfg(feature = "web")]
 pub mod web;
+pub mod whatif;
+
+#[doc(hidden)]
+pub use compat::{diagnose, lab};

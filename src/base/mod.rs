@@ -1,7 +1,6 @@
 //! Basics without any Loki in them: time, random numbers, log lines, Go's formats, numbers as text.
 
-pub(crate) mod bits;
-pub(crate) mod cache;
+pub(crate) mod bit_set;
 pub mod encoding;
 pub mod go;
 pub mod json;
@@ -9,6 +8,7 @@ pub mod json;
 pub(crate) mod kept;
 pub mod logfmt;
 pub mod markdown;
+pub(crate) mod prefetch;
 pub mod prng;
 pub mod query;
 pub mod redact;

@@ -9,12 +9,10 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::history::Frame;
 use crate::base::go::duration;
 use crate::base::time::WallTime;
-use crate::dskit::ring::InstanceState;
-
-use super::history::Frame;
-use crate::dskit::ring::ShownState;
+use crate::dskit::ring::{InstanceState, ShownState};
 
 /// Heartbeats that differ by no more than this are only delayed by gossip.
 pub const HEARTBEAT_SLACK: Duration = Duration::from_secs(20);
@@ -156,14 +154,14 @@ impl fmt::Display for Difference {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::ring_page;
+    use crate::cluster::endpoints::ring;
 
     fn frame(entries: &[(&str, &str, i64)]) -> Frame {
         let shard = |(id, state, heartbeat): &(&str, &str, i64)| {
             format!(r#"{{"id":"{id}","state":"{state}","timestamp":{heartbeat},"tokens":[{}]}}"#, id.len())
         };
         let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
-        let page = ring_page::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
+        let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
         Frame::new(WallTime::from_unix_secs(1000), &page, None)
     }
 

@@ -7,13 +7,15 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::memberlist_page::{self, MemberlistPage};
-use super::metrics_page::{self, MetricsPage};
-use super::partition_page::{self, Partition};
+use super::endpoints::memberlist::MemberlistPage;
+use super::endpoints::metrics::MetricsPage;
+use super::endpoints::partition_ring::Partition;
+use super::endpoints::response::Saved;
+use super::endpoints::ring::{PageError, RingPage};
+use super::endpoints::{memberlist, metrics, partition_ring, ring};
 use super::pod_list::ListedPod;
-use super::response::Saved;
-use super::ring_page::{self, PageError, RingPage};
-use super::which_ring::{self, OtherRing};
+use super::ring_kind;
+use super::ring_kind::OtherRing;
 use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::dskit::lifecycle::RingKind;
@@ -45,7 +47,7 @@ pub struct Pages {
 impl Pages {
     /// Adds the ring page of an address.
     pub fn take(&mut self, address: &str, page: RingPage) {
-        match which_ring::of(address, &page) {
+        match ring_kind::of(address, &page) {
             Some(RingKind::Ingester) => self.ring = Some(page),
             kind => self.others.push(OtherRing { kind, page }),
         }
@@ -100,16 +102,16 @@ pub fn parse(text: &str) -> Result<Pages, PageError> {
         return of_capture(capture);
     }
     let saved = Saved::read(text);
-    if let Some(memberlist) = memberlist_page::parse(saved.body) {
+    if let Some(memberlist) = memberlist::parse(saved.body) {
         return Ok(Pages { memberlist: Some(memberlist), ..Pages::default() });
     }
-    if memberlist_page::is_unused(saved.body) {
+    if memberlist::is_unused(saved.body) {
         return Ok(Pages { has_no_memberlist: true, ..Pages::default() });
     }
-    if let Some(partitions) = partition_page::read(saved.body) {
+    if let Some(partitions) = partition_ring::read(saved.body) {
         return Ok(Pages { partitions: Some(partitions?), ..Pages::default() });
     }
-    match ring_page::parse(text) {
+    match ring::parse(text) {
         Ok(ring) => {
             let path = saved.request.and_then(|request| request.split_whitespace().nth(1));
             // The value of a key does not tell its time, its head does.
@@ -118,7 +120,7 @@ pub fn parse(text: &str) -> Result<Pages, PageError> {
             pages.take(path.unwrap_or_default(), ring);
             Ok(pages)
         }
-        Err(error) => match metrics_page::parse(saved.body) {
+        Err(error) => match metrics::parse(saved.body) {
             Some(metrics) => Ok(Pages { metrics: Some(metrics), ..Pages::default() }),
             None => Err(error),
         },
@@ -149,17 +151,17 @@ fn of_capture(capture: Capture) -> Result<Pages, PageError> {
         }
         let name = page.path.split('?').next().unwrap_or_default().trim_end_matches('/').to_owned();
         if name.ends_with("/memberlist") {
-            pages.memberlist = memberlist_page::parse(&page.body);
-            pages.has_no_memberlist = memberlist_page::is_unused(&page.body);
+            pages.memberlist = memberlist::parse(&page.body);
+            pages.has_no_memberlist = memberlist::is_unused(&page.body);
         } else if name.ends_with("/metrics") {
-            pages.metrics = metrics_page::parse(&page.body);
-        } else if let Some(partitions) = partition_page::read(&page.body) {
+            pages.metrics = metrics::parse(&page.body);
+        } else if let Some(partitions) = partition_ring::read(&page.body) {
             match partitions {
                 Ok(partitions) => pages.partitions = Some(partitions),
                 Err(why) => error = Some(why),
             }
         } else {
-            match ring_page::parse(&page.body) {
+            match ring::parse(&page.body) {
                 Ok(ring) => pages.take(&page.path, ring),
                 Err(why) => error = Some(why),
             }

@@ -9,13 +9,12 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::endpoints::partition_ring::Partition;
+use super::history::{Entry, Frame, History, Miss, Roster};
 use crate::base::json;
 use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{ShownState, Tokens};
-
-use super::history::{Entry, Frame, History, Miss, Roster};
-use super::partition_page::Partition;
 
 /// Size limit in bytes.
 pub const MAX_RECORDING_BYTES: usize = 128 << 20;
@@ -297,7 +296,7 @@ fn roster(entries: Vec<EntryFile>) -> Result<Arc<Roster>, Arc<str>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{partition_page, ring_page};
+    use crate::cluster::endpoints::{partition_ring, ring};
 
     const GAP: Duration = Duration::from_secs(30);
 
@@ -308,7 +307,7 @@ mod tests {
                 r#"{{"shards":[{{"id":"a","state":"ACTIVE","timestamp":{second},"tokens":[3,1,2],"zone":"z"}},
                 {{"id":"b","state":"{state}","address":"10.0.0.1:9095","timestamp":900,"tokens":[9]}}],"now":{second}}}"#
             );
-            history.record(WallTime::from_unix_secs(second + 1), &ring_page::parse(&text).unwrap(), GAP);
+            history.record(WallTime::from_unix_secs(second + 1), &ring::parse(&text).unwrap(), GAP);
         }
         history.miss(WallTime::from_unix_secs(1020), "no answer");
         history.miss(WallTime::from_unix_secs(1025), "no answer");
@@ -330,7 +329,7 @@ mod tests {
 
     #[test]
     fn partitions_are_kept_and_older_files_have_none() {
-        let partitions = partition_page::parse(r#"{"partitions":[{"id":3,"state":2,"owner_ids":["a-3"]}]}"#);
+        let partitions = partition_ring::parse(r#"{"partitions":[{"id":3,"state":2,"owner_ids":["a-3"]}]}"#);
         let history = watched();
         let text = write_all([(("pod", "", &history), partitions.as_deref())]);
         assert_eq!(read(&text, GAP).unwrap()[0].partitions, partitions);

@@ -5,10 +5,9 @@ use std::time::Duration;
 
 use crate::base::go::duration;
 use crate::base::time::WallTime;
+use crate::base::{query, text};
 use crate::dskit::ring::RingConfig;
 use crate::dskit::settings::get;
-
-use crate::base::{query, text};
 
 /// The input fields as typed. Defaults are Loki's.
 #[derive(Debug, Clone, PartialEq, Eq)]

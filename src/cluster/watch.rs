@@ -3,18 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::access::failure::host_of;
+use super::endpoints::memberlist::MemberlistPage;
+use super::endpoints::metrics::MetricsPage;
+use super::endpoints::partition_ring::Partition;
+use super::endpoints::ready::Readiness;
+use super::history::{Frame, History};
+use super::pod_list::ListedPod;
+use super::recording::Recorded;
+use super::ring_kind;
 use crate::base::time::WallTime;
 use crate::dskit::lifecycle::RingKind;
-
-use super::failure::host_of;
-use super::history::{Frame, History};
-use super::memberlist_page::MemberlistPage;
-use super::metrics_page::MetricsPage;
-use super::partition_page::Partition;
-use super::pod_list::ListedPod;
-use super::ready_page::Readiness;
-use super::recording::Recorded;
-use super::which_ring;
 
 /// Where the pages of a source come from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -105,7 +104,7 @@ impl Source {
 
     /// Whether it shows another ring than that of the ingesters.
     pub fn has_other_ring(&self) -> bool {
-        which_ring::at(&self.address).is_some_and(|ring| ring != RingKind::Ingester)
+        ring_kind::at(&self.address).is_some_and(|ring| ring != RingKind::Ingester)
     }
 
     /// What to call it: an address says less than the instance that answers there.
@@ -163,14 +162,14 @@ pub fn gap_for(heartbeat_timeout: Duration) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::ring_page;
+    use crate::cluster::endpoints::ring;
 
     fn frame(entries: &[(&str, &str)]) -> Frame {
         let shard = |(id, address): &(&str, &str)| {
             format!(r#"{{"id":"{id}","state":"ACTIVE","address":"{address}"}}"#)
         };
         let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
-        let page = ring_page::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
+        let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
         Frame::new(WallTime::from_unix_secs(1000), &page, None)
     }
 

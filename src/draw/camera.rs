@@ -1,8 +1,9 @@
 //! Zooms into a ring. Only the circle grows when zooming. The band and the things beside it keep their size in
 //! pixels, so the picture stays legible down to a single key.
 
-use super::geometry::{KEYS, Point, Size, Span, angle_of, key_at, sin_cos};
 use std::f64::consts::TAU;
+
+use super::geometry::{KEYS, Point, Size, Span, angle_of, key_at, sin_cos};
 
 /// At the largest zoom one key is this many pixels long.
 const MAX_PIXELS_PER_KEY: f64 = 2.0;

@@ -2,10 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::base::text::{count, cut, plural, short_names};
 use crate::draw::snapshot::{Node, ProcessState, Snapshot};
 use crate::dskit::ring::ShownState;
-
-use crate::base::text::{count, cut, plural, short_names};
 
 /// Longer names are truncated.
 const LONGEST_NAME: usize = 18;

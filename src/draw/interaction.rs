@@ -1,8 +1,7 @@
 //! What the reader is pointing at in the pictures of a cluster.
 
-use crate::base::time::Instant;
-
 use super::geometry::Point;
+use crate::base::time::Instant;
 
 /// What is selected and under the pointer, and how to show it.
 #[derive(Debug, Clone, PartialEq, Default)]

@@ -3,9 +3,8 @@
 use std::cmp::Ordering;
 use std::time::Duration;
 
+use super::state_style::worst_first;
 use crate::dskit::ring::ShownState;
-
-use super::mark::worst_first;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Row {

@@ -3,9 +3,8 @@
 //! Models Prometheus promql/parser/lex.go, as far as label strings need it. It stops at the first token that cannot
 //! be part of one, so nesting and durations in brackets do not matter.
 
-use crate::base::go::strconv::{is_print, quote, quote_rune};
-
 use super::label_token::{Token, TokenKind};
+use crate::base::go::strconv::{is_print, quote, quote_rune};
 
 /// Errors of the lexer itself.
 #[derive(Debug)]

@@ -6,11 +6,10 @@
 use std::fmt;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-use crate::dskit::ring::{NoActivePartition, Operation, Partition, PartitionRing, PartitionState, Ring};
-
 use super::trace::{Unhealthy, health_of};
 use super::{Labels, token_for};
+use crate::base::time::WallTime;
+use crate::dskit::ring::{NoActivePartition, Operation, Partition, PartitionRing, PartitionState, Ring};
 
 /// Default of `querier.query_ingesters_within`: queries also ask partitions that have become inactive since then.
 pub const QUERIED_WITHIN: Duration = Duration::from_secs(3 * 3_600);

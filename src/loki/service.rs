@@ -4,10 +4,9 @@
 
 use std::fmt;
 
+use super::trace::{Replicas, trace_key, trace_read};
 use crate::base::time::WallTime;
 use crate::dskit::ring::{Operation, Ring, RingError};
-
-use super::trace::{Replicas, trace_key, trace_read};
 
 /// Whether pushes or queries work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -6,6 +6,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use super::{Labels, token_for};
 use crate::base::go::duration;
 use crate::base::text::plain_plural;
 use crate::base::time::{WallTime, age_text};
@@ -13,8 +14,6 @@ use crate::dskit::ring::{
     HeartbeatHealth, InstanceState, LookupBuffer, Operation, ReplicationStrategy, Ring, RingError, Walk,
     query_spare_zones,
 };
-
-use super::{Labels, token_for};
 
 /// A stream's key, and how a write and a read of it go.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,83 +9,54 @@
 //!                    └──────────── plans ◄── World (scheduler, network, dns, central store, journal) ◄──────┘
 //! ```
 
-mod addresses;
-mod ahead;
-mod central;
-mod checker;
-mod claims;
-mod command;
-mod compactor;
-mod config;
-mod cost;
-mod describe;
-mod dns;
-mod error;
-mod event;
+mod central_store;
+mod clients;
+mod commands;
+mod endpoints;
+mod events;
 pub mod experiment;
-mod gossip;
-mod joiner;
-mod journal;
-mod ledger;
-mod modules;
-mod names;
+mod invariants;
+mod kubernetes;
 mod network;
-mod news;
-mod options;
-mod orchestrator;
-mod pages;
-mod pod;
 mod process;
-mod requests;
-mod ring_slot;
-mod rings;
-mod rollout;
 mod scenario;
-mod scheduler;
-mod services;
-mod settled;
 mod simulation;
-mod span;
-mod startup;
 mod timeline;
-mod traffic;
-mod transport;
-mod validate;
-mod workload;
+mod warm_start;
 mod world;
 
-pub use central::Central;
-pub use checker::{Checker, SETTLING, Violation};
-pub use cost::MOST_MEGABYTES;
-pub use dns::Dns;
-pub use error::{CommandError, SimulationError};
-pub use event::{Arrival, Event, EventKind, PushIn, StreamBack, StreamError, StreamIn};
-pub use gossip::state_name;
-pub use joiner::Joiner;
-pub use journal::{Exit, Heartbeat, Journal, JournalEntry, JournalEvent};
-pub use ledger::{Ledger, Tally};
-pub use modules::{Module, Running, ServiceState, Work};
+pub use central_store::Central;
+pub use clients::ledger::{Ledger, Tally};
+pub use clients::requests::Requests;
+pub use endpoints::{Response, page};
+pub use events::event::{Arrival, Event, EventKind, PushIn, StreamBack, StreamError, StreamIn};
+pub use events::heartbeat_trace::News;
+pub use events::journal::{Exit, Heartbeat, Journal, JournalEntry, JournalEvent};
+pub use events::scheduler::{Planned, Scheduler};
+pub use invariants::{Checker, SETTLING, Violation};
+pub use kubernetes::pod::Pod;
+pub use network::dns::Dns;
+pub use network::traffic::{MessageKind, Sent, Traffic};
+pub use network::transport::{TransportCounters, Writers};
 pub use network::{Dial, Network};
-pub use news::News;
-pub use options::{
+pub use process::Process;
+pub use process::gossip::state_name;
+pub use process::joiner::Joiner;
+pub use process::modules::{Module, Running, ServiceState, Work};
+pub use process::ring_slot::RingSlot;
+pub use scenario::cost::MOST_MEGABYTES;
+pub use scenario::error::{CommandError, SimulationError};
+pub use scenario::options::{
     CentralOptions, DeploymentOptions, DnsOptions, Group, IngesterOptions, LifecyclerOptions,
     MemberlistOptions, NetworkOptions, Options, PodManagement, StoreKind, Target, WorkloadOptions,
 };
-pub use pages::{Response, page};
-pub use pod::Pod;
-pub use process::Process;
-pub use requests::Requests;
-pub use ring_slot::RingSlot;
+pub use scenario::span::Span;
+pub use scenario::validate::MOST_PODS;
 pub use scenario::{
     Command, Condition, Expectation, OptionsError, Scenario, ScenarioError, TimedCommand, WorkloadChange,
 };
-pub use scheduler::{Planned, Scheduler};
 pub use simulation::{Advance, Simulation};
-pub use span::Span;
 pub use timeline::{Timeline, first_difference};
-pub use traffic::{MessageKind, Sent, Traffic};
-pub use transport::{TransportCounters, Writers};
-pub use validate::MOST_PODS;
 pub use world::{Host, World};
 
 /// The name that it had.

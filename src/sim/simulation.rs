@@ -2,18 +2,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::bits::Bits;
+use super::clients::workload::Clients;
+use super::events::event::{Event, EventKind, WORLD};
+use super::events::journal::JournalEvent;
+use super::events::prefetch;
+use super::kubernetes::pod::Pod;
+use super::process::config::enabled_rings;
+use super::{Options, OptionsError, PodManagement, Scenario, SimulationError, TimedCommand, World};
+use crate::base::bit_set::Bits;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::{Lifecycler, RingKind};
-
-use super::ahead;
-use super::config::enabled_rings;
-use super::event::{Event, EventKind, WORLD};
-use super::journal::JournalEvent;
-use super::pod::Pod;
-use super::workload::Clients;
-use super::{Options, OptionsError, PodManagement, Scenario, SimulationError, TimedCommand, World};
 
 /// A whole cluster in virtual time. A clone is a checkpoint and continues exactly like the original.
 #[derive(Debug, Clone)]
@@ -219,9 +218,9 @@ impl Simulation {
             disk_full: false,
             wal: Vec::new(),
             wal_replay: None,
-            next_init: super::pod::NextInit::default(),
+            next_init: super::kubernetes::pod::NextInit::default(),
             final_sleep: None,
-            bind: super::pod::Bind::default(),
+            bind: super::kubernetes::pod::Bind::default(),
             backlog: Vec::new(),
             crashes: 0,
             probe_failures: 0,
@@ -336,8 +335,8 @@ impl Simulation {
         if self.world.updates.is_full() {
             self.forget_updates();
         }
-        if self.steps.is_multiple_of(ahead::EVENTS) {
-            ahead::fetch(&self.pods, &self.world.scheduler);
+        if self.steps.is_multiple_of(prefetch::EVENTS) {
+            prefetch::fetch(&self.pods, &self.world.scheduler);
         }
         let planned = self.world.scheduler.pop_until(until)?;
         self.world.now = planned.at;

@@ -5,10 +5,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::Instant;
-
-use super::command::in_order;
+use super::commands::in_order;
 use super::{Advance, Command, CommandError, Scenario, Simulation, SimulationError, Span, TimedCommand};
+use crate::base::time::Instant;
 
 /// A simulation with its past.
 #[derive(Debug, Clone)]

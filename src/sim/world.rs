@@ -1,18 +1,17 @@
 use std::sync::Arc;
 
+use super::events::event::{Arrival, Event, EventKind};
+use super::events::heartbeat_trace::Carrier;
+use super::events::journal::{Heartbeat, JournalEvent};
+use super::network::addresses::Addresses;
+use super::network::{Failure, Way};
+use super::process::token_claims::Claims;
+use super::{Central, Dns, Journal, Ledger, Network, News, Options, Scheduler, StoreKind, Traffic};
 use crate::base::logfmt::LogLine;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::{Clock, Contested, Key, MemberlistKv, Updates};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::{Address, Config, Name, Output};
-
-use super::addresses::Addresses;
-use super::claims::Claims;
-use super::event::{Arrival, Event, EventKind};
-use super::journal::{Heartbeat, JournalEvent};
-use super::network::{Failure, Way};
-use super::news::Carrier;
-use super::{Central, Dns, Journal, Ledger, Network, News, Options, Scheduler, StoreKind, Traffic};
 
 /// What all pods share: time, order, randomness, network and accounting.
 #[derive(Debug, Clone)]

@@ -5,14 +5,13 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 
-use crate::cluster::endpoint;
-
-use super::browser;
-use super::cluster::{self, ClusterPage, ClusterSession};
+use super::doctor::{ClusterPage, ClusterSession};
 use super::drill::DrillPage;
 use super::handover::PendingScenario;
-use super::lab::LabPage;
 use super::page::{Page, listen};
+use super::simulator::LabPage;
+use super::{browser, doctor};
+use crate::cluster::access::address;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Route {
@@ -28,7 +27,7 @@ fn route(hash: &str) -> Route {
         "" => Route::Home,
         "simulate" => Route::Simulate,
         "drill" => Route::Drill,
-        _ if cluster::is_here(hash) => Route::Cluster,
+        _ if doctor::is_here(hash) => Route::Cluster,
         _ => Route::Unknown,
     }
 }
@@ -85,8 +84,8 @@ fn check(session: ClusterSession) {
         }
     };
     refuse("");
-    if endpoint::is_one(&text) {
-        match endpoint::complete(&text) {
+    if address::is_one(&text) {
+        match address::complete(&text) {
             Ok(address) => session.watch_own("", &address, Default::default(), false),
             Err(error) => return refuse(&error.to_string()),
         }

@@ -11,10 +11,9 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, ReadableStreamDefaultReader, RequestMode};
 
-use crate::cluster::failure::{Asked, Failure, Permission, Probes};
-use crate::cluster::ring_page::MAX_PAGE_BYTES;
-
 use super::browser;
+use crate::cluster::access::failure::{Asked, Failure, Permission, Probes};
+use crate::cluster::endpoints::ring::MAX_PAGE_BYTES;
 
 /// Timeout for the complete response.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(15);

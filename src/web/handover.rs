@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::lab::from_ring::ScenarioAt;
-
 use super::browser;
+use crate::simulator::setup::from_ring::ScenarioAt;
 
 /// A cluster passed from another page to the simulator.
 #[derive(Clone, Copy, Default)]

@@ -9,14 +9,14 @@
 mod app;
 mod browser;
 mod canvas2d;
-mod cluster;
+mod doctor;
 mod drill;
 mod executor;
 mod fetch;
 pub mod figure;
 mod handover;
-mod lab;
 mod page;
+mod simulator;
 pub mod stopped;
 mod surface;
 mod text;

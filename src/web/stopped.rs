@@ -7,9 +7,9 @@ use wasm_bindgen::prelude::*;
 use web_sys::EventTarget;
 
 use super::browser;
-use crate::lab::Branch;
-use crate::lab::share::Shared;
 use crate::sim::experiment::catalog::Find;
+use crate::simulator::Branch;
+use crate::simulator::share::Shared;
 
 thread_local! {
     /// A place of the page that is gone leaves its number behind.

@@ -4,11 +4,10 @@ use leptos::prelude::*;
 use wasm_bindgen::prelude::*;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, MouseEvent, PointerEvent, ResizeObserver};
 
+use super::{browser, canvas2d};
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette;
 use crate::draw::scene::Scene;
-
-use super::{browser, canvas2d};
 
 /// Marks a canvas on which nothing has been drawn.
 const BLANK: &str = "data-blank";

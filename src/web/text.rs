@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::diagnose::prose::{Piece, pieces};
+use crate::doctor::finding::prose::{Piece, pieces};
 
 /// A sentence in which text between backticks is code, and no short name is broken at its hyphens.
 pub(super) fn unbroken(text: &str) -> impl IntoView + use<> {

@@ -4,9 +4,8 @@ use js_sys::Array;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use crate::lab::whatif;
-
-use super::cluster::log_worker;
+use super::doctor::logs::worker;
+use crate::whatif;
 
 /// Listens to the page. Does nothing outside a worker.
 pub(super) fn serve() {
@@ -17,7 +16,7 @@ pub(super) fn serve() {
         // If the page does not get an answer, the page is gone.
         match data.as_string() {
             Some(question) => _ = own.post_message(&whatif::respond(&question).into()),
-            None => log_worker::read(&own, &Array::from(&data)),
+            None => worker::read(&own, &Array::from(&data)),
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

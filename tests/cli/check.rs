@@ -6,11 +6,12 @@ use std::path::PathBuf;
 use std::process::{Command, Output};
 use std::time::Duration;
 
+use ringside::cluster::endpoints::ring;
 use ringside::cluster::history::History;
-use ringside::cluster::{recording, ring_page};
-use ringside::lab::share::Shared;
+use ringside::cluster::recording;
 use ringside::sim::Scenario;
 use ringside::sim::experiment::catalog;
+use ringside::simulator::share::Shared;
 use serde_json::Value;
 
 const PAGES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/pages");
@@ -247,7 +248,7 @@ fn what_the_page_saves_the_terminal_opens_or_says_which_command_does() {
     let scenario = Scenario { seed: 9, ..catalog::find("healthy-3").unwrap() };
     let shared = Shared::new(scenario).to_file();
     let mut history = History::default();
-    let page = ring_page::parse(&pages()[0]).unwrap();
+    let page = ring::parse(&pages()[0]).unwrap();
     history.record(page.now.unwrap(), &page, Duration::from_secs(30));
     let recording = recording::write(&[("loki-1", "http://loki-1:3100/ring", &history)]);
     let whatif = stdout(&cli(&["whatif", "lose-ingesters", "--json"]));

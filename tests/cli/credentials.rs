@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::{fs, thread};
 
-use ringside::lab::upgrade::Asked;
+use ringside::plan::Asked;
 
 use crate::command;
 

@@ -1,10 +1,9 @@
 //! What a reader does and sees, in a dozen words. Each waits for the page instead of failing at the first look.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::thread;
 use std::time::Duration;
+use std::{fs, thread};
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;

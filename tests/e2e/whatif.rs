@@ -1,6 +1,6 @@
 //! What if: the answer is there at once, follows the knobs, and is the same as on the command line.
 
-use ringside::lab::whatif::{Asked, QUESTIONS};
+use ringside::whatif::{Asked, QUESTIONS};
 use serde_json::json;
 
 use crate::page::{Page, Screen};

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use ringside::base::time::WallTime;
+use ringside::cluster::endpoints::ring;
+use ringside::cluster::endpoints::ring::{PageError, RingPage};
 use ringside::cluster::pasted::Pages;
-use ringside::cluster::ring_page::{self, PageError, RingPage};
-use ringside::diagnose::evidence::{Assumed, Witness, judge};
+use ringside::doctor::rings::{Assumed, Witness, judge};
 use ringside::dskit::ring::{InstanceDesc, InstanceState, Ring, RingConfig, RingError, ShownState};
 use ringside::loki::tally::{ALL_KEYS, Tally, shares};
 
@@ -40,7 +41,7 @@ fn all_pages() -> Vec<String> {
 }
 
 fn counted(page: &str, replication_factor: usize) -> Tally {
-    let page = ring_page::parse(&read(page)).unwrap();
+    let page = ring::parse(&read(page)).unwrap();
     let ring = Ring::new(&page.desc, RingConfig { replication_factor, ..RingConfig::default() });
     Tally::of(&ring, page.now.unwrap())
 }
@@ -50,7 +51,7 @@ fn every_captured_ring_of_every_kind_parses() {
     let mut parsed = 0;
     for name in all_pages() {
         let text = read(&name);
-        match ring_page::parse(&text) {
+        match ring::parse(&text) {
             Ok(page) => {
                 parsed += 1;
                 assert_eq!(
@@ -72,7 +73,7 @@ fn every_captured_ring_of_every_kind_parses() {
 fn a_reader_computes_the_same_unhealthy_instances_as_the_page() {
     let mut unhealthy = 0;
     for name in all_pages().iter().filter(|name| name.ends_with("ring.json.http")) {
-        let Ok(page) = ring_page::parse(&read(name)) else { continue };
+        let Ok(page) = ring::parse(&read(name)) else { continue };
         // A key's raw value tells no clock.
         let Some(now) = page.now else { continue };
         let ring = Ring::new(&page.desc, RingConfig::default());
@@ -133,7 +134,7 @@ fn words(page: RingPage, ring: RingConfig) -> String {
 #[test]
 fn no_finding_on_a_captured_ring_has_a_command_that_forgets() {
     for name in all_pages() {
-        let Ok(page) = ring_page::parse(&read(&name)) else { continue };
+        let Ok(page) = ring::parse(&read(&name)) else { continue };
         // Long after it was taken everybody is dead; long before, all heartbeats lie in the future.
         let taken = page.now.unwrap_or_else(|| WallTime::from_unix_secs(1_000_000_000)).unix_secs();
         for now in [taken - 3600, taken, taken + 50, taken + 3600] {
@@ -165,7 +166,7 @@ proptest! {
             };
             (Arc::from(format!("{}-{place}", if place == 5 { "mimir" } else { "loki" })), desc)
         };
-        let mut page = ring_page::parse(r#"{"shards":[]}"#).unwrap();
+        let mut page = ring::parse(r#"{"shards":[]}"#).unwrap();
         page.desc = instances.iter().enumerate().map(instance).collect();
         let config = RingConfig { zone_awareness_enabled, replication_factor, ..RingConfig::default() };
         page.read_at(WallTime::from_unix_secs(1_000_000), config.heartbeat_timeout);

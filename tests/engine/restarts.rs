@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use ringside::lab::rolling::{Rolling, What};
 use ringside::sim::Scenario;
+use ringside::sim::experiment::rolling_update::{Rolling, What};
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use ringside::base::time::Instant;
-use ringside::cluster::ring_page;
+use ringside::cluster::endpoints::ring;
 use ringside::dskit::ring::ShownState;
 use ringside::sim::{Command, Options, Response, Scenario, Simulation, page};
 
@@ -132,7 +132,7 @@ impl Cluster {
     }
 
     fn states(&mut self, path: &str) -> Vec<&'static str> {
-        let page = ring_page::parse(&self.body(path)).unwrap();
+        let page = ring::parse(&self.body(path)).unwrap();
         page.reported.into_values().map(ShownState::name).collect()
     }
 
@@ -246,11 +246,11 @@ fn a_single_process_has_the_captured_pages() {
 #[test]
 fn our_own_reader_reads_the_simulated_ring_and_finds_the_processes_clock() {
     let mut cluster = Cluster::of(3, "127.0.0.21").until(35);
-    let page = ring_page::parse(&cluster.body("/ring")).unwrap();
+    let page = ring::parse(&cluster.body("/ring")).unwrap();
     assert_eq!(page.now.unwrap().to_rfc3339(), "2026-11-22T10:11:36.123456789Z");
     let slot = cluster.simulation.pod("loki-1").unwrap().process.as_ref().unwrap();
     assert_eq!(&page.desc, slot.desc(ringside::dskit::lifecycle::RingKind::Ingester).unwrap());
-    let raw = ring_page::parse(&cluster.body(RAW_RING)).unwrap();
+    let raw = ring::parse(&cluster.body(RAW_RING)).unwrap();
     assert_eq!(raw.desc, page.desc);
 }
 
@@ -298,7 +298,7 @@ fn a_forgotten_instance_is_gone_from_the_ring_and_a_tombstone_in_the_raw_value()
         Cluster::of(3, "127.0.0.71").until(34).kill("loki-3").until(97).command(forget).until(99);
     cluster.is_like("/ring", "06_after_forget/loki-1.ring.json");
     let raw = cluster.body(RAW_RING);
-    assert_eq!(ring_page::parse(&raw).unwrap().tombstones, ["loki-3".into()]);
+    assert_eq!(ring::parse(&raw).unwrap().tombstones, ["loki-3".into()]);
     let (_, tombstone) = raw.split_once("\"loki-3\":").unwrap();
     assert_eq!(
         masked(tombstone),
@@ -350,7 +350,7 @@ fn a_client_counts_when_its_ring_changes_so_a_lone_querier_never_counts_the_dead
     });
     let cluster = Cluster::from_scenario(&scenario).until(60).kill("ingester-0").kill("ingester-1");
     let mut cluster = cluster.until(200);
-    let ring = ring_page::parse(&cluster.ask("querier-0", "/ring").body).unwrap();
+    let ring = ring::parse(&cluster.ask("querier-0", "/ring").body).unwrap();
     assert_eq!(Vec::from_iter(ring.reported.into_values()), [ShownState::Unhealthy; 2]);
     let metrics = cluster.ask("querier-0", "/metrics").body;
     assert_eq!(value(&metrics, "loki_ring_members{name=\"ingester\",state=\"ACTIVE\"}"), "2");

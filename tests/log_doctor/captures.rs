@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use ringside::diagnose::log::catalogue::Catalogue;
-use ringside::diagnose::log::{MomentKind, Reading, Verdict};
+use ringside::doctor::logs::catalogue::Catalogue;
+use ringside::doctor::logs::{MomentKind, Reading, Verdict};
 
 use crate::{fixture, incident, lines_of, read_files};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use ringside::diagnose::log::catalogue::{Catalogue, EMBEDDED};
+use ringside::doctor::logs::catalogue::{Catalogue, EMBEDDED};
 use serde::Deserialize;
 
 use crate::{fixture, id_of, read};
@@ -22,7 +22,7 @@ fn lines() -> BTreeMap<String, Lines> {
 /// All ids that a line brings up, reasons inside included.
 fn ids_of(line: &str) -> Vec<String> {
     let reading = read(line);
-    let inner = |incident: &ringside::diagnose::log::Incident| {
+    let inner = |incident: &ringside::doctor::logs::Incident| {
         incident.reasons.iter().map(|reason| reason.id.clone()).collect::<Vec<_>>()
     };
     reading
@@ -106,7 +106,7 @@ fn texts_are_plain_english() {
     const PHRASES: [&str; 8] =
         [", too", "for dead", "is no valid", "do not ", "does not ", "did not ", "is not ", "are not "];
 
-    let meanings = include_str!("../../src/diagnose/log/cause/meanings.json");
+    let meanings = include_str!("../../src/doctor/logs/cause/meanings.json");
     for file in [EMBEDDED, meanings] {
         let all = texts(&serde_json::from_str(file).unwrap());
         assert!(all.len() > 100);

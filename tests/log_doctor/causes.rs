@@ -1,6 +1,6 @@
 //! Logs of a few lines, as people paste them: the cause behind the lines is found, and a similar log gets another answer.
 
-use ringside::diagnose::log::{Reading, Verdict};
+use ringside::doctor::logs::{Reading, Verdict};
 
 use crate::{expect, read, told as text};
 

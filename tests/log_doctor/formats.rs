@@ -2,7 +2,8 @@
 
 use std::fs;
 
-use ringside::diagnose::log::{Reading, Verdict, report};
+use ringside::doctor::logs::report::markdown;
+use ringside::doctor::logs::{Reading, Verdict};
 use serde_json::json;
 
 use crate::{fixture, incident, read, read_files};
@@ -150,7 +151,7 @@ fn a_report_is_markdown_that_does_only_what_it_says() {
         "{}\n{hostile}\nlevel=warn msg=\"Suspect `a`<b> has failed, no acks received\"",
         LINES.join("\n")
     ));
-    let report = report::markdown(&reading);
+    let report = markdown::markdown(&reading);
     assert!(report.starts_with("## Wait: "), "{report}");
     let outside_code = Vec::from_iter(report.lines().map(|line| line.split("` ").next().unwrap()));
     assert!(outside_code.iter().all(|line| !line.contains("<script>") && !line.contains("<b>")), "{report}");

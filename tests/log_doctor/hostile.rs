@@ -2,8 +2,8 @@
 
 use std::io::Read;
 
-use ringside::diagnose::log::{Decoder, Reading, Verdict};
-use ringside::diagnose::prose;
+use ringside::doctor::finding::prose;
+use ringside::doctor::logs::{Decoder, Reading, Verdict};
 
 use crate::{lines_of, read, read_files};
 

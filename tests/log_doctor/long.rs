@@ -1,6 +1,6 @@
 //! Long logs of many pods: how long a pod lived is still known from its last line, and the latest events stay.
 
-use ringside::diagnose::log::{MomentKind, Reading, Verdict};
+use ringside::doctor::logs::{MomentKind, Reading, Verdict};
 
 use crate::{lines_of, read};
 

@@ -20,8 +20,8 @@ mod verdicts;
 use std::cell::RefCell;
 use std::path::PathBuf;
 
-use ringside::diagnose::log::catalogue::Catalogue;
-use ringside::diagnose::log::{Decoder, Incident, Reading, Seen, Verdict};
+use ringside::doctor::logs::catalogue::Catalogue;
+use ringside::doctor::logs::{Decoder, Incident, Reading, Seen, Verdict};
 
 /// A file of the fixtures.
 fn fixture(name: &str) -> PathBuf {

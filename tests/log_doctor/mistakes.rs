@@ -1,6 +1,6 @@
 //! Mistakes that don't go away by waiting, and lines that are easily misread: each in a line or two, next to a similar one.
 
-use ringside::diagnose::log::Verdict;
+use ringside::doctor::logs::Verdict;
 
 use crate::{expect, read, told};
 

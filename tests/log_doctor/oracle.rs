@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::env;
 use std::net::Ipv4Addr;
 
-use ringside::diagnose::log::catalogue::{Catalogue, Mark};
-use ringside::diagnose::log::{Incident, Reading, Verdict};
+use ringside::doctor::logs::catalogue::{Catalogue, Mark};
+use ringside::doctor::logs::{Incident, Reading, Verdict};
 use ringside::dskit::lifecycle::RingKind;
 use ringside::sim::experiment::{Report, catalog, swarm};
 use ringside::sim::{Command, JournalEvent, MemberlistOptions, Scenario, Simulation, StoreKind};

@@ -1,6 +1,6 @@
 //! Logs that were saved twice, exported in pieces, or given in another order have the same result as the whole log.
 
-use ringside::diagnose::log::{Reading, Verdict};
+use ringside::doctor::logs::{Reading, Verdict};
 
 use crate::captures::{files, plain};
 use crate::{read, read_files};

@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside::diagnose::log::catalogue::Catalogue;
-use ringside::diagnose::log::{Reading, Verdict};
+use ringside::doctor::logs::catalogue::Catalogue;
+use ringside::doctor::logs::{Reading, Verdict};
 use ringside::sim::JournalEvent;
-use ringside::sim::experiment::Report;
-use ringside::sim::experiment::catalog;
+use ringside::sim::experiment::{Report, catalog};
 
 use crate::read;
 

@@ -1,7 +1,7 @@
 //! Processes that exit at start, storage that can't be written, and lines of other programs: the headline names the reason, the
 //! first step is possible, and a similar line gets another answer.
 
-use ringside::diagnose::log::Verdict;
+use ringside::doctor::logs::Verdict;
 
 use crate::{expect, read, told};
 

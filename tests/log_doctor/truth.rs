@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside::diagnose::log::Verdict;
+use ringside::doctor::logs::Verdict;
 use ringside::dskit::lifecycle::RingKind;
 use ringside::sim::experiment::{Report, catalog};
 use ringside::sim::{JournalEvent, Simulation};

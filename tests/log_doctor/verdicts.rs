@@ -1,6 +1,6 @@
 //! Verdicts in time: the same line is harmless, to be waited for, or something to act on, by what surrounds it.
 
-use ringside::diagnose::log::{Reading, Verdict};
+use ringside::doctor::logs::{Reading, Verdict};
 
 use crate::{incident, lines_of, read, read_files};
 

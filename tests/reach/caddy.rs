@@ -1,8 +1,9 @@
 use std::fs;
 
-use ringside::cluster::cors::{self, LISTEN};
-use ringside::cluster::origin::Origin;
-use ringside::cluster::paths::rings_and_memberlist;
+use ringside::cluster::access::cors;
+use ringside::cluster::access::cors::LISTEN;
+use ringside::cluster::access::origin::Origin;
+use ringside::cluster::endpoints::paths::rings_and_memberlist;
 
 use super::proxy::Proxy;
 use super::upstream::{RING, Reply, Upstream, ask};

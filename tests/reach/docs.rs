@@ -1,8 +1,9 @@
 //! What cannot be run here is at least read; and the manual shows just what the page gives.
 
-use ringside::cluster::cors::{self, ALLOWED_HEADERS, Snippet};
-use ringside::cluster::origin::Origin;
-use ringside::cluster::paths::rings_and_memberlist;
+use ringside::cluster::access::cors;
+use ringside::cluster::access::cors::{ALLOWED_HEADERS, Snippet};
+use ringside::cluster::access::origin::Origin;
+use ringside::cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::{Value, json};
 
 const MANUAL: &str = include_str!("../../docs/connecting.md");

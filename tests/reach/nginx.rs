@@ -1,9 +1,10 @@
 use std::fmt::Write as _;
 use std::fs;
 
-use ringside::cluster::cors::{self, LISTEN};
-use ringside::cluster::origin::Origin;
-use ringside::cluster::paths::rings_and_memberlist;
+use ringside::cluster::access::cors;
+use ringside::cluster::access::cors::LISTEN;
+use ringside::cluster::access::origin::Origin;
+use ringside::cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::Value;
 
 use super::proxy::Proxy;

@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
-use ringside::cluster::cors::LISTEN;
+use ringside::cluster::access::cors::LISTEN;
 
 /// Where packages put servers that users are not expected to start themselves.
 const SERVERS: [&str; 4] = ["/usr/sbin", "/usr/local/sbin", "/usr/local/bin", "/opt/homebrew/bin"];

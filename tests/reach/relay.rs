@@ -1,7 +1,7 @@
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 
-use ringside::cluster::paths;
+use ringside::cluster::endpoints::paths;
 
 use super::server::{Server, refuses};
 use super::upstream::{RING, Reply, Upstream, ask};

@@ -88,7 +88,7 @@ fn the_page_finds_each_loki_on_its_own_server_and_reads_it_without_cors() {
     let rings = Vec::from_iter(query::read(pairs).map(|(_, ring)| ring.unwrap()));
     assert_eq!(rings.len(), 2, "{rings:?}");
     for (ring, upstream) in rings.iter().zip(&upstreams) {
-        assert!(ringside::cluster::endpoint::is_relayed(ring), "{ring}");
+        assert!(ringside::cluster::access::address::is_relayed(ring), "{ring}");
         let reply = ask(&server.address, &format!("GET {ring}"), &same_site);
         assert_eq!((reply.status, &*reply.body, reply.reader()), (200, RING, None));
         assert_eq!(upstream.asked().len(), 1);

@@ -11,7 +11,7 @@ use axum::extract::Request;
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::Response;
-use ringside::cluster::ring_page::MAX_PAGE_BYTES;
+use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use tokio::net::TcpListener;
 
 /// What a ring page answers.

@@ -7,13 +7,13 @@ use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::scene::Scene;
 use ringside::draw::svg::{self, Colours};
-use ringside::lab::figure::{Figure as Running, Opening};
-use ringside::lab::share::Shared;
+use ringside::figure::{Figure as Running, Opening};
 use ringside::loki::Labels;
+use ringside::simulator::share::Shared;
 
 use crate::Outcome;
 use crate::input::InputError;
-use crate::run::open;
+use crate::simulator::run::open;
 
 /// Draw a simulated cluster at a given time, as SVG.
 #[derive(Args)]

@@ -6,13 +6,14 @@ use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::redact::{redact, split_user_info};
 use ringside::base::time::WallTime;
+use ringside::cluster::endpoints::ring;
+use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::cluster::pasted::Pages;
-use ringside::cluster::ring_page::{self, MAX_PAGE_BYTES};
-use ringside::diagnose::case::Unusable;
-use ringside::diagnose::evidence::Assumed;
-use ringside::diagnose::foreign::{self, Foreign};
-use ringside::diagnose::kind::{self, Kind};
-use ringside::diagnose::unpack;
+use ringside::doctor::case::Unusable;
+use ringside::doctor::input::kind::Kind;
+use ringside::doctor::input::unsupported::Foreign;
+use ringside::doctor::input::{archive, kind, unsupported};
+use ringside::doctor::rings::Assumed;
 use ringside::dskit::ring::Ring;
 use ringside::sim::experiment::convergence::ReferenceError;
 
@@ -84,7 +85,7 @@ impl RingInput {
 
     /// The same for the text of another file.
     pub(crate) fn parse_from(&self, path: &Path, text: &str) -> Result<(Ring, WallTime), InputError> {
-        let page = ring_page::parse(text).map_err(|error| {
+        let page = ring::parse(text).map_err(|error| {
             let error = InputError::unusable(name(path), error);
             misplaced(path, text, Ok(Kind::Page), error)
         })?;
@@ -157,11 +158,11 @@ pub(crate) fn read(path: &Path, most: usize) -> Result<String, InputError> {
     let mut bytes = Vec::new();
     let read = open(path)?.take(most as u64 + 1).read_to_end(&mut bytes);
     read.map_err(|error| InputError::unusable(name(path), error))?;
-    if unpack::is_packed(&bytes) {
+    if archive::is_packed(&bytes) {
         return Err(InputError::Archive { path: name(path) });
     }
-    let text = unpack::plain(&bytes, most + 1);
-    match foreign::of(&text, true) {
+    let text = archive::plain(&bytes, most + 1);
+    match unsupported::of(&text, true) {
         Some(foreign @ Foreign::Binary(_)) => Err(InputError::unusable(name(path), foreign)),
         _ => Ok(String::from_utf8_lossy(&text).into_owned()),
     }

@@ -2,24 +2,16 @@
 //!
 //! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 for what can't be told. Errors are one line on standard error.
 
-mod check;
-mod config;
-mod convergence;
-mod decode;
+mod doctor;
 mod figure;
 #[path = "../site/hashed.rs"]
 mod hashed;
 mod input;
 mod listen;
-mod metrics;
-mod owner;
-mod page;
 mod plan;
 mod relay;
-mod ring;
-mod run;
 mod serve;
-mod swarm;
+mod simulator;
 mod terminal;
 mod whatif;
 
@@ -38,33 +30,33 @@ struct Cli {
 #[derive(Subcommand)]
 enum Command {
     /// Check whether a cluster is healthy, from its pages, logs and configurations, or by asking its processes.
-    Check(check::Check),
+    Check(doctor::check::Check),
     /// Check a Loki configuration or Helm values for ring and memberlist problems.
-    Config(config::ConfigCommand),
+    Config(doctor::config::ConfigCommand),
     /// Measure how fast simulated clusters converge, and compare with real ones.
-    Convergence(convergence::Convergence),
+    Convergence(simulator::convergence::Convergence),
     /// Read logs and say whether to ignore, check, wait or act.
-    Decode(decode::Decode),
+    Decode(doctor::decode::Decode),
     /// Draw a simulated cluster at a given time, as SVG.
     Figure(figure::Figure),
     /// Find the owners of a stream: its key and replicas, or the error Loki would return.
-    Owner(owner::Owner),
+    Owner(doctor::owner::Owner),
     /// Show a page of a simulated process at a given time.
-    Page(page::Page),
+    Page(simulator::page::Page),
     /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
     Plan(plan::PlanCommand),
     /// Let a web page read Loki's ring pages, through a small local server that adds CORS headers.
     Relay(relay::Relay),
     /// Show the instances of a ring with state and ownership, and check its health.
-    Ring(ring::RingCommand),
+    Ring(doctor::ring::RingCommand),
     /// Run a scenario: a whole cluster in virtual time.
-    Run(run::Run),
+    Run(simulator::run::Run),
     /// List the built-in scenarios.
-    Scenarios(run::Scenarios),
+    Scenarios(simulator::run::Scenarios),
     /// Serve the whole site on this machine, with the ring of your Loki in it.
     Serve(serve::Serve),
     /// Run random clusters with random faults, and check that every invariant holds.
-    Swarm(swarm::Swarm),
+    Swarm(simulator::swarm::Swarm),
     /// Answer a question about a ring in numbers.
     Whatif(whatif::Whatif),
 }

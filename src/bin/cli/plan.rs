@@ -1,13 +1,13 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use ringside::cluster::ring_page::MAX_PAGE_BYTES;
-use ringside::diagnose::config::MAX_BYTES;
-use ringside::lab::upgrade::{Asked, Verdict};
+use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside::doctor::config::MAX_BYTES;
+use ringside::plan::{Asked, Verdict};
 
 use crate::Outcome;
 use crate::input::{self, InputError};
-use crate::run::setting;
+use crate::simulator::run::setting;
 
 /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
 ///

@@ -5,14 +5,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use clap::Args;
-use ringside::cluster::ring_page::{self, MAX_PAGE_BYTES};
-use ringside::diagnose::foreign::Foreign;
-use ringside::diagnose::kind::Kind;
-use ringside::lab::whatif::{Asked, QUESTIONS, Samples, WhatifError};
+use ringside::cluster::endpoints::ring;
+use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside::doctor::input::kind::Kind;
+use ringside::doctor::input::unsupported::Foreign;
+use ringside::whatif::{Asked, QUESTIONS, Samples, WhatifError};
 
 use crate::Outcome;
 use crate::input::{self, InputError};
-use crate::run::setting;
+use crate::simulator::run::setting;
 
 /// The size limit of a file in bytes, far above that of any question or saved answer.
 const MOST_BYTES: usize = 4 << 20;
@@ -49,7 +50,7 @@ pub(crate) struct Whatif {
 impl Whatif {
     pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
         let Some(question) = &self.question else {
-            let line = |question: &&ringside::lab::whatif::Question| {
+            let line = |question: &&ringside::whatif::Question| {
                 let knobs = Vec::from_iter(
                     question.knobs.iter().map(|knob| format!("{}={}", knob.name, knob.default)),
                 );
@@ -60,7 +61,7 @@ impl Whatif {
         let mut asked = self.asked(question)?;
         if let Some(path) = &self.ring {
             let text = input::read(path, MAX_PAGE_BYTES)?;
-            let page = ring_page::parse(&text).map_err(|error| {
+            let page = ring::parse(&text).map_err(|error| {
                 let error = InputError::unusable(input::name(path), error);
                 input::misplaced(path, &text, Ok(Kind::Page), error)
             })?;

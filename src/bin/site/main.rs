@@ -2,18 +2,18 @@
 //!
 //! The page does not need it: `dist/` works on any static host, at any path.
 
+mod cache_busting;
 mod hashed;
 mod learn;
-mod names;
 mod order;
 mod pack;
 mod package;
 mod pictures;
+mod plan;
 mod questions;
-mod single;
+mod single_file;
 mod sizes;
 mod stills;
-mod upgrade;
 mod whatif;
 
 use std::error::Error;
@@ -90,11 +90,11 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
         Command::Pack { dist, keep } => {
             stills::place(&dist)?;
             order::order(&dist)?;
-            names::hash(&dist)?;
+            cache_busting::hash(&dist)?;
             pack::pack(&dist)?;
-            keep.map_or(Ok(()), |earlier| names::keep(&dist, &earlier))?;
+            keep.map_or(Ok(()), |earlier| cache_busting::keep(&dist, &earlier))?;
         }
-        Command::Single { dist, out, attributes } => single::write(&dist, &out, &attributes)?,
+        Command::Single { dist, out, attributes } => single_file::write(&dist, &out, &attributes)?,
         Command::Package { dist, out, address } => package::write(&dist, &out, address.as_deref())?,
         Command::Sizes { dist } => write!(std::io::stdout(), "{}", sizes::Sizes::read(&dist)?)?,
     }

@@ -1,9 +1,8 @@
 //! Compresses the page ahead of time, so that a server does not have to.
 
-use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
-use std::thread;
+use std::{fs, thread};
 
 use brotli::enc::BrotliEncoderParams;
 use brotli::enc::backward_references::BrotliEncoderMode;

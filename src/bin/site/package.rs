@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use crate::pack::{self, PackError};
-use crate::single;
+use crate::single_file;
 
 /// What package managers read. The order of its conditions counts: a tool takes the first one that it knows. Vite and
 /// webpack know `production` when they build. While one writes, Vite 7 moves scripts away from the files beside them.
@@ -63,12 +63,12 @@ pub(crate) fn write(dist: &Path, out: &Path, address: Option<&str>) -> Result<()
     pack::write(&out.join("package.json"), MANIFEST.replace("VERSION", env!("CARGO_PKG_VERSION")))?;
     pack::write(&out.join(SCRIPTS[0]), &element)?;
     pack::write(&out.join(ANSWER), answer)?;
-    for file in single::files(&element).iter().chain(&SCRIPTS[1..]).chain(&BESIDE) {
+    for file in single_file::files(&element).iter().chain(&SCRIPTS[1..]).chain(&BESIDE) {
         let path = dist.join(file);
         let content = fs::read(&path).map_err(|source| PackError::Read { path, source })?;
         pack::write(&out.join(file), content)?;
     }
-    pack::write(&out.join("inside/program.js"), single::inside(dist, &element)?)?;
+    pack::write(&out.join("inside/program.js"), single_file::inside(dist, &element)?)?;
     for script in SCRIPTS {
         let text = format!("import \"./program.js\";\nexport * from \"../{script}\";\n");
         pack::write(&out.join("inside").join(script), text)?;

@@ -7,9 +7,9 @@ use ringside::draw::geometry::{Point, Size};
 use ringside::draw::palette::{self, Role};
 use ringside::draw::scene::{Anchor, Scene};
 use ringside::draw::svg::{self, Colours};
-use ringside::lab::figure::{Figure, Opening};
-use ringside::lab::log_store::Filter;
+use ringside::figure::{Figure, Opening};
 use ringside::sim::JournalEvent;
+use ringside::simulator::run::log_store::Filter;
 
 use crate::pack;
 use crate::stills::StillError;

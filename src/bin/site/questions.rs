@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use ringside::draw::svg::escaped;
-use ringside::lab::whatif::QUESTIONS;
+use ringside::whatif::QUESTIONS;
 
-use crate::learn::frame::{Frame, Head};
-use crate::upgrade;
+use crate::learn::page_layout::{Frame, Head};
+use crate::plan;
 
 /// The groups, each with the names of its questions.
 const GROUPS: [(&str, &[&str]); 4] = [
-    ("Before you merge", &[upgrade::NAME, "restart"]),
+    ("Before you merge", &[plan::NAME, "restart"]),
     ("Something is down", &["lose-ingesters", "lose-a-zone", "store"]),
     ("Growing", &["add-ingesters", "size", "hot-stream"]),
     ("Settings", &["replication-factor", "heartbeats", "custom"]),
@@ -24,7 +24,7 @@ pub(crate) fn names() -> impl Iterator<Item = &'static str> {
 
 /// The text after "What if".
 pub(crate) fn title(name: &str) -> &'static str {
-    QUESTIONS.iter().find(|question| question.name == name).map_or(upgrade::TITLE, |question| question.title)
+    QUESTIONS.iter().find(|question| question.name == name).map_or(plan::TITLE, |question| question.title)
 }
 
 /// Links to all questions, for the side of a page; `current` is the page's own.
@@ -75,7 +75,7 @@ mod tests {
     #[test]
     fn every_question_is_in_one_group() {
         let mut grouped = Vec::from_iter(names());
-        let mut all = Vec::from_iter(QUESTIONS.iter().map(|question| question.name).chain([upgrade::NAME]));
+        let mut all = Vec::from_iter(QUESTIONS.iter().map(|question| question.name).chain([plan::NAME]));
         grouped.sort_unstable();
         all.sort_unstable();
         assert_eq!(grouped, all);

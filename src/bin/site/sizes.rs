@@ -1,8 +1,7 @@
 //! The bytes that a first visit transfers.
 
-use std::fmt;
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fmt, fs};
 
 use crate::pack::{PackError, beside, files};
 

@@ -6,8 +6,8 @@ use std::path::Path;
 use ringside::draw::geometry::Size;
 use ringside::draw::scene::Scene;
 use ringside::draw::svg::{self, Colours};
-use ringside::lab::LabError;
-use ringside::lab::figure::{Figure, Opening, OpeningError};
+use ringside::figure::{Figure, Opening, OpeningError};
+use ringside::simulator::LabError;
 
 use crate::pack::{self, PackError};
 

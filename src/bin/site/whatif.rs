@@ -7,12 +7,12 @@ use std::path::Path;
 use std::thread;
 
 use ringside::draw::svg::escaped;
-use ringside::lab::whatif::{Asked, Choice, Knob, Offer, QUESTIONS, Question, SITE, WhatifError};
+use ringside::whatif::{Asked, Choice, Knob, Offer, QUESTIONS, Question, SITE, WhatifError};
 use serde_json::Value;
 
-use crate::learn::frame::{Frame, Head};
+use crate::learn::page_layout::{Frame, Head};
 use crate::pack::{self, PackError};
-use crate::{questions, upgrade};
+use crate::{plan, questions};
 
 /// Why a page has no answer.
 #[derive(Debug, thiserror::Error)]
@@ -57,12 +57,12 @@ pub(crate) fn write(dist: &Path, address: Option<&str>) -> Result<(), AnswerErro
                 Ok((question.name, headline))
             })
         });
-        let (page, headline) = upgrade::page(frame, program).map_err(AnswerError::Example)?;
-        save(upgrade::NAME, page)?;
+        let (page, headline) = plan::page(frame, program).map_err(AnswerError::Example)?;
+        save(plan::NAME, page)?;
         let join = |page: thread::ScopedJoinHandle<'_, _>| {
             page.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         };
-        let answers = asked.into_iter().map(join).chain([Ok((upgrade::NAME, headline))]);
+        let answers = asked.into_iter().map(join).chain([Ok((plan::NAME, headline))]);
         answers.collect::<Result<BTreeMap<_, _>, AnswerError>>()
     })?;
     Ok(save("index", questions::index(&frame, &answers))?)

@@ -3,11 +3,10 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::frame::{Entry, Frame};
 use crate::base::go::duration;
 use crate::base::time::WallTime;
 use crate::dskit::ring::ShownState;
-
-use super::frame::{Entry, Frame};
 
 /// Something that changed between two frames.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,9 +2,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::base::time::WallTime;
-use crate::cluster::ring_page::RingPage;
-use crate::dskit::ring::ShownState;
-use crate::dskit::ring::{Desc, InstanceDesc, Tokens};
+use crate::cluster::endpoints::ring::RingPage;
+use crate::dskit::ring::{Desc, InstanceDesc, ShownState, Tokens};
 
 /// The part of an entry that rarely changes: everything but state and heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -11,12 +11,11 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-
-use super::ring_page::RingPage;
-
 pub use change::{Change, ChangeKind, between};
 pub use frame::{Entry, Frame, Roster};
+
+use super::endpoints::ring::RingPage;
+use crate::base::time::WallTime;
 
 /// Memory limit for one source's frames and rosters.
 const MAX_BYTES: usize = 48 << 20;

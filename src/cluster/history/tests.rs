@@ -1,5 +1,5 @@
 use super::*;
-use crate::cluster::ring_page;
+use crate::cluster::endpoints::ring;
 use crate::dskit::ring::ShownState;
 
 const GAP: Duration = Duration::from_secs(30);
@@ -11,7 +11,7 @@ fn page(now: i64, entries: &[(&str, &str, i64, &[u32])]) -> RingPage {
         )
     };
     let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
-    ring_page::parse(&format!(r#"{{"shards":[{shards}],"now":{now}}}"#)).unwrap()
+    ring::parse(&format!(r#"{{"shards":[{shards}],"now":{now}}}"#)).unwrap()
 }
 
 fn at(second: i64) -> WallTime {

@@ -2,7 +2,7 @@
 
 use super::pod::ListedPod;
 use super::{FIRST_LINES, LONGEST_HEAD};
-use crate::cluster::place::{Place, Tool};
+use crate::cluster::platform::{Place, Tool};
 
 /// How the state of a container begins that runs, and that of any other.
 const UP: &str = "Up";

@@ -1,6 +1,6 @@
 //! A pod as Kubernetes or Docker lists it.
 
-use crate::cluster::place::{Place, Tool};
+use crate::cluster::platform::{Place, Tool};
 
 /// A pod, as Kubernetes sees it, or a container, as Docker does.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

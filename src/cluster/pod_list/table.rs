@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use super::pod::ListedPod;
 use super::{FIRST_LINES, LONGEST_HEAD};
-use crate::cluster::place::{Place, is_namespace};
+use crate::cluster::platform::{Place, is_namespace};
 
 /// Which cells of a row are needed.
 #[derive(Clone, Copy)]

@@ -1,19 +1,18 @@
 //! Draws cells that are large enough for shapes, signs and sometimes words.
 
+use super::BeliefPicture;
+use super::tints::{TINTS, halves, is_loud, tint};
 use crate::draw::cluster::condition;
 use crate::draw::geometry::Point;
 use crate::draw::interaction::BeliefCell;
-use crate::draw::mark;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::{Belief, Snapshot};
+use crate::draw::state_style;
 use crate::draw::text_width::LETTER_WIDTH;
 use crate::dskit::memberlist::State;
 use crate::dskit::ring::ShownState;
 use crate::sim::state_name;
-
-use super::BeliefPicture;
-use super::tints::{TINTS, halves, is_loud, tint};
 
 /// Cells of at least this size have words.
 const WORDS: (f64, f64) = (88.0, 34.0);
@@ -156,7 +155,7 @@ impl BeliefPicture {
         if let Some(state) = one.ring
             && (state != ShownState::ACTIVE || is_loud(codes[0]))
         {
-            sign(Point::new(at.x + width * 0.28, at.y + height * 0.3), codes[0], mark::sign(state));
+            sign(Point::new(at.x + width * 0.28, at.y + height * 0.3), codes[0], state_style::sign(state));
         }
         let member = match one.member {
             Some(State::Suspect) => "?",

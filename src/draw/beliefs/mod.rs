@@ -7,7 +7,7 @@ mod pixels;
 mod sentences;
 mod tints;
 
-use crate::draw::snapshot::Snapshot;
+pub use sentences::{describe, disagreements};
 
 use super::cluster::Names;
 use super::geometry::{Point, Size};
@@ -16,8 +16,7 @@ use super::palette::Role;
 use super::scene::{Anchor, Scene, Style};
 use super::text_width::LETTER_WIDTH;
 use crate::base::text::plural;
-
-pub use sentences::{describe, disagreements};
+use crate::draw::snapshot::Snapshot;
 
 /// Rows and columns of at least this size have names.
 const NAMED: f64 = 14.0;

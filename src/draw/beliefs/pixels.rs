@@ -1,11 +1,10 @@
 //! Paints cells that are too small for shapes, pixel by pixel. If several cells share a pixel, a wrong one is shown.
 
+use super::BeliefPicture;
+use super::tints::{HATCH, NOTHING, TINTS, halves, is_loud, tint};
 use crate::draw::geometry::Point;
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::{Belief, Snapshot};
-
-use super::BeliefPicture;
-use super::tints::{HATCH, NOTHING, TINTS, halves, is_loud, tint};
 
 /// Cells with at least this many screen pixels have two halves; smaller ones a single colour.
 const HALVED: f64 = 3.0;
@@ -123,10 +122,10 @@ impl BeliefPicture {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::draw::cluster_fixtures::cluster;
     use crate::draw::geometry::Size;
     use crate::draw::interaction::Interaction;
     use crate::draw::palette::Role;
+    use crate::draw::tests::fixtures::cluster;
     use crate::dskit::memberlist::State;
 
     /// The texels that stand out, and the number of flags, for this many nodes with one wrong belief.

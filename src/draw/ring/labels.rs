@@ -3,10 +3,10 @@
 
 use std::f64::consts::{PI, TAU};
 
+use super::annotations::{LEADING, Line, lay};
 use super::area::Area;
 use super::layout::{Layout, Scale, angle_at, polar};
-use super::names::{LEADING, Line, lay};
-use super::space::{Callout, Space, curve};
+use super::occupancy::{Callout, Space, curve};
 use super::view::RingView;
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;

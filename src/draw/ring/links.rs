@@ -3,7 +3,7 @@
 use std::f64::consts::TAU;
 
 use super::layout::{Layout, polar};
-use super::space::{Space, curve};
+use super::occupancy::{Space, curve};
 use super::view::{Outsider, RingView, Trouble};
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;

@@ -3,17 +3,17 @@
 //!
 //! A [`RingView`] says all that is shown; where it comes from (a simulation, a real cluster's pages) is not known here.
 
+mod annotations;
 mod area;
 mod band;
+mod button_placement;
 mod cut;
 mod discs;
 mod labels;
 mod layout;
 mod links;
-mod names;
 mod newcomers;
-mod room;
-mod space;
+mod occupancy;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -22,15 +22,14 @@ mod view;
 
 pub use area::Area;
 pub(super) use band::arc_around;
+pub use button_placement::Room;
 pub use cut::Cut;
 pub(super) use layout::polar;
 pub use layout::{COLOURED, Layout, Scale};
 pub use newcomers::Newcomer;
-pub use room::Room;
+use occupancy::Space;
 pub use traffic::Flight;
 pub use view::{Followed, Ingester, Link, Outsider, RingEntry, RingView, Stream, Trouble, Way};
-
-use space::Space;
 
 use super::camera::Camera;
 use super::geometry::{Point, key_at};
@@ -132,17 +131,17 @@ fn fill(
     let outsiders = links::paint_outsiders(view, layout, space, scene);
     discs::paint(view, layout, selected, pointed, scene);
     if let Some(followed) = &view.followed {
-        names::count(view, followed, layout, space, scene);
+        annotations::count(view, followed, layout, space, scene);
     }
     if let Some((stream, end)) = stream.zip(end).filter(|_| space.frame.width() >= NARROW) {
-        names::stream(stream, end, layout.center, space, scene);
+        annotations::stream(stream, end, layout.center, space, scene);
     }
-    names::outsiders(&outsiders, space, scene);
+    annotations::outsiders(&outsiders, space, scene);
     labels::paint(view, layout, selected.or(pointed), space, scene);
-    names::slices(view, layout, space, scene);
-    layout.zones = names::zones(view, layout, space, scene);
+    annotations::slices(view, layout, space, scene);
+    layout.zones = annotations::zones(view, layout, space, scene);
     if view.followed.is_none() {
-        names::others(view, layout, space, scene);
+        annotations::others(view, layout, space, scene);
     }
 }
 

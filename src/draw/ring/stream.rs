@@ -3,7 +3,7 @@
 use std::f64::consts::{PI, TAU};
 
 use super::layout::{Layout, Scale, angle_at, polar};
-use super::space::{STEP, Space, curve, curve_by, swing};
+use super::occupancy::{STEP, Space, curve, curve_by, swing};
 use super::view::Stream;
 use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;

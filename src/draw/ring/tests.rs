@@ -1,7 +1,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::space::Callout;
+use super::occupancy::Callout;
 use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;

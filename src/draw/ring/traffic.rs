@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::layout::{Layout, Scale};
-use super::space::on_curve;
+use super::occupancy::on_curve;
 use super::view::{Followed, RingView};
 use crate::base::time::Instant;
 use crate::draw::geometry::Point;

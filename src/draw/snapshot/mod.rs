@@ -5,13 +5,13 @@ mod history;
 
 use std::sync::Arc;
 
+pub use belief::{Belief, Beliefs};
+pub use history::{History, Lane, Milestone, Phase, Topic, Why};
+
 use crate::base::time::Instant;
 use crate::dskit::memberlist::State;
 use crate::dskit::ring::ShownState;
 use crate::sim::MessageKind;
-
-pub use belief::{Belief, Beliefs};
-pub use history::{History, Lane, Milestone, Phase, Topic, Why};
 
 /// A cluster at one instant. It is filled anew for every frame and keeps its memory.
 #[derive(Debug, Clone, Default)]

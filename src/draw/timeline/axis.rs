@@ -1,5 +1,6 @@
 //! Draws the time scale and the flags above it.
 
+use super::{FLAGS, SCALE, TimelinePicture};
 use crate::base::text::cut;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::interaction::{Hover, Interaction};
@@ -7,8 +8,6 @@ use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::{History, Topic};
 use crate::draw::text_width::LETTER_WIDTH;
-
-use super::{FLAGS, SCALE, TimelinePicture};
 
 /// Flags closer together than this are merged.
 const CLOSEST: f64 = 3.0;

@@ -1,5 +1,6 @@
 //! Draws the state of each node over time, and the messages between them.
 
+use super::TimelinePicture;
 use crate::base::time::Instant;
 use crate::draw::geometry::Point;
 use crate::draw::interaction::Interaction;
@@ -7,8 +8,6 @@ use crate::draw::palette::{Role, role_of};
 use crate::draw::scene::{Scene, Style};
 use crate::draw::snapshot::{History, Phase, Snapshot};
 use crate::sim::MessageKind;
-
-use super::TimelinePicture;
 
 /// Lanes of at least this height show a phase's pattern, thinner ones only its colour.
 const PATTERNED: f64 = 6.0;

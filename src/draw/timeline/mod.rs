@@ -5,8 +5,7 @@ mod axis;
 mod lanes;
 mod window;
 
-use crate::base::time::Instant;
-use crate::draw::snapshot::{History, Lane, Phase, Snapshot};
+pub use window::TimeWindow;
 
 use super::cluster::Names;
 use super::geometry::{Point, Size};
@@ -17,8 +16,8 @@ use super::scene::{Anchor, Scene, Style};
 use super::text_width::LETTER_WIDTH;
 use crate::base::text;
 use crate::base::text::plural;
-
-pub use window::TimeWindow;
+use crate::base::time::Instant;
+use crate::draw::snapshot::{History, Lane, Phase, Snapshot};
 
 /// The height of the flags, and that of the scale below them.
 const FLAGS: f64 = 36.0;

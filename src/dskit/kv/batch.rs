@@ -5,13 +5,12 @@
 
 use std::sync::Arc;
 
-use crate::base::bits::Bits;
-
-use super::head::{sign, tag};
 use super::message::KvMessage;
-use super::pick::Pick;
+use super::registry::Updates;
+use super::round_payload::Pick;
+use super::shared_entry::{sign, tag};
 use super::table::Table;
-use super::updates::Updates;
+use crate::base::bit_set::Bits;
 
 /// Messages for one peer: this node's own first, then forwarded ones.
 #[derive(Debug, Clone)]

@@ -1,9 +1,8 @@
 use std::sync::Arc;
 
-use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
-
-use super::head::tag;
+use super::shared_entry::tag;
 use super::{Census, Value};
+use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
 /// A ring as its clients see it, without tombstones.
 #[derive(Debug, Clone, Copy)]

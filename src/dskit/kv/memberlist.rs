@@ -6,16 +6,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::bits::Bits;
+use super::batch::{Batch, Sent};
+use super::queue::Queue;
+use super::registry::NO_MESSAGE;
+use super::table::Table;
+use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
+use crate::base::bit_set::Bits;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::Delegate;
 use crate::dskit::ring::{Desc, InstanceState};
-
-use super::batch::{Batch, Sent};
-use super::queue::Queue;
-use super::table::Table;
-use super::updates::NO_MESSAGE;
-use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
 
 /// One node's store, its queues, and its counters.
 #[derive(Debug, Clone)]

@@ -1,9 +1,8 @@
 use std::sync::Arc;
 
+use super::shared_entry::Part;
 use crate::base::time::WallTime;
 use crate::dskit::ring::Desc;
-
-use super::head::Part;
 
 /// A key of the store. Keys are numbered by the simulated world.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
-use crate::base::bits::Bits;
-use crate::base::cache::each_line;
-use crate::dskit::memberlist::turns::Turns;
-
 use super::batch::Sent;
-use super::head::sign;
 use super::message::KvMessage;
-use super::pick::Pick;
-use super::updates::Updates;
+use super::registry::Updates;
+use super::round_payload::Pick;
+use super::shared_entry::sign;
+use crate::base::bit_set::Bits;
+use crate::base::prefetch::each_line;
+use crate::dskit::memberlist::retransmit_queue::Turns;
 
 /// One of a node's two queues.
 #[derive(Debug, Clone)]

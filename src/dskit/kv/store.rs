@@ -2,13 +2,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-use crate::dskit::ring::{Desc, InstanceState};
-
-use super::head::Part;
 use super::message::Digest;
+use super::shared_entry::Part;
 use super::value::News;
 use super::{Edit, Key, KvMessage, Value};
+use crate::base::time::WallTime;
+use crate::dskit::ring::{Desc, InstanceState};
 
 /// One node's copy of all keys (dskit kv/memberlist/memberlist_client.go, `KV.store`).
 ///

@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::{Digest, Edit, Key, KvMessage, Store, Value};
 use crate::base::prng::Prng;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
-
-use super::{Digest, Edit, Key, KvMessage, Store, Value};
 
 const KEY: Key = Key(0);
 const KEPT: i64 = 20;

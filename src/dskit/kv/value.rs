@@ -1,14 +1,13 @@
 use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
-use crate::base::cache::each_line;
+use super::instance_counter::Census;
+use super::message::Digest;
+use super::registry::Brief;
+use super::shared_entry::{Head, Part};
+use crate::base::prefetch::each_line;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
-
-use super::census::Census;
-use super::head::{Head, Part};
-use super::message::Digest;
-use super::updates::Brief;
 
 /// One node's copy of one key.
 ///

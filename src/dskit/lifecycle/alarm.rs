@@ -1,8 +1,7 @@
 use std::time::Duration;
 
-use crate::base::time::Instant;
-
 use super::{Effect, Timer};
+use crate::base::time::Instant;
 
 /// A Go timer or ticker. Its channel holds one tick until it is read, and missed ticks do not shift later ones.
 #[derive(Debug, Clone)]

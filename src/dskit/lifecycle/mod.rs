@@ -21,15 +21,15 @@ mod token_draw;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use basic::{BasicLifecycler, BasicLifecyclerConfig};
+pub use ingester::{IngesterLifecycler, IngesterLifecyclerConfig, RingCounts};
+pub use ring_kind::{LifecyclerKind, RingKind, RingPreset, Starter};
+
 use crate::base::logfmt::LogLine;
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::{Answer, View};
 use crate::dskit::ring::{InstanceDesc, InstanceState, Tokens};
-
-pub use basic::{BasicLifecycler, BasicLifecyclerConfig};
-pub use ingester::{IngesterLifecycler, IngesterLifecyclerConfig, RingCounts};
-pub use ring_kind::{LifecyclerKind, RingKind, RingPreset, Starter};
 
 /// The context in which a lifecycler handles an event.
 #[derive(Debug)]

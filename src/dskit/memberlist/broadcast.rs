@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::turns::Turns;
+use super::retransmit_queue::Turns;
 
 /// A queue that sends each message a limited number of times. Least sent messages come first, then longer ones, then
 /// newer ones.

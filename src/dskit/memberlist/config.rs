@@ -1,8 +1,7 @@
 use std::time::Duration;
 
-use crate::dskit::settings::{count, span};
-
 use super::message::{Meta, NodeRole, Zone};
+use crate::dskit::settings::{count, span};
 
 /// A node's settings (`memberlist.Config`), with the library's field names.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,10 +1,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::{Address, Meta, Name, State};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
-
-use super::{Address, Meta, Name, State};
 
 /// What one node knows about a member (`memberlist.NodeState`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

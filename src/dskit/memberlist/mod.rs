@@ -15,26 +15,24 @@
 //! messages are handled before the next packet's, so the hand-off queues never overflow; a full exchange
 //! does not hold up the next one; where Go has a race between goroutines, a random number decides (`tickers`).
 
-mod awareness;
 mod broadcast;
 mod config;
 mod delegate;
 pub mod formula;
+mod gossip;
 mod members;
 mod message;
 mod node;
 mod output;
 mod probe;
-mod spread;
+pub(super) mod retransmit_queue;
 mod suspicion;
 #[cfg(test)]
 mod tests;
 mod tickers;
 mod transitions;
-pub(crate) mod turns;
 mod zones;
 
-pub use awareness::Awareness;
 pub use broadcast::{Sent, TransmitLimitedQueue};
 pub use config::{Config, ZoneAwareRouting};
 pub use delegate::Delegate;
@@ -44,3 +42,4 @@ pub use message::{
 };
 pub use node::Memberlist;
 pub use output::{Note, Output, Timer};
+pub use probe::Awareness;

@@ -1,9 +1,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-
 use super::members::Members;
 use super::message::Announcement;
 use super::suspicion::Suspicion;
@@ -13,6 +10,8 @@ use super::{
     Address, Awareness, Config, Delegate, Name, NodeState, Output, Packet, PushNodeState, PushPull, Rumour,
     Timer, TransmitLimitedQueue, formula,
 };
+use crate::base::prng::Prng;
+use crate::base::time::Instant;
 
 /// One node of the cluster (`memberlist.Memberlist`): its member table, its queue and its current probe.
 #[derive(Debug, Clone)]

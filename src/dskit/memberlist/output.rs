@@ -1,6 +1,5 @@
-use crate::base::time::Instant;
-
 use super::{Address, Delegate, Name, Packet, State, Zone};
+use crate::base::time::Instant;
 
 /// The timers of a node. They are never cancelled; an obsolete one is recognised by its fields.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -7,12 +7,13 @@
 //! 5 s   verdict: suspect
 //! ```
 
-use crate::base::time::Instant;
+use std::time::Duration;
 
 use super::members::k_random_nodes;
 use super::node::{Probe, Relay};
 use super::tickers::next_tick;
 use super::{Address, Delegate, Head, Memberlist, NodeState, Note, Output, Rumour, State, Timer};
+use crate::base::time::Instant;
 
 impl Memberlist {
     pub(super) fn probe_tick<D: Delegate>(
@@ -212,5 +213,33 @@ impl Memberlist {
     fn take_relay(&mut self, seq_no: u32) -> Option<Relay> {
         let place = self.relays.iter().position(|relay| relay.seq_no == seq_no)?;
         Some(self.relays.swap_remove(place))
+    }
+}
+
+/// A node's own health score (ml awareness.go): 0 is healthy, and each point gives its probes more time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Awareness {
+    score: u32,
+    max: u32,
+}
+
+impl Awareness {
+    /// Starts healthy. The score stays below `max`.
+    pub fn new(max: u32) -> Self {
+        Self { score: 0, max }
+    }
+
+    /// Raises the score by `delta`, which may be negative.
+    pub fn apply_delta(&mut self, delta: i32) {
+        self.score = self.score.saturating_add_signed(delta).min(self.max.saturating_sub(1));
+    }
+
+    pub const fn health_score(self) -> u32 {
+        self.score
+    }
+
+    /// `timeout`, plus the same again for each point.
+    pub fn scale_timeout(self, timeout: Duration) -> Duration {
+        timeout.saturating_mul(self.score.saturating_add(1))
     }
 }

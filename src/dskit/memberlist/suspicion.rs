@@ -1,9 +1,8 @@
 use std::time::Duration;
 
-use crate::base::time::Instant;
-
 use super::Name;
 use super::formula::remaining_suspicion_time;
+use crate::base::time::Instant;
 
 /// The timeout of a suspect (ml suspicion.go). Each node that confirms the suspicion shortens it.
 #[derive(Debug, Clone)]

@@ -7,8 +7,6 @@
 //!
 //! An alive message of a higher incarnation wins over everything. Only the member itself announces one.
 
-use crate::base::time::Instant;
-
 use super::message::{Announcement, BroadcastKey};
 use super::node::Leave;
 use super::suspicion::Suspicion;
@@ -16,6 +14,7 @@ use super::{
     Delegate, Memberlist, Name, NodeState, Note, Output, PushNodeState, Rumour, State, Timer, formula,
     tickers,
 };
+use crate::base::time::Instant;
 
 impl Memberlist {
     /// The node's own first announcement.

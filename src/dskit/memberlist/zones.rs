@@ -1,8 +1,7 @@
 //! Zone-aware choice of peers (dskit kv/memberlist/node_zone_aware_routing.go).
 
-use crate::base::prng::Prng;
-
 use super::{Meta, NodeRole, NodeState, State, Zone, ZoneAwareRouting};
+use crate::base::prng::Prng;
 
 /// Selects which nodes a node talks to.
 #[derive(Debug, Clone, Default)]

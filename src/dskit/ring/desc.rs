@@ -8,11 +8,10 @@ use std::time::Duration;
 
 use litemap::LiteMap;
 
-use crate::base::time::WallTime;
-
 use super::instance_map::Cursor;
 use super::topology::Claims;
 use super::{HeartbeatHealth, InstanceDesc, InstanceMap, InstanceState, Tokens};
+use crate::base::time::WallTime;
 
 /// All instances of a ring, by ID (`ring.Desc`).
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

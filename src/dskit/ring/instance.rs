@@ -1,9 +1,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-
 use super::{InstanceState, Operation, Tokens};
+use crate::base::time::WallTime;
 
 /// One entry of the ring (dskit ring/ring.proto, `InstanceDesc`), stored under its ID.
 ///

@@ -7,13 +7,12 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-use crate::dskit::settings::{count, is_on, span};
-
 use super::{
     Desc, HeartbeatHealth, InstanceDesc, Operation, QuorumError, ReplicationSet, ReplicationStrategy,
     RingError, Topology, query_quorum, query_spare_zones,
 };
+use crate::base::time::WallTime;
+use crate::dskit::settings::{count, is_on, span};
 
 /// A ring reader's configuration. Defaults are Loki's for the ingester ring.
 #[derive(Debug, Clone, PartialEq, Eq)]

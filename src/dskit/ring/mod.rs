@@ -12,11 +12,9 @@ mod operation;
 mod ownership;
 mod partition_ring;
 mod replication;
-mod shown_state;
 mod shuffle_shard;
 mod spread_minimizing;
 mod state;
-mod token_generator;
 mod tokens;
 mod topology;
 pub mod wire;
@@ -32,12 +30,10 @@ pub use partition_ring::{NoActivePartition, Partition, PartitionRing, PartitionS
 pub use replication::{
     QuorumError, ReplicationSet, ReplicationStrategy, RingError, push_quorum, query_quorum, query_spare_zones,
 };
-pub use shown_state::ShownState;
 pub use shuffle_shard::{
     Subring, shuffle_shard_expected_instances, shuffle_shard_expected_instances_per_zone, shuffle_shard_seed,
 };
 pub use spread_minimizing::{SpreadMinimizingError, SpreadMinimizingTokenGenerator};
-pub use state::InstanceState;
-pub use token_generator::RandomTokenGenerator;
-pub use tokens::Tokens;
+pub use state::{InstanceState, ShownState};
+pub use tokens::{RandomTokenGenerator, Tokens};
 pub use topology::Topology;

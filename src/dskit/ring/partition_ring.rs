@@ -5,11 +5,10 @@
 use std::fmt;
 use std::time::Duration;
 
-use crate::base::go::rand::GoRand;
-use crate::base::time::WallTime;
-
 use super::spread_minimizing::split_among;
 use super::{Tokens, shuffle_shard_seed, token_distance};
+use crate::base::go::rand::GoRand;
+use crate::base::time::WallTime;
 
 /// The state of a partition (dskit ring/partition_ring_desc.proto). The discriminant is the number on the wire.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]

@@ -8,10 +8,9 @@ use std::time::Duration;
 
 use md5::{Digest, Md5};
 
+use super::{InstanceDesc, Ring, Topology};
 use crate::base::go::rand::GoRand;
 use crate::base::time::WallTime;
-
-use super::{InstanceDesc, Ring, Topology};
 
 /// The subset of a ring for one tenant.
 #[derive(Debug, Clone)]

@@ -5,9 +5,8 @@
 use std::cmp::Ordering;
 use std::collections::{BTreeSet, BinaryHeap};
 
-use crate::base::go::strconv;
-
 use super::{Desc, Tokens, token_distance};
+use crate::base::go::strconv;
 
 const TOTAL_TOKENS: u64 = 1 << 32;
 const TOKENS_PER_INSTANCE: usize = 512;

@@ -1,5 +1,11 @@
+use std::borrow::Cow;
 use std::fmt;
 use std::str::FromStr;
+
+use serde::de::{Deserialize, Deserializer, Error as _};
+use serde::ser::{Serialize, Serializer};
+
+use super::{HeartbeatHealth, InstanceDesc};
 
 /// The state an instance writes about itself (dskit ring/ring.proto:64-75). The discriminant is the number on the
 /// wire. UNHEALTHY is not among them: readers derive it from the age of the heartbeat.
@@ -45,5 +51,83 @@ impl FromStr for InstanceState {
 
     fn from_str(name: &str) -> Result<Self, ()> {
         Self::ALL.into_iter().find(|state| state.name() == name).ok_or(())
+    }
+}
+
+/// An instance's state as a reader sees it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ShownState {
+    /// The state it wrote.
+    Stated(InstanceState),
+    /// Its heartbeat is too old, whatever state it wrote.
+    Unhealthy,
+}
+
+const UNHEALTHY: &str = "UNHEALTHY";
+
+impl ShownState {
+    /// ACTIVE with a recent heartbeat.
+    pub const ACTIVE: Self = Self::Stated(InstanceState::Active);
+    /// LEAVING, likewise.
+    pub const LEAVING: Self = Self::Stated(InstanceState::Leaving);
+    /// PENDING, likewise.
+    pub const PENDING: Self = Self::Stated(InstanceState::Pending);
+    /// JOINING, likewise.
+    pub const JOINING: Self = Self::Stated(InstanceState::Joining);
+    /// LEFT: a tombstone, which no reader of the ring sees.
+    pub const LEFT: Self = Self::Stated(InstanceState::Left);
+
+    /// All states, in the order of a legend.
+    pub const ALL: [Self; 6] =
+        [Self::ACTIVE, Self::PENDING, Self::JOINING, Self::LEAVING, Self::LEFT, Self::Unhealthy];
+
+    /// The state that the ring page would show for `instance`.
+    pub fn of(instance: &InstanceDesc, health: HeartbeatHealth) -> Self {
+        match health.covers(instance.timestamp) {
+            true => Self::Stated(instance.state),
+            false => Self::Unhealthy,
+        }
+    }
+
+    /// The word on the ring page.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Stated(state) => state.name(),
+            Self::Unhealthy => UNHEALTHY,
+        }
+    }
+
+    /// The state it most likely wrote, as UNHEALTHY hides it.
+    pub const fn assumed(self) -> InstanceState {
+        match self {
+            Self::Stated(state) => state,
+            Self::Unhealthy => InstanceState::Active,
+        }
+    }
+}
+
+impl fmt::Display for ShownState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.name())
+    }
+}
+
+impl Serialize for ShownState {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.name())
+    }
+}
+
+impl<'de> Deserialize<'de> for ShownState {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let name = Cow::<str>::deserialize(deserializer)?;
+        match (name.parse(), name.eq_ignore_ascii_case(UNHEALTHY)) {
+            (Ok(state), _) => Ok(Self::Stated(state)),
+            (Err(()), true) => Ok(Self::Unhealthy),
+            (Err(()), false) => Err(D::Error::custom(format!(
+                "{:?} is not a state; use ACTIVE, LEAVING, PENDING, JOINING, LEFT or UNHEALTHY",
+                name.chars().take(40).collect::<String>()
+            ))),
+        }
     }
 }

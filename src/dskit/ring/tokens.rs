@@ -1,4 +1,7 @@
+use std::collections::BTreeSet;
 use std::sync::Arc;
+
+use crate::base::go::rand::GoRand;
 
 /// An instance's tokens: sorted, distinct, and shared between copies.
 ///
@@ -67,5 +70,36 @@ impl std::ops::Deref for Tokens {
 impl std::fmt::Debug for Tokens {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_list().entries(self.as_slice()).finish()
+    }
+}
+
+/// Random tokens (dskit ring/token_generator.go), which all of Loki's rings use.
+///
+/// Loki seeds it with the clock. A generator continues its sequence over several calls.
+#[derive(Debug, Clone)]
+pub struct RandomTokenGenerator {
+    rand: GoRand,
+}
+
+impl RandomTokenGenerator {
+    /// A generator with this seed (`NewRandomTokenGeneratorWithSeed`).
+    pub fn new(seed: i64) -> Self {
+        Self { rand: GoRand::new(seed) }
+    }
+
+    /// `count` new tokens, none of them in `taken`.
+    pub fn generate_tokens(&mut self, count: usize, taken: &BTreeSet<u32>) -> Tokens {
+        let mut drawn = Vec::with_capacity(count);
+        while drawn.len() < count {
+            let missing = count - drawn.len();
+            drawn.extend(
+                std::iter::repeat_with(|| self.rand.uint32())
+                    .filter(|token| !taken.contains(token))
+                    .take(missing),
+            );
+            drawn.sort_unstable();
+            drawn.dedup();
+        }
+        drawn.into()
     }
 }

@@ -1,8 +1,7 @@
 //! Where Loki's configuration has each ring.
 
-use crate::dskit::lifecycle::RingKind;
-
 use super::{LIFECYCLER, RING, Setting};
+use crate::dskit::lifecycle::RingKind;
 
 /// A ring's place in the configuration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,6 +4,7 @@ pub mod catalog;
 pub mod convergence;
 mod expect;
 mod report;
+pub mod rolling_update;
 pub mod swarm;
 
 pub use report::{Checked, Report};

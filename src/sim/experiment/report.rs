@@ -2,12 +2,11 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
+use super::expect;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::ShownState;
 use crate::sim::{Condition, Expectation, Scenario, Simulation, SimulationError, Span};
-
-use super::expect;
 
 /// The result of a scenario.
 #[derive(Debug, Clone)]

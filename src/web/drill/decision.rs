@@ -2,9 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::lab::drill::{Call, Deed};
-
 use super::session::{DrillSession, Stage};
+use crate::drill::{Call, Deed};
 
 #[component]
 pub(super) fn Decision() -> impl IntoView {

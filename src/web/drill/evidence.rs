@@ -2,10 +2,9 @@
 
 use leptos::prelude::*;
 
-use crate::base::text::short_list;
-use crate::lab::drill::seen::{Entry, Line, PodRow, Reach, short_age};
-
 use super::session::DrillSession;
+use crate::base::text::short_list;
+use crate::drill::evidence::{Entry, Line, PodRow, Reach, short_age};
 
 #[component]
 pub(super) fn Evidence() -> impl IntoView {

@@ -5,17 +5,16 @@ mod evidence;
 mod outcome;
 mod session;
 
+use decision::Decision;
+use evidence::Evidence;
 use leptos::ev;
 use leptos::prelude::*;
-
-use crate::lab::drill::{Invitation, Level};
+use outcome::Told;
+use session::{DrillSession, Stage};
 
 use super::browser;
 use super::page::{Page, listen};
-use decision::Decision;
-use evidence::Evidence;
-use outcome::Told;
-use session::{DrillSession, Stage};
+use crate::drill::{Invitation, Level};
 
 /// The page at `#/drill`.
 #[component]

@@ -5,14 +5,13 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::base::text::plural;
-use crate::lab::drill::review::told;
-use crate::lab::drill::trial::WATCHED;
-use crate::lab::drill::{Call, Deed, Invitation, Level, Outcome, Review};
-
-use super::super::text::unbroken;
 use super::address;
 use super::session::{DrillSession, Stage};
+use crate::base::text::plural;
+use crate::drill::review::told;
+use crate::drill::trial::WATCHED;
+use crate::drill::{Call, Deed, Invitation, Level, Outcome, Review};
+use crate::web::text::unbroken;
 
 #[component]
 pub(super) fn Told() -> impl IntoView {

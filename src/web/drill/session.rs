@@ -5,12 +5,11 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::lab::drill::progress::Progress;
-use crate::lab::drill::seen::{Alert, Entry, Line, PodRow, Reach};
-use crate::lab::drill::{Bookmark, Call, Deed, Drill, Invitation, Outcome, Review, Trial};
-
-use super::super::browser;
-use super::super::page::Page;
+use crate::drill::evidence::{Alert, Entry, Line, PodRow, Reach};
+use crate::drill::score::Progress;
+use crate::drill::{Bookmark, Call, Deed, Drill, Invitation, Outcome, Review, Trial};
+use crate::web::browser;
+use crate::web::page::Page;
 
 /// Where the progress is kept.
 const PROGRESS: &str = "ringside-drills";

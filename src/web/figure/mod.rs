@@ -3,33 +3,31 @@
 //! `public/ringside.js` registers the element, and starts this once it comes near the screen. A figure rests while it is
 //! out of sight.
 
-mod hands;
-mod parts;
+mod elements;
+mod input;
 
 use std::any::Any;
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
+use elements::Parts;
+pub use elements::stylesheet;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 use web_sys::{HtmlElement, IntersectionObserver, IntersectionObserverEntry};
 
-use crate::base::time::Instant;
-use crate::draw::palette;
-use crate::lab::figure::{Figure as Running, Opening, OpeningError, Play, Question, Reached, Verdict};
-use crate::lab::share::{LinkError, Shared};
-use crate::lab::{Found, LabError, Until};
-use crate::loki::Labels;
-use crate::sim::Command;
-use crate::sim::experiment::catalog::find_run;
-
 use super::browser;
 use super::stopped::LastSeen;
 use super::surface::Surface;
-use parts::Parts;
-
-pub use parts::stylesheet;
+use crate::base::time::Instant;
+use crate::draw::palette;
+use crate::figure::{Figure as Running, Opening, OpeningError, Play, Question, Reached, Verdict};
+use crate::loki::Labels;
+use crate::sim::Command;
+use crate::sim::experiment::catalog::find_run;
+use crate::simulator::share::{LinkError, Shared};
+use crate::simulator::{Found, LabError, Until};
 
 /// A frame's share of the work: the rest of its 16 ms belongs to the browser.
 const WORK_MILLIS: f64 = 6.0;
@@ -130,7 +128,7 @@ impl Figure {
                 draw(&inner, now);
             }
         }));
-        let calls = hands::listen(&inner);
+        let calls = input::listen(&inner);
         let sight = watch(&inner);
         inner.borrow_mut().restyle(is_on_dark);
         inner.borrow().label();

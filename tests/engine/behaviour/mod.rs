@@ -1,8 +1,8 @@
 //! What a cluster does when the world around it misbehaves.
 
-mod assumptions;
 mod commands;
 mod deployment;
+mod misconceptions;
 mod network;
 mod requests;
 mod stores;

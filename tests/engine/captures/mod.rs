@@ -9,19 +9,18 @@
 //! of the gossip who has heard of whom when somebody asked. So a capture is found again when there is a seed
 //! with which the simulator does everything as Loki did.
 
-mod explained;
+mod known_differences;
 mod line;
-mod moments;
+mod observations;
 mod run;
 mod threads;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use known_differences::EXPLAINED;
+use observations::{Moment, disagreements};
 use ringside::sim::{Scenario, Simulation};
-
-use explained::EXPLAINED;
-use moments::{Moment, disagreements};
 use run::Run;
 
 /// How many seeds are tried, from the scenario's own on.

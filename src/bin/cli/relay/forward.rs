@@ -8,7 +8,7 @@ use axum::body::{Body, Bytes};
 use axum::extract::{Request, State};
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::Response;
-use ringside::cluster::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
+use ringside::cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::rules::{Ask, Rules, Step};

@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, header};
-use ringside::cluster::origin::{Origin, OriginError};
-use ringside::cluster::paths;
+use ringside::cluster::access::origin::{Origin, OriginError};
+use ringside::cluster::endpoints::paths;
 
 /// The head of a request.
 pub(super) struct Ask<'a> {

@@ -4,9 +4,9 @@ use std::fmt;
 use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
-use ringside::cluster::origin::{Origin, OriginError};
-use ringside::cluster::paths;
-use ringside::cluster::ring_page::MAX_PAGE_BYTES;
+use ringside::cluster::access::origin::{Origin, OriginError};
+use ringside::cluster::endpoints::paths;
+use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ureq::{Agent, Error};
 
 /// The address of a Loki process: an origin, and a path prefix as with `kubectl proxy` or `server.http_path_prefix`.

@@ -1,8 +1,7 @@
 //! The files of the site, with the types, compression, caching and policy that docs/hosting.md asks of any server.
 
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use axum::Router;
 use axum::extract::Request;

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
-use ringside::lab::ending;
 use ringside::sim::experiment::catalog;
+use ringside::simulator::narration::ending;
 
-use super::frame::{Frame, Head};
 use super::html::{escaped, name_of, paragraph};
+use super::page_layout::{Frame, Head};
 use super::source::{Part, Source};
 use crate::pictures::{self, Moment};
 

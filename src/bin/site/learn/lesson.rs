@@ -8,11 +8,11 @@ use ringside::draw::scene::Scene as Shapes;
 use ringside::draw::svg::{self, Colours};
 use serde_json::Value;
 
-use super::frame::{Frame, Head};
 use super::html::{Explained, Words, escaped, name_of, render, title_of};
-use super::losses;
-use super::scene::{self, Prediction, Scene};
+use super::lesson_scene::{Prediction, Scene};
+use super::page_layout::{Frame, Head};
 use super::source::{Part, Source};
+use super::{lesson_scene, losses};
 use crate::pictures::{self, CARD};
 
 /// The most words of a lesson. People don't read longer texts beside a figure.
@@ -109,7 +109,7 @@ impl Lesson {
                             predictions += 1;
                             body += &Prediction::read(lines)?.html(&figure, predictions)?;
                         }
-                        Part::Block { kind: "log", lines } => body += &scene::lines_of_log(lines)?,
+                        Part::Block { kind: "log", lines } => body += &lesson_scene::lines_of_log(lines)?,
                         Part::Block { kind: "losses", .. } => body += &losses::html(),
                         Part::Block { kind: "stream", lines } => {
                             body += &stream(lines.first().map_or("", |line| line))

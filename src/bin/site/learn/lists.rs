@@ -4,15 +4,14 @@
 use std::fmt::Write as _;
 
 use ringside::base::text::sentences;
-use ringside::diagnose::log::catalogue::{Catalogue, Entry, Rating};
+use ringside::doctor::logs::catalogue::{Catalogue, Entry, Rating};
 use serde_json::json;
 
-use super::frame::{Frame, Head};
 use super::gallery::{self, Gallery};
 use super::html::{Words, escaped, name_of, title_of};
 use super::lesson::Lesson;
-use crate::pictures;
-use crate::questions;
+use super::page_layout::{Frame, Head};
+use crate::{pictures, questions};
 
 /// The page at `learn/`.
 pub(super) fn index(frame: &Frame, lessons: &[Lesson]) -> String {

@@ -1,22 +1,22 @@
 //! Writes the lessons: Markdown from `content/` becomes pages that also work without JavaScript and in print. Every
 //! number that a text gives about a cluster comes from running it.
 
-pub(crate) mod frame;
 mod gallery;
 mod html;
 mod lesson;
+mod lesson_scene;
 mod lists;
 mod losses;
-mod scene;
+pub(crate) mod page_layout;
 mod source;
 
 use std::path::{Path, PathBuf};
 use std::thread;
 
-use frame::Frame;
 use gallery::Gallery;
 use html::Words;
 use lesson::Lesson;
+use page_layout::Frame;
 use source::Source;
 
 use crate::pack::{self, PackError};

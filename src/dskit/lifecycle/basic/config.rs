@@ -1,7 +1,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::super::{LifecyclerKind, RingKind, Starter};
+use crate::dskit::lifecycle::{LifecyclerKind, RingKind, Starter};
 
 /// The settings of a [`super::BasicLifecycler`] (`ring.BasicLifecyclerConfig`) and of the delegates that Loki adds.
 /// All of them leave when stopping; the distributor's also counts healthy instances.

@@ -4,16 +4,15 @@ mod start_up;
 
 use std::borrow::Cow;
 
-use crate::base::logfmt::{Level, LogLine};
-use crate::dskit::kv::{Answer, View};
-use crate::dskit::ring::{InstanceDesc, InstanceState, Tokens};
+pub use config::BasicLifecyclerConfig;
+use start_up::StartUp;
 
 use super::alarm::Alarm;
 use super::select::select;
 use super::{Cas, Context, Effect, Identity, Past, RingKind, Starter, Timer};
-use start_up::StartUp;
-
-pub use config::BasicLifecyclerConfig;
+use crate::base::logfmt::{Level, LogLine};
+use crate::dskit::kv::{Answer, View};
+use crate::dskit::ring::{InstanceDesc, InstanceState, Tokens};
 
 /// The two state changes it makes.
 const TO_ACTIVE: Cas = Cas::ChangeState(InstanceState::Active);

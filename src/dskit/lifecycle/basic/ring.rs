@@ -1,13 +1,12 @@
 //! The changes that a basic lifecycler and its delegates make to the ring: the callbacks of its compare-and-swaps.
 
+use super::BasicLifecycler;
 use crate::base::go::duration;
 use crate::base::time::WallTime;
 use crate::dskit::kv::{Answer, Edit, View};
+use crate::dskit::lifecycle::token_draw::top_up;
+use crate::dskit::lifecycle::{Context, Effect, RingKind, Starter};
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
-
-use super::super::token_draw::top_up;
-use super::super::{Context, Effect, RingKind, Starter};
-use super::BasicLifecycler;
 
 impl BasicLifecycler {
     /// `registerInstance`: writes its entry, whether or not there already is one.

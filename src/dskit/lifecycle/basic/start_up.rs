@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
+use super::{BasicLifecycler, Phase};
 use crate::base::logfmt::Level;
 use crate::base::prng::Ratio;
 use crate::dskit::backoff::Backoff;
+use crate::dskit::lifecycle::alarm::Alarm;
+use crate::dskit::lifecycle::{Context, Effect, Starter, Timer};
 use crate::dskit::ring::InstanceState;
-
-use super::super::alarm::Alarm;
-use super::super::{Context, Effect, Starter, Timer};
-use super::{BasicLifecycler, Phase};
 
 /// Probability that a ring client already sees its own process's write when it is checked. Estimated from real logs.
 const HEARS_AT_ONCE: Ratio = Ratio::from_millionths(250_000);

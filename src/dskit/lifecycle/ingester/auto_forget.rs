@@ -3,15 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::IngesterLifecyclerConfig;
 use crate::base::go::duration;
 use crate::base::logfmt::Level;
 use crate::base::time::Instant;
 use crate::dskit::kv::{Answer, Edit, View};
+use crate::dskit::lifecycle::alarm::Alarm;
+use crate::dskit::lifecycle::{Cas, Context, Effect, Identity, Timer};
 use crate::dskit::ring::HeartbeatHealth;
-
-use super::super::alarm::Alarm;
-use super::super::{Cas, Context, Effect, Identity, Timer};
-use super::IngesterLifecyclerConfig;
 
 /// Runs in its own loop next to the lifecycler's, and checks the ring every heartbeat period.
 #[derive(Debug, Clone)]

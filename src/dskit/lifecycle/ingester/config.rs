@@ -1,9 +1,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::dskit::lifecycle::RingKind;
 use crate::dskit::settings::{is_on, span};
-
-use super::super::RingKind;
 
 /// The settings of an [`super::IngesterLifecycler`] (`ring.LifecyclerConfig`, and what Loki's ingester adds).
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,17 +6,16 @@ mod steps;
 
 use std::time::Duration;
 
+use auto_forget::AutoForget;
+pub use config::IngesterLifecyclerConfig;
+use readiness::Readiness;
+
+use super::alarm::Alarm;
+use super::{Cas, Context, Effect, Identity, Past, RingKind, Timer};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::time::Instant;
 use crate::dskit::kv::{Answer, View};
 use crate::dskit::ring::{InstanceState, Tokens};
-
-use super::alarm::Alarm;
-use super::{Cas, Context, Effect, Identity, Past, RingKind, Timer};
-use auto_forget::AutoForget;
-use readiness::Readiness;
-
-pub use config::IngesterLifecyclerConfig;
 
 /// The lifecycler of ingesters and similar components (`ring.Lifecycler`): PENDING without tokens, then ACTIVE (or
 /// JOINING while it checks its tokens), heartbeats, and LEAVING when it stops.

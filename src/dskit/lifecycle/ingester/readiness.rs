@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
+use super::IngesterLifecycler;
 use crate::base::logfmt::Level;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::View;
+use crate::dskit::lifecycle::{Context, Effect};
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, NotReady};
-
-use super::super::{Context, Effect};
-use super::IngesterLifecycler;
 
 /// Result of the checks so far. Once ready, it stays ready.
 #[derive(Debug, Clone, Copy, Default)]

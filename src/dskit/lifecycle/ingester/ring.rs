@@ -1,13 +1,12 @@
 //! The changes that an ingester's lifecycler makes to the ring: the callbacks of its compare-and-swaps.
 
+use super::{IngesterLifecycler, RingCounts};
 use crate::base::logfmt::Level;
 use crate::base::time::WallTime;
 use crate::dskit::kv::{Answer, Census, Edit, View};
+use crate::dskit::lifecycle::token_draw::top_up;
+use crate::dskit::lifecycle::{Context, Effect};
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
-
-use super::super::token_draw::top_up;
-use super::super::{Context, Effect};
-use super::{IngesterLifecycler, RingCounts};
 
 impl IngesterLifecycler {
     /// `initRing`: takes over the existing entry, or creates one.

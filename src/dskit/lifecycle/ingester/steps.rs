@@ -1,13 +1,12 @@
 //! The loops of an ingester's lifecycler, from its first entry to its last.
 
+use super::{IngesterLifecycler, Phase};
 use crate::base::go::duration;
 use crate::base::logfmt::Level;
+use crate::dskit::lifecycle::alarm::Alarm;
+use crate::dskit::lifecycle::select::select;
+use crate::dskit::lifecycle::{Cas, Context, Effect, Timer};
 use crate::dskit::ring::InstanceState;
-
-use super::super::alarm::Alarm;
-use super::super::select::select;
-use super::super::{Cas, Context, Effect, Timer};
-use super::{IngesterLifecycler, Phase};
 
 /// What the loops `select` from.
 #[derive(Debug, Clone, Copy)]

@@ -1,8 +1,8 @@
 use std::time::Duration;
 
-use super::super::RingKind;
 use super::driver::{START, World, entry};
 use crate::base::prng::Prng;
+use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::InstanceDesc;
 use crate::dskit::ring::InstanceState::{Active, Joining, Leaving, Left, Pending};
 

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::super::{
-    BasicLifecycler, BasicLifecyclerConfig, Cas, Context, Effect, Identity, IngesterLifecycler,
-    IngesterLifecyclerConfig, Lifecycler, RingKind, Timer,
-};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::{Answer, View};
+use crate::dskit::lifecycle::{
+    BasicLifecycler, BasicLifecyclerConfig, Cas, Context, Effect, Identity, IngesterLifecycler,
+    IngesterLifecyclerConfig, Lifecycler, RingKind, Timer,
+};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Tokens};
 
 const CAS_TRIES: u32 = 10;

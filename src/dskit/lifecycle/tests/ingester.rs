@@ -1,7 +1,7 @@
 use std::time::Duration;
 
-use super::super::RingCounts;
 use super::driver::{START, World, entry};
+use crate::dskit::lifecycle::RingCounts;
 use crate::dskit::ring::InstanceDesc;
 use crate::dskit::ring::InstanceState::{Active, Joining, Left, Pending};
 

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use super::super::{IngesterLifecycler, IngesterLifecyclerConfig, Lifecycler, RingKind};
 use super::driver::{World, entry, identity};
+use crate::dskit::lifecycle::{IngesterLifecycler, IngesterLifecyclerConfig, Lifecycler, RingKind};
 use crate::dskit::ring::InstanceState::Active;
 
 #[test]

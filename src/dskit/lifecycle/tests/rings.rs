@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use super::super::{IngesterLifecyclerConfig, RingKind};
+use crate::dskit::lifecycle::{IngesterLifecyclerConfig, RingKind};
 
 #[test]
 fn every_ring_has_a_name_a_key_and_a_page_of_its_own() {

@@ -158,7 +158,7 @@ fn the_tokens_file_goes_only_when_that_was_asked_for() {
         world.run_to(12_000);
         let tokens = Some(world.entry("a").unwrap().tokens.clone());
         assert_eq!(world.nodes[a].file, tokens);
-        if let super::super::Lifecycler::Ingester(lifecycler) = &mut world.nodes[a].lifecycler {
+        if let crate::dskit::lifecycle::Lifecycler::Ingester(lifecycler) = &mut world.nodes[a].lifecycler {
             lifecycler.set_clear_tokens_on_shutdown(clears);
         }
         world.stop(a);

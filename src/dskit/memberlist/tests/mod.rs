@@ -1,4 +1,4 @@
-mod bench;
+mod harness;
 mod probes;
 mod rules;
 mod spread;

@@ -1,6 +1,6 @@
 //! When each node is probed, and the consequences.
 
-use super::bench::*;
+use super::harness::*;
 use super::world::{Event, World};
 use crate::dskit::memberlist::*;
 

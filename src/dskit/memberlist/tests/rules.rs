@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::bench::*;
+use super::harness::*;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::*;

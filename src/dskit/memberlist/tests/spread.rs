@@ -1,6 +1,6 @@
 //! How messages spread.
 
-use super::bench::*;
+use super::harness::*;
 use super::world::{Event, World};
 use crate::dskit::memberlist::*;
 

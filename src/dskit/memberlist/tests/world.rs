@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::bench::{Chat, address, secs};
+use super::harness::{Chat, address, secs};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::*;

@@ -3,14 +3,13 @@ use std::collections::{BinaryHeap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::{SETTLE, START_GAP};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::{
     Address, Config, Delegate, Memberlist, Name, NodeState, Note, Output, Packet, Sent, State, Timer,
     TransmitLimitedQueue,
 };
-
-use super::{SETTLE, START_GAP};
 
 /// The bytes of a heartbeat of an ingester with 128 tokens.
 const MESSAGE_BYTES: usize = 739;

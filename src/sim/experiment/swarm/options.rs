@@ -1,8 +1,7 @@
 //! Random options: small clusters of every kind. Every option sometimes differs from its default.
 
-use crate::sim::{Group, MemberlistOptions, Options, PodManagement, Span, StoreKind, Target};
-
 use super::Draw;
+use crate::sim::{Group, MemberlistOptions, Options, PodManagement, Span, StoreKind, Target};
 
 impl Draw {
     pub(super) fn options(&mut self) -> Options {

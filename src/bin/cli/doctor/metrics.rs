@@ -1,0 +1,136 @@
+//! Reports on rings from a page of metrics alone.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use ringside::base::text::plain_plural;
+use ringside::cluster::endpoints::metrics::MetricsPage;
+use ringside::dskit::ring::{push_quorum, query_quorum};
+
+use crate::Outcome;
+use crate::terminal::table;
+
+/// The states of a ring's members, in the order of a life.
+const STATES: [&str; 5] = ["PENDING", "JOINING", "ACTIVE", "LEAVING", "Unhealthy"];
+
+/// Loki's default.
+const FACTOR: usize = 3;
+
+/// The rings as one process counts them; nothing if the page has no rings.
+pub(crate) fn report(page: &MetricsPage) -> Option<(String, Outcome)> {
+    let mut rings: BTreeMap<&str, [u64; STATES.len()]> = BTreeMap::new();
+    for ((ring, state), count) in &page.ring_members {
+        if let Some(place) = STATES.iter().position(|known| known.eq_ignore_ascii_case(state)) {
+            rings.entry(ring).or_default()[place] = *count;
+        }
+    }
+    let (headline, outcome) = headline(&rings, page.replication_factor)?;
+    let mut text = format!("{headline}\n\n");
+    let mut rows = vec![["RING", STATES[0], STATES[1], STATES[2], STATES[3], STATES[4]].map(str::to_owned)];
+    rows.extend(rings.iter().map(|(ring, counts)| {
+        let [pending, joining, active, leaving, unhealthy] = counts.map(|count| count.to_string());
+        [(*ring).to_owned(), pending, joining, active, leaving, unhealthy]
+    }));
+    text.push_str(&table(&rows));
+    let _ = writeln!(
+        text,
+        "\nMetrics only count; /ring names the instances:\n  curl -s -H 'Accept: application/json' http://LOKI:3100/ring"
+    );
+    Some((text, outcome))
+}
+
+fn headline(rings: &BTreeMap<&str, [u64; STATES.len()]>, factor: Option<u64>) -> Option<(String, Outcome)> {
+    let first = rings.iter().next()?;
+    let (name, counts) = rings.get_key_value("ingester").unwrap_or(first);
+    let [pending, joining, active, leaving, unhealthy] = counts.map(|count| count as usize);
+    let readable = pending + active + leaving;
+    let all = readable + joining + unhealthy;
+    let members = plain_plural(all, "instance");
+    if all == 0 {
+        return Some((format!("The {name} ring is empty for this process."), Outcome::Unhealthy));
+    }
+    let known = factor.map(|factor| factor as usize);
+    let factor = known.unwrap_or(FACTOR).max(1);
+    let needed = push_quorum(factor);
+    let is_too_small = *name == "ingester" && known.is_some() && all < needed;
+    if active == all && !is_too_small {
+        let others = rings.iter().find(|(_, counts)| counts[4] > 0);
+        return Some(match others {
+            Some((ring, counts)) => (
+                format!("{} of the {ring} ring are unhealthy; the {name} ring is complete.", counts[4]),
+                Outcome::Unhealthy,
+            ),
+            None => (
+                format!("The {name} ring has {members}, all ACTIVE as this process counts them."),
+                Outcome::Healthy,
+            ),
+        });
+    }
+    // How many copies of a stream still take pushes, for the stream with the fewest. A PENDING instance has no
+    // tokens, so no copies.
+    let copies = factor.min(all - pending).saturating_sub(joining + leaving + unhealthy);
+    let (pushes, fail, unless) = match () {
+        () if active < needed => ("every push", "fails", ""),
+        () => ("pushes of some streams", "fail", ", unless zone awareness is on"),
+    };
+    let what = match () {
+        () if *name != "ingester" => String::new(),
+        () if copies >= needed => {
+            " Pushes and queries still work, but one more loss may break them.".to_owned()
+        }
+        () if readable < query_quorum(all, factor) => {
+            format!(" With replication factor {factor}, every query fails, and {pushes} {fail}{unless}.")
+        }
+        () => format!(" With replication factor {factor}, {pushes} {fail}{unless}."),
+    };
+    let line = format!(
+        "The {name} ring has {members}: {active} ACTIVE, {leaving} LEAVING, {unhealthy} unhealthy.{what}"
+    );
+    Some((line, Outcome::Unhealthy))
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside::cluster::endpoints::metrics::parse;
+
+    use super::*;
+
+    fn told_of(factor: u64, active: u64, (state, others): (&str, u64)) -> String {
+        let page = format!(
+            "loki_ring_members{{name=\"ingester\",state=\"ACTIVE\"}} {active}\n\
+             loki_ring_members{{name=\"ingester\",state=\"{state}\"}} {others}\n\
+             loki_distributor_replication_factor {factor}\n"
+        );
+        report(&parse(&page).unwrap()).unwrap().0
+    }
+
+    fn told(active: u64, unhealthy: u64) -> String {
+        told_of(3, active, ("Unhealthy", unhealthy))
+    }
+
+    #[test]
+    fn counts_say_what_still_works() {
+        assert!(told(3, 0).starts_with("The ingester ring has 3 instances, all ACTIVE"));
+        assert!(told(2, 1).contains("Pushes and queries still work"));
+        assert!(told(1, 2).contains("every query fails"));
+        assert!(told(0, 0).contains("is empty"));
+    }
+
+    #[test]
+    fn what_fails_depends_on_the_states_and_the_size_of_the_ring() {
+        for (factor, active, others, says) in [
+            (2, 1, ("Unhealthy", 0), "factor 2, every push fails."),
+            (2, 3, ("Unhealthy", 1), "factor 2, pushes of some streams fail, unless"),
+            (3, 1, ("Unhealthy", 0), "every query fails, and every push fails."),
+            (3, 1, ("Unhealthy", 1), "every query fails, and every push fails."),
+            (3, 1, ("LEAVING", 2), "factor 3, every push fails."),
+            (3, 3, ("LEAVING", 2), "factor 3, pushes of some streams fail, unless"),
+            (3, 3, ("JOINING", 2), "every query fails, and pushes of some streams fail, unless"),
+            (3, 3, ("PENDING", 2), "Pushes and queries still work"),
+            (4, 3, ("Unhealthy", 2), "factor 4, pushes of some streams fail, unless"),
+        ] {
+            let said = told_of(factor, active, others);
+            assert!(said.contains(says), "{factor}, {active}, {others:?}: {said}");
+        }
+    }
+}

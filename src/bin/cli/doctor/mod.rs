@@ -1,0 +1,8 @@
+//! Commands that diagnose a real cluster.
+
+pub(crate) mod check;
+pub(crate) mod config;
+pub(crate) mod decode;
+mod metrics;
+pub(crate) mod owner;
+pub(crate) mod ring;

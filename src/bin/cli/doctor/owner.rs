@@ -1,0 +1,204 @@
+use std::fmt::Write as _;
+use std::path::PathBuf;
+
+use clap::{Args, ValueEnum};
+use ringside::cluster::endpoints::response::Saved;
+use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside::cluster::endpoints::{partition_ring, response, ring};
+use ringside::dskit::ring::{Operation, Partition, PartitionRing, Ring, Skip};
+use ringside::loki::partitions::{PartitionTrace, Reader, trace_partition};
+use ringside::loki::trace::{KeyTrace, trace_key};
+use ringside::loki::{Labels, token_for, with_service_name};
+use serde::Serialize;
+use serde_json::json;
+
+use super::ring::partitions::reader;
+use crate::Outcome;
+use crate::input::{self, InputError, RingInput};
+
+/// Find the owners of a stream: its replicas, or, with the page /partition-ring, its partition and the ingesters that
+/// read it.
+#[derive(Args)]
+pub(crate) struct Owner {
+    #[command(flatten)]
+    input: RingInput,
+    /// The tenant (X-Scope-OrgID); Loki uses "fake" without authentication
+    #[arg(long, value_name = "T")]
+    tenant: String,
+    /// The stream's labels, such as '{namespace="prod", app="api"}'
+    #[arg(long, value_name = "LABELS")]
+    labels: String,
+    /// The operation that the look-up is for; Loki's distributor uses write-no-extend
+    #[arg(long, value_enum, default_value = "write-no-extend")]
+    op: OperationName,
+    /// Add the service_name label first, as Loki does with streams pushed over HTTP
+    #[arg(long)]
+    discover_service_name: bool,
+    /// The page /ring, which shows whether the owners of partitions are healthy; only with a page of partitions
+    #[arg(long, value_name = "RING.json")]
+    ring: Option<PathBuf>,
+    /// How many partitions the tenant has (limits_config.ingestion_partitions_tenant_shard_size), 0 for all; only
+    /// with a page of partitions
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    shard_size: usize,
+    /// Print one JSON object
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum OperationName {
+    Write,
+    WriteNoExtend,
+    Read,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Answer<'a> {
+    Replicas { key: u32, labels: &'a str, instances: Vec<&'a str>, max_errors: usize },
+    Error { key: u32, error: String },
+}
+
+impl Owner {
+    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
+        let mut labels = Labels::parse(&self.labels)?;
+        if self.discover_service_name {
+            labels = with_service_name(&labels);
+        }
+        let pages = self.input.text()?;
+        if let Some(partitions) = partitions(&pages) {
+            let partitions = partitions.map_err(|error| InputError::unusable(self.input.name(), error))?;
+            return self.trace_partition(partitions, &pages, &labels);
+        }
+        let (ring, now) = self.input.parse(&pages)?;
+        let operation = match self.op {
+            OperationName::Write => Operation::WRITE,
+            OperationName::WriteNoExtend => Operation::WRITE_NO_EXTEND,
+            OperationName::Read => Operation::READ,
+        };
+        let canonical = labels.to_string();
+        let key = token_for(&self.tenant, &canonical);
+        let trace = trace_key(&ring, key, operation, now);
+        let outcome = if trace.outcome.is_ok() { Outcome::Healthy } else { Outcome::Unhealthy };
+        let text = match self.json {
+            true => json(&ring, key, &canonical, &trace),
+            false => text(&ring, key, &canonical, &trace),
+        };
+        Ok((text, outcome))
+    }
+
+    fn trace_partition(
+        &self,
+        partitions: Vec<Partition>,
+        pages: &str,
+        labels: &Labels,
+    ) -> Result<(String, Outcome), InputError> {
+        let ingesters = match &self.ring {
+            Some(path) => Some(self.input.parse_from(path, &input::read(path, MAX_PAGE_BYTES)?)?),
+            // The ring may be in the same file.
+            None => response::each(pages).find_map(|page| self.input.parse(page).ok()),
+        };
+        let ingesters = ingesters.as_ref().map(|(ring, now)| (ring, *now));
+        let partitions = PartitionRing::new(partitions);
+        let trace = trace_partition(&partitions, ingesters, &self.tenant, labels, self.shard_size);
+        let is_read = trace.partition.is_ok() && trace.readers.iter().any(Reader::may_answer);
+        let text = match self.json {
+            true => partition_json(&trace),
+            false => partition_text(&trace),
+        };
+        Ok((text, if is_read { Outcome::Healthy } else { Outcome::Unhealthy }))
+    }
+}
+
+/// The partitions in a text, if it has any.
+fn partitions(text: &str) -> Option<Result<Vec<Partition>, ring::PageError>> {
+    response::each(text).find_map(|page| partition_ring::read(Saved::read(page).body))
+}
+
+fn partition_json(trace: &PartitionTrace) -> String {
+    let answer = match trace.partition {
+        Ok(partition) => json!({
+            "key": trace.key,
+            "labels": trace.canonical,
+            "partition": partition,
+            "readers": Vec::from_iter(trace.readers.iter().map(reader)),
+        }),
+        Err(error) => json!({ "key": trace.key, "error": error.to_string() }),
+    };
+    format!("{answer}\n")
+}
+
+fn partition_text(trace: &PartitionTrace) -> String {
+    let PartitionTrace { canonical, key, passed, partition, readers } = trace;
+    let mut text = format!("labels    {canonical}\nkey       {key} (0x{key:08x})\n");
+    for id in passed {
+        let _ = writeln!(text, "passed    partition {id}, which gets no logs");
+    }
+    let _ = match partition {
+        Ok(id) => writeln!(text, "written   to partition {id} in Kafka, and to no other"),
+        Err(error) => writeln!(text, "written   nowhere, as pushes fail: {error}"),
+    };
+    for reader in readers {
+        let _ = writeln!(text, "reader    {reader}");
+    }
+    let is_known = readers.iter().all(|reader| reader.health.is_some());
+    let answer = match readers.iter().any(Reader::may_answer) {
+        true if is_known => "queries find the stream: one healthy reader is enough",
+        true => "queries find the stream if one of them is healthy, which only the page /ring shows (--ring)",
+        false => "queries fail: a partition has no healthy reader",
+    };
+    if partition.is_ok() {
+        let _ = writeln!(text, "answer    {answer}");
+    }
+    text
+}
+
+fn json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
+    let answer = match &trace.outcome {
+        Ok(replicas) => Answer::Replicas {
+            key,
+            labels,
+            instances: replicas.instances.iter().map(|&instance| &**ring.id(instance)).collect(),
+            max_errors: replicas.max_errors,
+        },
+        Err(error) => Answer::Error { key, error: error.to_string() },
+    };
+    let mut text = serde_json::to_string(&answer).unwrap_or_default();
+    text.push('\n');
+    text
+}
+
+fn text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
+    let mut text = String::new();
+    let _ = writeln!(text, "labels    {labels}\nkey       {key} (0x{key:08x})");
+    let skipped = |reason| trace.walk.steps.iter().filter(|step| step.outcome == Err(reason)).count();
+    let _ = writeln!(
+        text,
+        "walk      {} tokens checked; skipped {} of an instance already chosen and {} of a zone that already has a \
+         replica",
+        trace.walk.steps.len(),
+        skipped(Skip::SameInstance),
+        skipped(Skip::ZoneHasReplica),
+    );
+    for (place, candidate) in trace.candidates.iter().enumerate() {
+        let instance = ring.instance(candidate.instance);
+        let zone = if instance.zone.is_empty() { String::new() } else { format!(" in {}", instance.zone) };
+        let health =
+            candidate.health.map_or_else(|reason| format!("left out: {reason}"), |()| "counts".to_owned());
+        let id = ring.id(candidate.instance);
+        let _ = writeln!(
+            text,
+            "replica {} {id}{zone} ({}, {}): {health}",
+            place + 1,
+            instance.addr,
+            instance.state
+        );
+    }
+    let _ = writeln!(text, "quorum    {}", trace.arithmetic);
+    let _ = match &trace.outcome {
+        Ok(replicas) => writeln!(text, "answer    succeeds; {} of them may fail", replicas.max_errors),
+        Err(error) => writeln!(text, "answer    fails: {error}"),
+    };
+    text
+}

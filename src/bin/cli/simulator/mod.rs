@@ -1,0 +1,6 @@
+//! Commands that run simulations.
+
+pub(crate) mod convergence;
+pub(crate) mod page;
+pub(crate) mod run;
+pub(crate) mod swarm;

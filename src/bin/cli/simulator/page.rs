@@ -1,0 +1,55 @@
+use std::time::Duration;
+
+use clap::Args;
+use ringside::base::go::duration;
+use ringside::base::time::Instant;
+use ringside::sim::{self, Simulation};
+
+use super::run::load;
+use crate::Outcome;
+use crate::input::InputError;
+
+/// Show a page of a simulated process at a given time, as JSON where Loki has it.
+#[derive(Args)]
+pub(crate) struct Page {
+    /// A scenario file, or the name of a built-in scenario (see `scenarios`)
+    scenario: String,
+    /// The path, such as /ring, /memberlist?viewKey=collectors/ring&format=json, /metrics, /services or /ready
+    path: String,
+    /// The pod to ask
+    #[arg(long)]
+    node: String,
+    /// When to ask, such as 30s; by default at the end of the scenario
+    #[arg(long, value_parser = duration::parse)]
+    at: Option<Duration>,
+    /// Print the status line and content type first
+    #[arg(long)]
+    headers: bool,
+}
+
+impl Page {
+    pub(crate) fn run(self) -> Result<(String, Outcome), InputError> {
+        let scenario = load(&self.scenario)?;
+        let mut simulation = Simulation::of(&scenario).map_err(InputError::scenario)?;
+        let pod = simulation.known_pod(&self.node).map_err(InputError::scenario)?;
+        let at = self.at.unwrap_or(scenario.until.0);
+        simulation.run_until(Instant::START + at);
+        let response = sim::page(&mut simulation, pod, &self.path);
+        if response.status == 0 {
+            let at = duration::format(at);
+            return Err(InputError::scenario(format!(
+                "{} does not respond at {at}: {}",
+                self.node, response.body
+            )));
+        }
+        let head = match self.headers {
+            true => {
+                let (status, reason) = (response.status, response.reason());
+                format!("HTTP/1.1 {status} {reason}\nContent-Type: {}\n\n", response.content_type)
+            }
+            false => String::new(),
+        };
+        let outcome = if response.status == 200 { Outcome::Healthy } else { Outcome::Unhealthy };
+        Ok((head + &response.body, outcome))
+    }
+}

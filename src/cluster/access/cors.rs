@@ -1,0 +1,342 @@
+//! Ready-made configurations that let a page from another origin read a cluster's ring pages.
+//!
+//! Loki sends no CORS headers, so the proxy in front of it has to. Each configuration allows one origin to read the
+//! ring pages and `/memberlist`; push and query stay closed. None allows credentials: browsers send no cookies, and a
+//! page with a password sends it in a header, which the browser first asks permission for with OPTIONS (`with_auth`).
+//! The allowed origin is fixed, so no response needs `Vary`. Origins come as [`Origin`], so they need no quoting.
+//!
+//! Configurations that open a new server only answer to [`HOSTS`]. Otherwise a hostile site could point its own name
+//! at the server, and its pages would count as same-origin. Paths are compared as the client sent them, because a
+//! proxy forwards them like that: a rule for the normalised path would let `/config%2f..%2fring` through.
+
+use std::collections::BTreeSet;
+
+use super::origin::Origin;
+use crate::cluster::endpoints::paths::{RingPath, rings_and_memberlist};
+
+/// The headers a page sends that need permission.
+pub const ALLOWED_HEADERS: &str = "Authorization, X-Scope-OrgID";
+
+/// How long a browser may cache the permission, in seconds.
+pub const MAX_AGE_SECONDS: u32 = 600;
+
+/// Where new servers listen.
+pub const LISTEN: &str = "127.0.0.1:3101";
+
+/// The host names that new servers answer to.
+pub const HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
+
+/// A ready-made configuration to paste, with notes on how to use it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Snippet {
+    pub name: &'static str,
+    /// The language of the text, for a code block.
+    pub language: &'static str,
+    /// The text, ending with a line feed.
+    pub text: String,
+    /// Where to put it and what it allows.
+    pub note: &'static str,
+}
+
+/// All configurations for a page at `origin` and a Loki at `upstream`. Those that change the least come first.
+/// `with_auth`: the page sends a password or a tenant.
+pub fn snippets(origin: &Origin, upstream: &Origin, with_auth: bool) -> [Snippet; 7] {
+    [
+        tunnel(origin),
+        helm(origin, with_auth),
+        nginx(origin, upstream, with_auth),
+        caddy(origin, upstream, with_auth),
+        traefik(origin, upstream, with_auth),
+        envoy(origin, upstream, with_auth),
+        same_origin(),
+    ]
+}
+
+/// Access to the ring pages of one pod, through `kubectl proxy` and the relay.
+///
+/// Not through `kubectl port-forward`, as that opens the whole pod to requests from any website.
+pub fn tunnel(origin: &Origin) -> Snippet {
+    Snippet {
+        name: "kubectl proxy and the relay",
+        language: "sh",
+        text: format!(
+            "pod=/api/v1/namespaces/loki/pods/loki-write-0:3100/proxy\n\
+             kubectl proxy --port 3100 --reject-methods POST,PUT,PATCH,DELETE \\\n  \
+             --accept-paths \"^$pod/[a-z/-]*(ring|memberlist|metrics|ready)$\" &\n\
+             cargo cli relay --to http://127.0.0.1:3100$pod --allow-origin {origin}\n"
+        ),
+        note: "Changes nothing in the cluster, and allows only GET requests to the ring pages, /memberlist, \
+               /metrics and /ready. You need permission to get pods/proxy. Use your own namespace and pod. For \
+               several pods, run both commands for each, on different ports.",
+    }
+}
+
+/// Values for the gateway of Loki's Helm chart.
+pub fn helm(origin: &Origin, with_auth: bool) -> Snippet {
+    let mut text = "gateway:\n  nginxConfig:\n    httpSnippet: |\n".to_owned();
+    text.push_str(&indented(&nginx_maps(origin, with_auth), 6));
+    text.push_str("    serverSnippet: |\n");
+    text.push_str(&indented(&nginx_headers(with_auth), 6));
+    Snippet {
+        name: "Helm values for the chart's gateway",
+        language: "yaml",
+        text,
+        note: "Adds headers to what the gateway already serves; it does not expose any new path. If your values or \
+               your chart version already have an httpSnippet or serverSnippet, keep those lines and add these. \
+               The gateway still answers for any host name, so put an Ingress with a fixed host in front or set a \
+               password. It sends /ring to one pod; to compare pods, read them one by one.",
+    }
+}
+
+/// A new server in nginx.
+pub fn nginx(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
+    let mut text = nginx_maps(origin, with_auth);
+    text.push_str(&format!("server {{\n    listen {LISTEN} default_server;\n    return 421;\n}}\n"));
+    text.push_str(&format!("server {{\n    listen {LISTEN};\n    server_name {};\n", HOSTS.join(" ")));
+    text.push_str(&indented(&nginx_headers(with_auth), 4));
+    text.push_str("    if ($ringside_origin = \"\") {\n        return 404;\n    }\n");
+    text.push_str("    location / {\n        limit_except GET {\n            deny all;\n        }\n");
+    text.push_str(&format!("        proxy_pass {upstream};\n        proxy_pass_request_body off;\n"));
+    text.push_str("        proxy_set_header Content-Length \"\";\n    }\n}\n");
+    Snippet {
+        name: "nginx",
+        language: "nginx",
+        text,
+        note: "A file for conf.d. It forwards only GET requests to the ring pages, and only for this machine. To \
+               let others in, change listen and server_name and add a certificate. If you already run nginx in \
+               front of Loki, copy the maps, and into your server block the lines from add_header to the first \
+               closing brace (without a password only the add_header line). A location with its own add_header \
+               needs them again.",
+    }
+}
+
+/// A new site in Caddy.
+pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
+    let port = LISTEN.rsplit(':').next().unwrap_or_default();
+    let mut text = format!(
+        "http://:{port} {{\n\tbind 127.0.0.1\n\t@ring {{\n\t\thost {}\n\t\tmethod GET OPTIONS\n\t\t\
+         vars_regexp {{http.request.uri}} {}\n\t}}\n",
+        HOSTS.join(" "),
+        target()
+    );
+    text.push_str(&format!("\thandle @ring {{\n\t\theader Access-Control-Allow-Origin {origin}\n"));
+    text.push_str("\t\t@preflight method OPTIONS\n\t\thandle @preflight {\n");
+    if with_auth {
+        text.push_str(&format!("\t\t\theader Access-Control-Allow-Headers \"{ALLOWED_HEADERS}\"\n"));
+        text.push_str(&format!("\t\t\theader Access-Control-Max-Age {MAX_AGE_SECONDS}\n"));
+    }
+    text.push_str("\t\t\trespond 204\n\t\t}\n\t\thandle {\n");
+    text.push_str("\t\t\trequest_body {\n\t\t\t\tmax_size 1\n\t\t\t}\n");
+    text.push_str(&format!(
+        "\t\t\treverse_proxy {upstream}\n\t\t}}\n\t}}\n\thandle {{\n\t\trespond 404\n\t}}\n}}\n"
+    ));
+    Snippet {
+        name: "Caddy",
+        language: "caddyfile",
+        text,
+        note: "A site for the Caddyfile. It forwards only GET requests to the ring pages, and only for this \
+               machine. To let others in, change bind and host. In an existing site, copy @ring and its handle, \
+               and put authentication next to reverse_proxy.",
+    }
+}
+
+/// A new router in Traefik's dynamic configuration, version 2 or 3.
+pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
+    let hosts = HOSTS.map(|host| format!("Host(`{host}`)")).join(" || ");
+    let paths = Vec::from_iter(rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)));
+    let paths = paths.join(" ||\n        ");
+    let headers = match with_auth {
+        true => format!(
+            "        accessControlAllowHeaders: [{ALLOWED_HEADERS}]\n        accessControlMaxAge: {MAX_AGE_SECONDS}\n"
+        ),
+        false => String::new(),
+    };
+    let text = format!(
+        "http:\n  routers:\n    ringside:\n      rule: >-\n        ({hosts}) &&\n        (Method(`GET`) || \
+         Method(`OPTIONS`)) && !Query(`deleteMessages`, `true`) && (\n        \
+         {paths})\n      middlewares: [ringside]\n      service: ringside\n  middlewares:\n    ringside:\n      \
+         headers:\n        accessControlAllowOriginList: [\"{origin}\"]\n        accessControlAllowMethods: [GET]\n\
+         {headers}        addVaryHeader: true\n  services:\n    ringside:\n      loadBalancer:\n        servers:\n          \
+         - url: \"{upstream}\"\n"
+    );
+    Snippet {
+        name: "Traefik",
+        language: "yaml",
+        text,
+        note: "For the file provider. Set your host in the rule, and your entry point and TLS in the router. List \
+               any authentication middleware after ringside, which answers the browser's OPTIONS request itself.",
+    }
+}
+
+/// A new virtual host in Envoy, with the CORS filter.
+pub fn envoy(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
+    let mut text = format!(
+        r#"http_filters:
+  - name: envoy.filters.http.cors
+    typed_config:
+      "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.Cors
+  - name: envoy.filters.http.router
+    typed_config:
+      "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
+route_config:
+  ignore_port_in_host_matching: true
+  virtual_hosts:
+    - name: ringside # the cluster loki is {upstream}
+      domains: [{}]
+      typed_per_filter_config:
+        envoy.filters.http.cors:
+          "@type": type.googleapis.com/envoy.extensions.filters.http.cors.v3.CorsPolicy
+          allow_origin_string_match:
+            - exact: {origin}
+          allow_methods: GET
+"#,
+        HOSTS.join(", ")
+    );
+    if with_auth {
+        text.push_str(&format!(
+            "          allow_headers: {ALLOWED_HEADERS}\n          max_age: \"{MAX_AGE_SECONDS}\"\n"
+        ));
+    }
+    text.push_str("      routes:\n");
+    // Envoy does not accept an expression as long as `target()`, so each path has its own route.
+    for (status, header, may_be) in
+        [(405, ":method", "GET|OPTIONS".to_owned()), (404, ":path", format!("[a-z/-]*{}", query()))]
+    {
+        text.push_str(&format!(
+            r#"        - match:
+            prefix: /
+            headers:
+              - name: "{header}"
+                invert_match: true
+                string_match: {{ safe_regex: {{ regex: '{may_be}' }} }}
+          direct_response: {{ status: {status} }}
+"#
+        ));
+    }
+    for page in rings_and_memberlist() {
+        text.push_str(&format!(
+            "        - {{ match: {{ path: {} }}, route: {{ cluster: loki }} }}\n",
+            page.path
+        ));
+    }
+    Snippet {
+        name: "Envoy",
+        language: "yaml",
+        text,
+        note: "Goes into the HTTP connection manager. Put the filter before the router and before any \
+               authentication. Set your host under domains.",
+    }
+}
+
+/// The page hosted on the gateway itself: same origin, so no headers are needed.
+pub fn same_origin() -> Snippet {
+    Snippet {
+        name: "Host this page on the gateway",
+        language: "nginx",
+        text: "location /ringside/ {\n    alias /usr/share/ringside/;\n    index index.html;\n    types {\n        \
+               text/html html;\n        text/css css;\n        text/javascript js;\n        application/json json;\n        \
+               application/wasm wasm;\n        image/svg+xml svg;\n    }\n    add_header X-Content-Type-Options nosniff \
+               always;\n}\n"
+            .to_owned(),
+        note: "Goes into the server block that serves /ring. Copy dist/ to the alias folder (with Helm, mount it \
+               with gateway.extraVolumes and put the location into serverSnippet), then enter /ring as the address \
+               in the page.",
+    }
+}
+
+/// Which paths allow the origin, and which preflight requests are answered.
+fn nginx_maps(origin: &Origin, with_auth: bool) -> String {
+    let mut text = format!(
+        "map $request_uri $ringside_origin {{\n    default \"\";\n    \"~{}\" {origin};\n}}\n",
+        target()
+    );
+    if with_auth {
+        text.push_str(&format!(
+            "map $request_method $ringside_preflight {{\n    default \"\";\n    OPTIONS $ringside_origin;\n}}\n\
+             map $ringside_preflight $ringside_headers {{\n    default \"{ALLOWED_HEADERS}\";\n    \"\" \"\";\n}}\n\
+             map $ringside_preflight $ringside_age {{\n    default {MAX_AGE_SECONDS};\n    \"\" \"\";\n}}\n"
+        ));
+    }
+    text
+}
+
+/// Uses the maps. nginx does not send headers with an empty value. Preflight requests come without a password, so
+/// they must be answered before authentication.
+fn nginx_headers(with_auth: bool) -> String {
+    let mut text = "add_header Access-Control-Allow-Origin $ringside_origin always;\n".to_owned();
+    if with_auth {
+        text.push_str(
+            "add_header Access-Control-Allow-Headers $ringside_headers always;\n\
+             add_header Access-Control-Max-Age $ringside_age always;\n\
+             if ($ringside_preflight) {\n    return 204;\n}\n",
+        );
+    }
+    text
+}
+
+/// A regular expression for the allowed request targets: each path in its exact spelling, then [`query`].
+fn target() -> String {
+    let paths = Vec::from_iter(rings_and_memberlist().map(|page| page.path)).join("|");
+    format!("^({paths}){}$", query())
+}
+
+/// A regular expression for an empty query, or one with harmless parameters (`deleteMessages` is not). Nothing in it
+/// needs escaping inside quotes.
+fn query() -> String {
+    let names = BTreeSet::from_iter(rings_and_memberlist().flat_map(RingPath::parameters).copied());
+    let names = Vec::from_iter(names).join("|");
+    format!(r"(\?(({names})=[A-Za-z0-9/%._-]*(&|$))*)?")
+}
+
+fn indented(text: &str, by: usize) -> String {
+    text.lines().map(|line| format!("{:by$}{line}\n", "")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn texts(with_auth: bool) -> [Snippet; 7] {
+        let origin = Origin::parse("https://docs.example").unwrap();
+        snippets(&origin, &Origin::parse("http://loki.example:3100").unwrap(), with_auth)
+    }
+
+    #[test]
+    fn each_names_the_origin_at_most_once_for_a_path_and_never_allows_all() {
+        for snippet in texts(true) {
+            assert!(
+                !snippet.text.contains("Origin *") && !snippet.text.contains("redentials"),
+                "{}",
+                snippet.text
+            );
+            let named = snippet.text.matches("https://docs.example").count();
+            assert!(named <= rings_and_memberlist().count(), "{}", snippet.text);
+            assert_eq!(named == 0, snippet.name.contains("page on the gateway"), "{}", snippet.text);
+        }
+    }
+
+    #[test]
+    fn all_but_the_tunnel_and_the_page_itself_list_exactly_the_ring_pages() {
+        for snippet in &texts(false)[1..6] {
+            for page in rings_and_memberlist() {
+                assert!(snippet.text.contains(page.path), "{}: {}", snippet.name, page.path);
+            }
+            for path in ["/loki/api", "/metrics", "/ready", "/config"] {
+                assert!(!snippet.text.contains(path), "{}: {path}", snippet.name);
+            }
+        }
+    }
+
+    #[test]
+    fn only_with_a_password_or_a_tenant_are_headers_allowed() {
+        for (plain, secret) in texts(false)[1..6].iter().zip(&texts(true)[1..6]) {
+            assert!(!plain.text.contains("Authorization"), "{}", plain.text);
+            assert!(secret.text.contains(ALLOWED_HEADERS), "{}", secret.text);
+        }
+    }
+
+    #[test]
+    fn nothing_in_the_helm_values_is_a_template() {
+        assert!(texts(true).iter().all(|snippet| !snippet.text.contains("{{")));
+    }
+}

@@ -1,0 +1,6 @@
+//! How a browser reaches a cluster: addresses, origins, CORS, and why a request failed.
+
+pub mod address;
+pub mod cors;
+pub mod failure;
+pub mod origin;

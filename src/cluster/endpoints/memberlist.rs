@@ -1,0 +1,180 @@
+//! The page `/memberlist`: which members a process knows, and which keys it has.
+//!
+//! Models dskit kv/memberlist/http_status_handler.go. The page does not show suspects: it lists alive and suspect
+//! members together, and `State` is always 0. Also reads the page as a browser shows it.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+
+use super::page_text;
+use crate::base::time::WallTime;
+
+/// What a process knows about its gossip cluster.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct MemberlistPage {
+    /// The process's clock when it answered.
+    pub now: Option<WallTime>,
+    /// Alive and suspect members including itself, by name.
+    pub members: Vec<Member>,
+    /// Its keys, and how many times each changed here.
+    pub keys: BTreeMap<String, u64>,
+    /// The encoded size of each key in bytes, from Loki 3.7 on.
+    pub sizes: BTreeMap<String, u64>,
+}
+
+/// A member as another one sees it.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub struct Member {
+    /// Its node name: by default the host name with a random suffix.
+    #[serde(rename = "Name")]
+    pub name: String,
+    #[serde(rename = "Addr", default)]
+    pub addr: String,
+    #[serde(rename = "Port", default)]
+    pub port: u16,
+}
+
+impl MemberlistPage {
+    /// The member that belongs to an instance: same name without the random suffix, or the IP address of `addr`.
+    pub fn member_of(&self, id: &str, addr: &str) -> Option<&Member> {
+        let ip = addr.rsplit_once(':').map_or(addr, |(ip, _)| ip).trim_matches(['[', ']']);
+        let is_named = |member: &&Member| {
+            let ending = member.name.strip_prefix(id);
+            ending.is_some_and(|ending| ending.is_empty() || is_random_ending(ending))
+        };
+        let named = self.members.iter().find(is_named);
+        named.or_else(|| self.members.iter().find(|member| !ip.is_empty() && member.addr == ip))
+    }
+}
+
+/// `-0259e398`: what `randomize_node_name` appends.
+fn is_random_ending(ending: &str) -> bool {
+    ending.strip_prefix('-').is_some_and(|hex| hex.len() == 8 && hex.bytes().all(|b| b.is_ascii_hexdigit()))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Page {
+    #[serde(default)]
+    now: Option<String>,
+    sorted_members: Option<Vec<Member>>,
+    #[serde(default)]
+    store: Option<BTreeMap<String, Key>>,
+    #[serde(default)]
+    store_sizes: Option<BTreeMap<String, u64>>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Key {
+    #[serde(default)]
+    version: u64,
+}
+
+/// Whether a process says that it has no memberlist: its rings are in its own memory, in Consul or in etcd.
+pub fn is_unused(text: &str) -> bool {
+    text.trim_start().starts_with("This instance doesn't use memberlist")
+}
+
+/// Reads a page. `None` if the text is something else.
+pub fn parse(text: &str) -> Option<MemberlistPage> {
+    let text = text.trim_start_matches('\u{feff}').trim();
+    if !text.starts_with('{') {
+        return as_shown(&page_text::shown(text));
+    }
+    let page: Page = serde_json::from_str(text).ok()?;
+    let mut members = page.sorted_members?;
+    members.sort_by(|a, b| a.name.cmp(&b.name));
+    let keys = page.store.unwrap_or_default();
+    Some(MemberlistPage {
+        now: page.now.and_then(|now| WallTime::parse_rfc3339(&now).ok()),
+        members,
+        keys: keys.into_iter().map(|(key, value)| (key, value.version)).collect(),
+        sizes: page.store_sizes.unwrap_or_default(),
+    })
+}
+
+/// The page as a browser shows it.
+fn as_shown(text: &str) -> Option<MemberlistPage> {
+    let (mut keys, _) = page_text::table(text, "Key")?;
+    let (members, _) = page_text::table(text, "Name")?;
+    // The last line has the sum of their sizes.
+    keys.retain(|row| row.get("Key").is_some_and(|key| *key != "Total:"));
+    let numbers = |column: &str| {
+        let number = |row: &page_text::Row<'_>| {
+            Some(((*row.get("Key")?).to_owned(), row.get(column)?.parse::<u64>().ok()?))
+        };
+        keys.iter().filter_map(number).collect()
+    };
+    let member = |row: &page_text::Row<'_>| {
+        let (addr, port) = row.get("Address")?.rsplit_once(':')?;
+        let addr = addr.trim_matches(['[', ']']).to_owned();
+        Some(Member { name: (*row.get("Name")?).to_owned(), addr, port: port.parse().ok()? })
+    };
+    let members = members.iter().filter_map(member).collect();
+    Some(MemberlistPage {
+        now: page_text::now(text),
+        members,
+        keys: numbers("Version"),
+        sizes: numbers("Size"),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PAGE: &str = r#"{"Now":"2026-11-22T10:11:36.605446287Z","Memberlist":{},"SortedMembers":[
+        {"Name":"loki-2-1748e1f3","Addr":"127.0.0.22","Port":7946,"Meta":null,"State":0},
+        {"Name":"loki-1-0259e398","Addr":"127.0.0.21","Port":7946,"Meta":null,"State":0}],
+        "Store":{"collectors/ring":{"Version":12,"CodecID":"ringDesc","Deleted":false}},
+        "StoreSizes":{"collectors/ring":2636},"TotalStoreSize":2636,"SentMessages":null,
+        "ZoneAwareRouting":{"Enabled":false,"Zone":"","Role":"member"}}"#;
+
+    #[test]
+    fn members_and_keys_are_read_and_members_sorted() {
+        let page = parse(PAGE).unwrap();
+        assert_eq!(
+            page.members.iter().map(|member| &*member.addr).collect::<Vec<_>>(),
+            ["127.0.0.21", "127.0.0.22"]
+        );
+        assert_eq!((page.keys["collectors/ring"], page.sizes["collectors/ring"]), (12, 2_636));
+        assert!(page.now.is_some());
+    }
+
+    #[test]
+    fn a_page_says_the_same_in_a_browser() {
+        let html = "<!DOCTYPE html><html><head><title>Memberlist Status</title></head><body><h1>Memberlist Status</h1>
+            <p>Current time: 2026-11-22 10:11:36.605446287 &#43;0000 UTC m=&#43;242.1</p><ul><li>Members: 2</li></ul>
+            <h2>KV Store</h2><table><thead><tr><th>Key</th><th>Codec</th><th>Version</th><th>Deleted</th><th>Update Time</th>
+            <th>Size</th><th>Actions</th></tr></thead><tbody><tr><td>collectors/ring</td><td>ringDesc</td><td>12</td><td>false</td>
+            <td>2026-11-22 10:11:36 &#43;0000 UTC</td><td>2636</td><td><a href=\"?viewKey=x\">json</a></td></tr></tbody>
+            <tfoot><tr><td colspan=\"5\"><strong>Total:</strong></td><td>2636</td><td></td></tr></tfoot></table>
+            <h2>Memberlist Cluster Members</h2><table><thead><tr><th>Name</th><th>Address</th><th>State</th></tr></thead><tbody>
+            <tr><td>loki-1-0259e398</td><td>127.0.0.21:7946</td><td>0</td></tr>
+            <tr><td>loki-2-1748e1f3</td><td>127.0.0.22:7946</td><td>0</td></tr></tbody></table></body></html>";
+        assert_eq!(parse(html), parse(PAGE));
+    }
+
+    #[test]
+    fn a_process_may_have_no_memberlist() {
+        assert!(is_unused("This instance doesn't use memberlist.\n") && !is_unused(PAGE));
+    }
+
+    #[test]
+    fn an_instance_is_found_by_its_name_or_else_its_address() {
+        let page = parse(PAGE).unwrap();
+        let name = |id, addr| page.member_of(id, addr).map(|member| &*member.name);
+        assert_eq!(name("loki-1", ""), Some("loki-1-0259e398"));
+        assert_eq!(name("ingester-9", "127.0.0.22:9095"), Some("loki-2-1748e1f3"));
+        assert_eq!(name("loki", "10.0.0.1:9095"), None, "loki-1-… is not loki's");
+    }
+
+    #[test]
+    fn a_ring_page_is_no_memberlist_page() {
+        for text in ["{\"shards\":[],\"now\":\"x\"}", "<html>", "", "[]", "{\"SortedMembers\":null}"] {
+            assert_eq!(parse(text), None, "{text}");
+        }
+    }
+}

@@ -1,0 +1,354 @@
+//! The page `/partition-ring`, which only exists with Kafka: which partitions there are, and which ingesters read them.
+//!
+//! Models dskit ring/partition_ring_http.go. Also reads the page as a browser shows it, and the value from
+//! `/memberlist?viewKey=collectors/ingester-partitions-key&format=json`.
+
+use std::collections::BTreeMap;
+
+use serde::de::{Deserializer, Error as _};
+use serde::ser::Serializer;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::page_text::{self, Row, spelled};
+use super::ring::{OrNull, PageError, Seconds, explain};
+use crate::base::json;
+use crate::base::text::cut;
+use crate::base::time::WallTime;
+pub use crate::dskit::ring::Partition;
+use crate::dskit::ring::{PartitionState, add_missing_tokens};
+
+/// Reads a page. `None` if the text is something else, or if something is wrong with it.
+pub fn parse(text: &str) -> Option<Vec<Partition>> {
+    read(text)?.ok()
+}
+
+/// Reads a page, or says what is wrong with it; `None` if the text is something else.
+pub fn read(text: &str) -> Option<Result<Vec<Partition>, PageError>> {
+    let read = if text.starts_with('{') {
+        // A quick check, so that large rings are not parsed twice.
+        let start = text.get(..64).unwrap_or(text);
+        let (_, after) = start.split_once("\"partitions\"")?;
+        let read = match after.trim_start_matches([':', ' ', '\n', '\r', '\t']).starts_with('{') {
+            true => json::read::<Stored>(text).map(Stored::partitions),
+            false => json::read::<Page>(text).map(|page| page.partitions.0),
+        };
+        read.map_err(|error| explain(text, error))
+    } else {
+        Ok(as_shown(&page_text::shown(text))?)
+    };
+    Some(read.map(|mut partitions| {
+        add_missing_tokens(&mut partitions);
+        partitions
+    }))
+}
+
+#[derive(Deserialize)]
+struct Page {
+    partitions: List,
+}
+
+/// Partitions with different numbers.
+struct List(Vec<Partition>);
+
+impl<'de> Deserialize<'de> for List {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let OrNull(partitions) = OrNull::<Vec<Partition>>::deserialize(deserializer)?;
+        let mut ids = Vec::from_iter(partitions.iter().map(|partition| partition.id));
+        ids.sort_unstable();
+        match ids.windows(2).find(|pair| pair[0] == pair[1]) {
+            Some(pair) => Err(D::Error::custom(format!("partition {} is in the list twice", pair[0]))),
+            None => Ok(Self(partitions)),
+        }
+    }
+}
+
+/// A partition as the page has it.
+#[derive(Deserialize)]
+struct Entry {
+    id: i32,
+    #[serde(default)]
+    state: State,
+    #[serde(default)]
+    state_timestamp: Seconds,
+    #[serde(default)]
+    state_change_locked: OrNull<bool>,
+    #[serde(default)]
+    owner_ids: Option<Vec<String>>,
+    #[serde(default)]
+    tokens: OrNull<Vec<u32>>,
+}
+
+impl<'de> Deserialize<'de> for Partition {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let entry = Entry::deserialize(deserializer)?;
+        if entry.id < 0 {
+            return Err(D::Error::custom(format!("{} is not the number of a partition", entry.id)));
+        }
+        Ok(Self {
+            id: entry.id,
+            state: entry.state.0,
+            state_timestamp: entry.state_timestamp.0,
+            state_change_locked: entry.state_change_locked.0,
+            owner_ids: entry.owner_ids,
+            tokens: entry.tokens.0.into(),
+        })
+    }
+}
+
+impl Serialize for Partition {
+    /// Writes it as the page has it.
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        #[derive(Serialize)]
+        struct Written<'p> {
+            id: i32,
+            corrupted: bool,
+            state: u8,
+            state_timestamp: String,
+            state_change_locked: bool,
+            owner_ids: &'p Option<Vec<String>>,
+            tokens: &'p [u32],
+        }
+
+        Written {
+            id: self.id,
+            corrupted: !self.exists(),
+            state: self.state as u8,
+            state_timestamp: WallTime::from_unix_secs(self.state_timestamp).to_rfc3339(),
+            state_change_locked: self.state_change_locked,
+            owner_ids: &self.owner_ids,
+            tokens: &self.tokens,
+        }
+        .serialize(serializer)
+    }
+}
+
+/// A state by its number. The first releases wrote its name.
+#[derive(Default)]
+struct State(PartitionState);
+
+impl<'de> Deserialize<'de> for State {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let value = Value::deserialize(deserializer)?;
+        let state = match &value {
+            Value::Number(number) => {
+                PartitionState::ALL.into_iter().find(|state| number.as_u64() == Some(*state as u64))
+            }
+            Value::String(name) => state_called(name),
+            _ => None,
+        };
+        state.map(Self).ok_or_else(|| {
+            D::Error::custom(format!(
+                "{} is not the state of a partition; expected 1 (pending), 2 (active) or 3 (inactive)",
+                cut(&value.to_string(), 40)
+            ))
+        })
+    }
+}
+
+fn state_called(name: &str) -> Option<PartitionState> {
+    let name = name.trim_start_matches("Partition");
+    PartitionState::ALL.into_iter().find(|state| state.name().eq_ignore_ascii_case(name))
+}
+
+/// The value in the key-value store. Go omits zero values.
+#[derive(Deserialize)]
+struct Stored {
+    partitions: BTreeMap<i32, StoredPartition>,
+    #[serde(default)]
+    owners: OrNull<BTreeMap<String, Owner>>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct StoredPartition {
+    #[serde(default)]
+    tokens: OrNull<Vec<u32>>,
+    #[serde(default)]
+    state: State,
+    #[serde(default)]
+    state_timestamp: i64,
+    #[serde(default)]
+    state_change_locked: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Owner {
+    #[serde(default)]
+    owned_partition: i32,
+    #[serde(default)]
+    state: u8,
+}
+
+/// An owner that is gone; readers of the ring never see it.
+const OWNER_DELETED: u8 = 2;
+
+impl Stored {
+    /// The same partitions as on the page.
+    fn partitions(self) -> Vec<Partition> {
+        let partition = |(id, stored): (i32, StoredPartition)| {
+            let partition = Partition {
+                id,
+                state: stored.state.0,
+                state_timestamp: stored.state_timestamp,
+                state_change_locked: stored.state_change_locked,
+                owner_ids: None,
+                tokens: stored.tokens.0.into(),
+            };
+            (id, partition)
+        };
+        let mut partitions = BTreeMap::from_iter(self.partitions.into_iter().map(partition));
+        partitions.retain(|_, partition| partition.state != PartitionState::Deleted);
+        for (name, Owner { owned_partition: id, .. }) in
+            self.owners.0.into_iter().filter(|(_, owner)| owner.state != OWNER_DELETED)
+        {
+            let partition = partitions.entry(id).or_insert_with(|| Partition { id, ..Partition::default() });
+            partition.owner_ids.get_or_insert_default().push(name);
+        }
+        partitions.into_values().collect()
+    }
+}
+
+/// The page as a browser shows it. Each owner has its own line.
+fn as_shown(text: &str) -> Option<Vec<Partition>> {
+    let (heads, rest) = page_text::after_heads(text, "Partition ID")?;
+    let heads = Vec::from_iter(heads.split('\t').map(str::trim));
+    let tokens = page_text::tokens(rest, &["Partition: ", "Instance: "]);
+    let begins = |line: &str| {
+        let mut cells = line.split('\t').map(str::trim);
+        let is_number = cells.next().is_some_and(|id| id.parse::<i32>().is_ok());
+        is_number && cells.next().and_then(state_called).is_some()
+    };
+    let mut rows = Vec::<String>::new();
+    for line in rest.lines() {
+        if begins(line) {
+            rows.push(line.to_owned());
+        } else if let Some(row) = rows.last_mut() {
+            row.extend([" ", line]);
+        }
+    }
+    let partition = |row: &String| {
+        let cells = Row::from_iter(heads.iter().copied().zip(row.split('\t').map(str::trim)));
+        let cell = |name: &str| cells.get(name).copied().unwrap_or_default();
+        let owners = Vec::from_iter(cell("Owners").split_whitespace().map(str::to_owned));
+        Some(Partition {
+            id: cell("Partition ID").parse().ok()?,
+            state: state_called(cell("State"))?,
+            state_timestamp: spelled(cell("State updated at")).map_or(0, WallTime::unix_secs),
+            // The button that would undo it.
+            state_change_locked: row.contains("Unlock State Change"),
+            owner_ids: Some(owners).filter(|owners| !owners.is_empty()),
+            tokens: tokens.get(cell("Partition ID")).cloned().unwrap_or_default().into(),
+        })
+    };
+    Some(rows.iter().filter_map(partition).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    // Invented, in the format of dskit's page; tokens are cut to the first three.
+    const JSON: &str = r#"{"partitions":[
+        {"id":0,"corrupted":false,"state":2,"state_timestamp":"2026-08-20T06:00:13Z","state_change_locked":false,
+         "owner_ids":["ingester-zone-a-0","ingester-zone-b-0"],"tokens":[0,8388608,16777216]},
+        {"id":1,"corrupted":false,"state":1,"state_timestamp":"2026-08-22T11:30:02+02:00","state_change_locked":false,
+         "owner_ids":["ingester-zone-a-1"],"tokens":[4194304,12582912,20971520]},
+        {"id":2,"corrupted":false,"state":3,"state_timestamp":"2026-08-22T08:15:40Z","state_change_locked":true,
+         "owner_ids":null,"tokens":[2146085552,2150279856,2154474160]},
+        {"id":7,"corrupted":true,"state":0,"state_timestamp":"0001-01-01T00:00:00Z","state_change_locked":false,
+         "owner_ids":["ingester-zone-a-7"],"tokens":null}]}"#;
+
+    const TEXT: &str = "Partitions Ring Status\n\
+        Partition ID\tState\tState updated at\tOwners\tTokens\tOwnership\tActions\n\
+        0\tActive\t2026-08-20 06:00:13 UTC\tingester-zone-a-0\ningester-zone-b-0\n\t3\t33.3%\tChange state to Inactive\n\
+        1\tPending\t2026-08-22 11:30:02 +02\tingester-zone-a-1\n\t3\t33.3%\tChange state to Active\nLock State Change\n\
+        2\tInactive\t2026-08-22 08:15:40 UTC\t\t3\t33.3%\tUnlock State Change\n\
+        7\tCorrupt\tN/A\tingester-zone-a-7\n\t0\t0%\t\n\n\
+        Partition: 0\nTokens:\n0 8388608 16777216\n\nPartition: 1\nTokens:\n4194304 12582912 20971520\n\n\
+        Partition: 2\nTokens:\n2146085552 2150279856 2154474160\n\nPartition: 7\nTokens:\n";
+
+    const HTML: &str = "<!DOCTYPE html>\n<html>\n<head><title>Partitions Ring Status</title></head>\n<body><h1>Partitions Ring Status</h1>
+        <table width=\"100%\" border=\"1\"><thead><tr><th>Partition ID</th><th>State</th><th>State updated at</th><th>Owners</th>
+        <th>Tokens</th><th>Ownership</th><th>Actions</th></tr></thead><tbody>
+        <tr bgcolor=\"#BEBEBE\"> <td>0</td> <td>
+
+            Active
+
+        </td> <td> 2026-08-20 06:00:13 UTC </td>
+        <td> ingester-zone-a-0 <br /> ingester-zone-b-0 <br /> </td> <td>512</td> <td>50%</td>
+        <td><form action=\"\" method=\"POST\"><input type=\"hidden\" name=\"partition_id\" value=\"0\">
+        <button>Change state to Inactive &amp; Lock</button></form></td></tr>
+        <tr > <td>1</td> <td>Active</td> <td>2026-08-20 06:00:13 UTC</td> <td> </td> <td>512</td> <td>50%</td> <td></td></tr>
+        </tbody></table></body></html>";
+
+    #[test]
+    fn a_page_says_the_same_in_json_as_text_and_as_the_value_of_its_key() {
+        let partitions = parse(JSON).unwrap();
+        let told = partitions.iter().map(|one| {
+            (one.id, one.state.name(), one.state_timestamp, one.state_change_locked, one.owners().len())
+        });
+        assert_eq!(
+            Vec::from_iter(told),
+            [
+                (0, "Active", 1_787_205_613, false, 2),
+                (1, "Pending", 1_787_391_002, false, 1),
+                (2, "Inactive", 1_787_386_540, true, 0),
+                (7, "Corrupt", 0, false, 1),
+            ]
+        );
+        assert_eq!(parse(TEXT).as_ref(), Some(&partitions));
+        let value = r#"{"partitions":{
+            "0":{"tokens":[0,8388608,16777216],"state":2,"stateTimestamp":1787205613},
+            "1":{"tokens":[4194304,12582912,20971520],"state":1,"stateTimestamp":1787391002,"id":1},
+            "2":{"tokens":[2146085552,2150279856,2154474160],"state":3,"stateTimestamp":1787386540,"id":2,"stateChangeLocked":true},
+            "3":{"state":4,"id":3}},
+            "owners":{"ingester-zone-a-0":{"state":1},"ingester-zone-a-1":{"ownedPartition":1,"state":1},
+            "ingester-zone-a-2":{"ownedPartition":2,"state":2},"ingester-zone-a-7":{"ownedPartition":7,"state":1},
+            "ingester-zone-b-0":{"state":1}}}"#;
+        assert_eq!(parse(value), Some(partitions));
+    }
+
+    #[test]
+    fn tokens_that_a_page_does_not_show_follow_from_the_numbers() {
+        let partitions = parse(HTML).unwrap();
+        assert_eq!(partitions[0].owners(), ["ingester-zone-a-0", "ingester-zone-b-0"]);
+        assert_eq!(partitions[1].owner_ids, None);
+        let tokens = partitions.iter().map(|one| (one.tokens.len(), one.tokens[1]));
+        assert_eq!(Vec::from_iter(tokens), [(512, 8_388_608), (512, 12_582_912)]);
+    }
+
+    #[test]
+    fn what_is_written_is_read_again() {
+        let partitions = parse(JSON).unwrap();
+        let text = serde_json::to_string(&serde_json::json!({ "partitions": partitions })).unwrap();
+        assert_eq!(parse(&text), Some(partitions));
+    }
+
+    #[test]
+    fn the_first_releases_wrote_states_by_name() {
+        let page = r#"{"partitions":[{"id":0,"state":"PartitionActive","owner_ids":["ingester-0"]},{"id":1,"state":"PartitionInactive","owner_ids":null}]}"#;
+        let partitions = parse(page).unwrap();
+        assert_eq!(Vec::from_iter(partitions.iter().map(Partition::is_active)), [true, false]);
+        assert_eq!(partitions[0].owner_ids.as_deref(), Some(&["ingester-0".to_owned()][..]));
+    }
+
+    #[test]
+    fn what_is_wrong_is_named_with_its_place_and_another_page_is_none() {
+        for text in [r#"{"shards":[]}"#, "", "<html>", "[]"] {
+            assert_eq!(read(text), None, "{text}");
+        }
+        for (list, message) in [
+            (r#"{"id":0,"state":9}"#, "partitions[0].state: 9 is not the state of a partition"),
+            (r#"{"id":0,"state":2},{"state":2}"#, "partitions[1]: missing field `id`"),
+            (r#"{"id":0,"state":2},{"id":0,"state":2}"#, "partition 0 is in the list twice"),
+            (r#"{"id":-3,"state":2}"#, "-3 is not the number of a partition"),
+        ] {
+            let error = read(&format!("{{\"partitions\":[{list}]}}")).unwrap().unwrap_err().to_string();
+            assert!(error.contains(message), "{list}: {error}");
+        }
+        let cut = read(r#"{"partitions":[{"id":0,"sta"#).unwrap().unwrap_err();
+        assert!(matches!(cut, PageError::Truncated { .. }), "{cut}");
+    }
+}

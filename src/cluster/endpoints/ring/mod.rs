@@ -1,0 +1,450 @@
+//! Reads the JSON of a ring page, and recognises what else people paste instead.
+//!
+//! Models dskit ring/ring_http.go:32-178. Also accepts the value from `/memberlist?viewKey=…&format=json` (a plain
+//! `ring.Desc`), responses saved with headers, and pages of older versions with missing fields. UNHEALTHY hides the
+//! state the instance wrote. Such an entry is read as ACTIVE, and its heartbeat decides.
+
+mod rendered;
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde::Deserialize;
+use serde::de::{Deserializer, Error as _, IgnoredAny, Visitor};
+
+use super::page_text::spelled;
+use super::response::Saved;
+use crate::base::json::{self, JsonError};
+use crate::base::redact::redact;
+use crate::base::time::WallTime;
+use crate::cluster::platform::unmark_commands;
+use crate::dskit::ring::{Desc, HeartbeatHealth, InstanceDesc, InstanceState, ShownState, Tokens};
+
+/// Size limit, enough for about 3,000 instances with 512 tokens.
+pub const MAX_PAGE_BYTES: usize = 32 << 20;
+
+/// The content of a page.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RingPage {
+    /// The instances, without tombstones.
+    pub desc: Desc,
+    /// The server's clock, if the page has it.
+    pub now: Option<WallTime>,
+    /// The state on the page for each instance, including `UNHEALTHY`.
+    pub reported: BTreeMap<Arc<str>, ShownState>,
+    /// IDs of tombstones, which only the raw value of a key contains.
+    pub tombstones: Vec<Arc<str>>,
+}
+
+/// Why a text is not a ring.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum PageError {
+    /// Empty, or only white space.
+    #[error("there is no text: paste the JSON of a ring page")]
+    Empty,
+    /// More than [`MAX_PAGE_BYTES`].
+    #[error("this is {} MiB; a ring page may be at most {} MiB", .bytes >> 20, MAX_PAGE_BYTES >> 20)]
+    TooLarge { bytes: usize },
+    /// The human-readable page.
+    #[error("this is an HTML page without a ring; it may be a login page")]
+    Html,
+    /// The page of a ring that is not used, with the reason.
+    #[error("there is no such ring: {0}")]
+    Unused(&'static str),
+    /// A ring page as a browser shows it, without tokens or without the time.
+    #[error(
+        "this ring page lacks its tokens or its time: click \"Show Tokens\" below the table, and copy or save all of the page"
+    )]
+    Partial,
+    /// An HTTP response without a ring.
+    #[error("the server answered {status:?} instead of a ring")]
+    Status { status: String },
+    /// Not JSON at all.
+    #[error("this is not JSON: it starts with {start:?}")]
+    NotJson {
+        /// Its first characters, to show what it is.
+        start: String,
+    },
+    /// JSON that is cut off.
+    #[error("the JSON is cut off at line {line}, column {column}: copy all of it")]
+    Truncated {
+        /// Line, from 1.
+        line: usize,
+        /// Column, from 1.
+        column: usize,
+    },
+    /// Invalid JSON.
+    #[error("the JSON is broken at line {line}, column {column}: {message}")]
+    Syntax {
+        /// Line, from 1.
+        line: usize,
+        /// Column, from 1.
+        column: usize,
+        /// The parser's message.
+        message: String,
+    },
+    /// Valid JSON, but not a ring.
+    #[error("this is JSON, but not a ring: expected an object with \"shards\" and \"now\", found {found}")]
+    OtherJson {
+        /// What it has instead.
+        found: String,
+    },
+    /// A field with the wrong type or value.
+    #[error("{path}: {message} (line {line}, column {column})")]
+    Field {
+        /// Where, such as `shards[3].tokens[17]`.
+        path: String,
+        /// What is wrong with it.
+        message: String,
+        /// Line, from 1.
+        line: usize,
+        /// Column, from 1.
+        column: usize,
+    },
+    /// Two entries with the same ID.
+    #[error("instance {id:?} is in the list twice")]
+    Duplicate { id: String },
+}
+
+impl PageError {
+    /// What to do, if the message alone is not enough.
+    pub fn help(&self) -> Option<&'static str> {
+        match self {
+            Self::Empty | Self::Html | Self::NotJson { .. } => {
+                Some("curl -s -H 'Accept: application/json' http://LOKI:3100/ring")
+            }
+            Self::Status { .. } => Some(
+                "/ring is served by distributors, ingesters, queriers and rulers; other rings have pages of their own, \
+                 such as /compactor/ring",
+            ),
+            Self::OtherJson { .. } => Some(
+                "a ring page is {\"shards\": [{\"id\": …, \"state\": …, \"tokens\": […]}], \"now\": …}; \
+                 /memberlist?viewKey=collectors/ring&format=json also works",
+            ),
+            Self::Partial
+            | Self::Unused(_)
+            | Self::TooLarge { .. }
+            | Self::Truncated { .. }
+            | Self::Syntax { .. }
+            | Self::Field { .. }
+            | Self::Duplicate { .. } => None,
+        }
+    }
+}
+
+/// Reads a ring from whatever was pasted.
+pub fn parse(text: &str) -> Result<RingPage, PageError> {
+    if text.len() > MAX_PAGE_BYTES {
+        return Err(PageError::TooLarge { bytes: text.len() });
+    }
+    let text = redact(text);
+    let text = unmark_commands(&text);
+    let body = body(&text)?;
+    if !body.starts_with('{')
+        && let Some(json) = rendered::to_json(body)
+    {
+        return parse(&json?);
+    }
+    let start: String = body.chars().take(40).collect();
+    match body.chars().next() {
+        None => return Err(PageError::Empty),
+        Some('<') => return Err(unused(body).map_or(PageError::Html, PageError::Unused)),
+        Some('{') => {}
+        Some('[' | '"') => return Err(PageError::OtherJson { found: found_instead(body) }),
+        Some(_) if body.starts_with("404 ") => return Err(PageError::Status { status: start }),
+        Some(_) => return Err(PageError::NotJson { start }),
+    }
+
+    let page: Page = json::read(body).map_err(|error| explain(body, error))?;
+    match (page.shards, page.ingesters) {
+        (Some(shards), _) => ring_of_shards(shards.0, page.now.0),
+        (None, Some(ingesters)) => ring_of_entries(ingesters.0),
+        (None, None) => Err(PageError::OtherJson { found: found_instead(body) }),
+    }
+}
+
+/// Why a process has no such ring, if its page says that.
+fn unused(body: &str) -> Option<&'static str> {
+    const SAID: [(&str, &str); 2] = [
+        (
+            "ring not being used by the Distributor",
+            "each distributor limits rates by itself (limits_config.ingestion_rate_strategy: local)",
+        ),
+        (
+            "Ruler running with shards disabled",
+            "rulers don't share their rule groups (ruler.enable_sharding is off)",
+        ),
+    ];
+    SAID.into_iter().find(|(said, _)| body.contains(said)).map(|(_, why)| why)
+}
+
+/// The text without byte order mark, headers and surrounding white space.
+fn body(text: &str) -> Result<&str, PageError> {
+    let saved = Saved::read(text);
+    match saved.status {
+        Some(status) if !saved.is_ok() => {
+            Err(PageError::Status { status: status.chars().take(80).collect() })
+        }
+        _ => Ok(saved.body),
+    }
+}
+
+pub(crate) fn explain(body: &str, JsonError { path, reason: message, source }: JsonError) -> PageError {
+    let (line, column) = (source.line(), source.column());
+    match source.classify() {
+        serde_json::error::Category::Eof => PageError::Truncated { line, column },
+        serde_json::error::Category::Data if path == "." => {
+            PageError::OtherJson { found: found_instead(body) }
+        }
+        serde_json::error::Category::Data => PageError::Field { path, message, line, column },
+        serde_json::error::Category::Syntax | serde_json::error::Category::Io => {
+            PageError::Syntax { line, column, message }
+        }
+    }
+}
+
+/// Describes a JSON text that is not a ring.
+fn found_instead(body: &str) -> String {
+    const SHOWN: usize = 6;
+    match serde_json::from_str::<BTreeMap<String, IgnoredAny>>(body) {
+        Ok(object) if object.is_empty() => "an empty object".to_owned(),
+        Ok(object) => {
+            let keys: Vec<String> = object
+                .keys()
+                .take(SHOWN)
+                .map(|key| format!("{:?}", key.chars().take(40).collect::<String>()))
+                .collect();
+            let more = if object.len() > SHOWN { ", …" } else { "" };
+            format!("an object with {}{more}", keys.join(", "))
+        }
+        Err(_) if body.starts_with('[') => "a list".to_owned(),
+        Err(_) => "a single value".to_owned(),
+    }
+}
+
+fn ring_of_shards(shards: Vec<Shard<'_>>, now: Option<WallTime>) -> Result<RingPage, PageError> {
+    let mut page = RingPage { desc: Desc::default(), now, reported: BTreeMap::new(), tombstones: Vec::new() };
+    for shard in shards {
+        let id: Arc<str> = shard.id.into();
+        let instance = InstanceDesc {
+            addr: shard.address.0.into(),
+            zone: shard.zone.0.into(),
+            state: shard.state.assumed(),
+            timestamp: shard.timestamp.0,
+            registered_timestamp: shard.registered_timestamp.0,
+            read_only: shard.read_only.0,
+            read_only_updated_timestamp: shard.read_only_updated_timestamp.0,
+            tokens: Tokens::from(shard.tokens.0),
+        };
+        page.reported.insert(Arc::clone(&id), shard.state);
+        page.take(id, instance)?;
+    }
+    Ok(page)
+}
+
+fn ring_of_entries(entries: BTreeMap<String, Entry<'_>>) -> Result<RingPage, PageError> {
+    let mut page =
+        RingPage { desc: Desc::default(), now: None, reported: BTreeMap::new(), tombstones: Vec::new() };
+    for (id, entry) in entries {
+        let id: Arc<str> = id.into();
+        let instance = InstanceDesc {
+            addr: entry.addr.0.into(),
+            zone: entry.zone.0.into(),
+            state: entry.state.0,
+            timestamp: entry.timestamp,
+            registered_timestamp: entry.registered_timestamp,
+            read_only: entry.read_only,
+            read_only_updated_timestamp: entry.read_only_updated_timestamp,
+            tokens: Tokens::from(entry.tokens.0),
+        };
+        page.reported.insert(Arc::clone(&id), ShownState::Stated(instance.state));
+        page.take(id, instance)?;
+    }
+    Ok(page)
+}
+
+impl RingPage {
+    /// The zones of its instances. Whether copies are spread over them is a setting, which no ring page has.
+    pub fn zones(&self) -> BTreeSet<&str> {
+        let zones = self.desc.ingesters.values().map(|instance| &*instance.zone);
+        zones.filter(|zone| !zone.is_empty()).collect()
+    }
+
+    /// The state on the page for one of its instances.
+    pub fn shown_state(&self, id: &str) -> ShownState {
+        self.reported.get(id).copied().unwrap_or(ShownState::Unhealthy)
+    }
+
+    /// Whether `later` may be a later copy of the same process: in its own ring neither the clock nor a heartbeat goes back.
+    pub fn may_become(&self, later: &Self) -> bool {
+        let goes_back = |(id, desc): (&Arc<str>, &InstanceDesc)| {
+            later.desc.ingesters.get(id).is_some_and(|now| now.timestamp < desc.timestamp)
+        };
+        self.now <= later.now && !self.desc.ingesters.iter().any(goes_back)
+    }
+
+    /// Reads it as it would look at another time.
+    pub fn read_at(&mut self, now: WallTime, heartbeat_timeout: Duration) {
+        let health = HeartbeatHealth::at(now, heartbeat_timeout);
+        self.now = Some(now);
+        let states =
+            self.desc.ingesters.iter().map(|(id, desc)| (Arc::clone(id), ShownState::of(desc, health)));
+        self.reported = states.collect();
+    }
+
+    fn take(&mut self, id: Arc<str>, instance: InstanceDesc) -> Result<(), PageError> {
+        if instance.state == InstanceState::Left {
+            self.tombstones.push(id);
+            return Ok(());
+        }
+        match self.desc.ingesters.insert(Arc::clone(&id), instance) {
+            None => Ok(()),
+            Some(_) => Err(PageError::Duplicate { id: id.chars().take(80).collect() }),
+        }
+    }
+}
+
+#[derive(Deserialize)]
+struct Page<'a> {
+    #[serde(borrow, default, deserialize_with = "present")]
+    shards: Option<OrNull<Vec<Shard<'a>>>>,
+    #[serde(borrow, default, deserialize_with = "present")]
+    ingesters: Option<OrNull<BTreeMap<String, Entry<'a>>>>,
+    #[serde(default)]
+    now: Now,
+}
+
+#[derive(Deserialize)]
+struct Shard<'a> {
+    #[serde(borrow)]
+    id: Cow<'a, str>,
+    state: ShownState,
+    #[serde(borrow, default)]
+    address: OrNull<Cow<'a, str>>,
+    #[serde(default)]
+    timestamp: Seconds,
+    #[serde(default)]
+    registered_timestamp: Seconds,
+    #[serde(default)]
+    read_only: OrNull<bool>,
+    #[serde(default)]
+    read_only_updated_timestamp: Seconds,
+    #[serde(borrow, default)]
+    zone: OrNull<Cow<'a, str>>,
+    #[serde(default)]
+    tokens: OrNull<Vec<u32>>,
+}
+
+/// An entry in the raw value of a key. Go omits zero values.
+#[derive(Deserialize)]
+struct Entry<'a> {
+    #[serde(borrow, default)]
+    addr: OrNull<Cow<'a, str>>,
+    #[serde(default)]
+    timestamp: i64,
+    #[serde(default)]
+    state: StateNumber,
+    #[serde(default)]
+    tokens: OrNull<Vec<u32>>,
+    #[serde(borrow, default)]
+    zone: OrNull<Cow<'a, str>>,
+    #[serde(default)]
+    registered_timestamp: i64,
+    #[serde(default)]
+    read_only: bool,
+    #[serde(default)]
+    read_only_updated_timestamp: i64,
+}
+
+/// Accepts `null`, which Go writes for an empty list or map.
+#[derive(Default)]
+pub(crate) struct OrNull<T>(pub(crate) T);
+
+impl<'de, T: Deserialize<'de> + Default> Deserialize<'de> for OrNull<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(Self(Option::deserialize(deserializer)?.unwrap_or_default()))
+    }
+}
+
+/// Distinguishes a field that is `null` from a missing one.
+fn present<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
+    T::deserialize(deserializer).map(Some)
+}
+
+/// A state by its protobuf number, as in the raw value of a key.
+#[derive(Default)]
+struct StateNumber(InstanceState);
+
+impl<'de> Deserialize<'de> for StateNumber {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let number = i64::deserialize(deserializer)?;
+        let state = InstanceState::ALL.into_iter().find(|state| *state as i64 == number);
+        state.map(Self).ok_or_else(|| D::Error::custom(format!("{number} is not a state; expected 0 to 4")))
+    }
+}
+
+/// RFC 3339 as Unix seconds. Go's zero time, an empty text and `null` are 0.
+#[derive(Default)]
+pub(crate) struct Seconds(pub(crate) i64);
+
+/// Go's `time.Time{}`: 0001-01-01T00:00:00Z.
+const GO_ZERO_SECONDS: i64 = -62_135_596_800;
+
+impl<'de> Deserialize<'de> for Seconds {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let seconds = Now::deserialize(deserializer)?.0.map_or(0, WallTime::unix_secs);
+        Ok(Self(if seconds == GO_ZERO_SECONDS { 0 } else { seconds }))
+    }
+}
+
+/// RFC 3339, Unix seconds, or nothing.
+#[derive(Default)]
+struct Now(Option<WallTime>);
+
+impl<'de> Deserialize<'de> for Now {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct TimeVisitor;
+
+        impl Visitor<'_> for TimeVisitor {
+            type Value = Now;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("a time such as \"2026-08-22T10:11:12Z\"")
+            }
+
+            fn visit_unit<E>(self) -> Result<Now, E> {
+                Ok(Now(None))
+            }
+
+            fn visit_i64<E>(self, seconds: i64) -> Result<Now, E> {
+                Ok(Now(Some(WallTime::from_unix_secs(seconds))))
+            }
+
+            fn visit_u64<E: serde::de::Error>(self, seconds: u64) -> Result<Now, E> {
+                i64::try_from(seconds)
+                    .map_err(|_| E::custom("too many seconds"))
+                    .and_then(|s| self.visit_i64(s))
+            }
+
+            fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<Now, E> {
+                match text {
+                    "" => Ok(Now(None)),
+                    text => match WallTime::parse_rfc3339(text) {
+                        Ok(time) => Ok(Now(Some(time))),
+                        Err(error) => {
+                            spelled(text).map(|time| Now(Some(time))).ok_or_else(|| E::custom(error))
+                        }
+                    },
+                }
+            }
+        }
+
+        deserializer.deserialize_any(TimeVisitor)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,122 @@
+//! The ring page as a browser shows it, saved as HTML or copied as text. It becomes the JSON that the same page is for programs.
+//!
+//! Models dskit ring/ring_status.gohtml. Columns have come and gone, so they are known by their names.
+
+use serde_json::{Value, json};
+
+use super::PageError;
+use crate::base::go::duration;
+use crate::base::time::WallTime;
+use crate::cluster::endpoints::page_text;
+use crate::cluster::endpoints::page_text::Row;
+
+const DAY: i64 = 86_400;
+
+/// The page as JSON; nothing if it is another one.
+pub(super) fn to_json(page: &str) -> Option<Result<String, PageError>> {
+    let text = page_text::shown(page);
+    let (rows, rest) = page_text::table(&text, "Instance ID")?;
+    let tokens = page_text::tokens(rest, &["Instance: "]);
+    let has_all = |row: &Row<'_>| {
+        // Rings that don't use tokens have no such column.
+        row.get("Tokens").is_none_or(|count| *count == "0")
+            || row.get("Instance ID").is_some_and(|id| tokens.contains_key(id))
+    };
+    let now = page_text::now(&text).filter(|_| rows.iter().all(has_all));
+    let Some(now) = now else { return Some(Err(PageError::Partial)) };
+    let shards = rows.iter().map(|row| {
+        let cell = |name: &str| row.get(name).copied().unwrap_or_default();
+        let time = |cell: &str| heartbeat(now, cell).map(|at| WallTime::from_unix_secs(at).to_rfc3339());
+        let read_only_updated = cell("Read-Only Updated");
+        json!({
+            "id": cell("Instance ID"),
+            "state": cell("State"),
+            "address": cell("Address"),
+            "zone": cell("Availability Zone"),
+            "timestamp": time(cell("Last Heartbeat")),
+            "registered_timestamp": cell("Registered At"),
+            "read_only": cell("Read-Only") == "true",
+            // While it is read-only, the page says how long ago that began.
+            "read_only_updated_timestamp": time(read_only_updated).unwrap_or_else(|| read_only_updated.to_owned()),
+            "tokens": tokens.get(cell("Instance ID")),
+        })
+    });
+    Some(Ok(json!({ "now": now.to_rfc3339(), "shards": Value::from_iter(shards) }).to_string()))
+}
+
+/// `1m46s ago (16:17:06)` as Unix seconds: the length tells the day, and the clock the second.
+fn heartbeat(now: WallTime, cell: &str) -> Option<i64> {
+    let (ago, clock) = cell.split_once(" ago (")?;
+    // One from the future has a minus.
+    let length = i64::try_from(duration::parse(ago.trim_start_matches('-')).ok()?.as_secs()).ok()?;
+    let ago = if ago.starts_with('-') { -length } else { length };
+    let mut clock =
+        clock.trim_end_matches(')').split(':').map_while(|part| part.parse::<u32>().ok()).map(i64::from);
+    let at = clock.next()? * 3_600 + clock.next()? * 60 + clock.next()?;
+    let about = now.unix_secs() - ago;
+    let off = (about - at + DAY / 2).rem_euclid(DAY) - DAY / 2;
+    Some(about - off).filter(|at| *at > 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::cluster::endpoints::ring::{PageError, parse};
+
+    const HTML: &str = "<!DOCTYPE html>\n<html>\n<head><title>Ring Status</title></head>\n<body>\n<h1>Ring Status</h1>
+        <p>Current time: 2026-12-02 00:00:10.8 &#43;0000 UTC m=&#43;242.1</p>
+        <form action=\"\" method=\"POST\"><table width=\"100%\" border=\"1\">
+        <thead><tr><th>Instance ID</th><th>Availability Zone</th><th>State</th><th>Address</th>
+        <th>Registered At</th><th>Last Heartbeat</th><th>Tokens</th><th>Actions</th></tr></thead>
+        <tbody>
+        <tr>
+            <td>loki-1</td>
+            <td></td>
+            <td>ACTIVE</td> <td>10.0.0.1:9095</td> <td>2026-12-01T16:14:50Z</td> <td>-1m2s ago (00:01:12)</td> <td>2</td>
+            <td><button name=\"forget\" value=\"loki-1\">Forget</button></td>
+        </tr>
+        <tr bgcolor=\"#BEBEBE\">
+            <td>a&lt;b</td> <td>z</td> <td>UNHEALTHY</td> <td>10.0.0.2:9095</td> <td></td> <td>24h1m0.7s ago (23:59:10)</td>
+            <td>1</td> <td></td>
+        </tr></tbody></table><br>
+        <h2>Instance: loki-1</h2><p>Tokens:<br/> 7\n 3\n</p>
+        <h2>Instance: a&lt;b</h2><p>Tokens:<br/> 5\n</p></form></body></html>";
+
+    const TEXT: &str = "Ring Status\nCurrent time: 2026-12-02 00:00:10.8 +0000 UTC m=+242.1\n\n\
+        Instance ID\tAvailability Zone\tState\tAddress\tRegistered At\tLast Heartbeat\tTokens\tActions\n\
+        loki-1\t\tACTIVE\t10.0.0.1:9095\t2026-12-01T16:14:50Z\t-1m2s ago (00:01:12)\t2\tForget\n\
+        a<b\tz\tUNHEALTHY\t10.0.0.2:9095\t\t24h1m0.7s ago (23:59:10)\t1\tForget\n\n\
+        Instance: loki-1\nTokens:\n7 3\n\nInstance: a<b\nTokens:\n5";
+
+    const JSON: &str = r#"{"now":"2026-12-02T00:00:10.8Z","shards":[
+        {"id":"loki-1","state":"ACTIVE","address":"10.0.0.1:9095","timestamp":"2026-12-02T00:01:12Z",
+         "registered_timestamp":"2026-12-01T16:14:50Z","tokens":[3,7]},
+        {"id":"a<b","state":"UNHEALTHY","address":"10.0.0.2:9095","zone":"z","timestamp":"2026-11-30T23:59:10Z","tokens":[5]}]}"#;
+
+    #[test]
+    fn a_page_says_the_same_saved_and_copied_from_a_browser() {
+        assert_eq!(parse(HTML), parse(JSON));
+        assert_eq!(parse(TEXT), parse(JSON));
+    }
+
+    #[test]
+    fn a_read_only_instance_says_since_when_and_a_ring_without_tokens_needs_none() {
+        let page = "Ring Status\nCurrent time: 2026-12-02 00:00:10.8 +0000 UTC m=+242.1\n\n\
+            Instance ID\tAvailability Zone\tState\tAddress\tRegistered At\tRead-Only\tRead-Only Updated\tLast Heartbeat\tActions\n\
+            a-0\t\tACTIVE\t10.0.0.1:9095\t2026-12-01T16:14:50Z\ttrue\t2h0m5s ago (22:00:05)\t5s ago (00:00:05)\tForget\n\
+            a-1\t\tACTIVE\t10.0.0.2:9095\t2026-12-01T16:14:50Z\tfalse\t2026-12-01T17:00:00Z\t5s ago (00:00:05)\tForget\n";
+        let page = parse(page).unwrap();
+        let read_only =
+            page.desc.ingesters.values().map(|one| (one.read_only, one.read_only_updated_timestamp));
+        assert_eq!(Vec::from_iter(read_only), [(true, 1_796_162_405), (false, 1_796_144_400)]);
+    }
+
+    #[test]
+    fn without_tokens_or_its_time_it_is_asked_for_again() {
+        let (start, _) = TEXT.split_once("Instance: ").unwrap();
+        let (_, end) = TEXT.split_once("Instance ID").unwrap();
+        for part in [start, &format!("Instance ID{end}")] {
+            assert_eq!(parse(part), Err(PageError::Partial), "{part}");
+        }
+        assert_eq!(parse("<html>Memberlist Status</html>"), Err(PageError::Html));
+    }
+}

@@ -1,0 +1,1 @@
+//! Old functions and methods, as thin wrappers around the current ones.

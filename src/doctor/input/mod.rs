@@ -1,0 +1,6 @@
+//! Detects what a file or a pasted text is, and opens it.
+
+pub mod archive;
+pub mod file;
+pub mod kind;
+pub mod unsupported;

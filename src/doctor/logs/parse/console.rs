@@ -1,0 +1,104 @@
+//! Lines as zerolog writes them for a terminal: `WRN logging.go:128 > component=distributor msg=something with spaces`.
+
+/// The same line as logfmt, with its level and its values in quotes; nothing if it is another.
+pub(crate) fn logfmt(text: &str) -> Option<String> {
+    const LEVELS: [(&str, &str); 7] = [
+        ("TRC ", "trace"),
+        ("DBG ", "debug"),
+        ("INF ", "info"),
+        ("WRN ", "warn"),
+        ("ERR ", "error"),
+        ("FTL ", "fatal"),
+        ("PNC ", "panic"),
+    ];
+
+    let (mark, level) = LEVELS.iter().find(|(mark, _)| text.starts_with(mark))?;
+    let (caller, fields) = text[mark.len()..].split_once(" > ")?;
+    if !caller.contains(".go:") || caller.contains(' ') {
+        return None;
+    }
+    let mut line = format!("level={level} caller={caller}");
+    let mut rest = fields.trim_start_matches(['|', ' ']);
+    while let Some((key, value)) = rest.split_once('=') {
+        let next = value.match_indices(' ').map(|(at, _)| at).find(|at| begins_a_field(&value[at + 1..]));
+        let end = next.unwrap_or(value.len());
+        line.push_str(&format!(" {key}=\"{}\"", value[..end].replace('\\', "\\\\").replace('"', "\\\"")));
+        rest = value[end..].trim_start();
+    }
+    Some(line)
+}
+
+fn begins_a_field(text: &str) -> bool {
+    let is_name = |key: &str| !key.is_empty() && key.bytes().all(|b| b.is_ascii_lowercase() || b == b'_');
+    text.split_once('=').is_some_and(|(key, _)| is_name(key))
+}
+
+/// The same line as JSON, if the collector of OpenTelemetry wrote it: maybe a time, level, place, message, and fields as JSON.
+pub(crate) fn collector(text: &str) -> Option<String> {
+    let has_time = text.starts_with(|c: char| c.is_ascii_digit());
+    let (time, rest) = if has_time { first_word(text)? } else { ("", text) };
+    let (level, rest) = first_word(rest)?;
+    let is_level = matches!(level, "debug" | "info" | "warn" | "error" | "dpanic" | "panic" | "fatal");
+    let (caller, rest) = first_word(rest).filter(|_| is_level)?;
+    if !caller.contains(".go:") {
+        return None;
+    }
+    let (msg, fields) = rest.split_once('{').unwrap_or((rest, "}"));
+    let text = |text: &str| serde_json::Value::from(text.trim());
+    let time = if has_time { format!("\"ts\": {}, ", text(time)) } else { String::new() };
+    let comma = if fields.trim() == "}" { "" } else { ", " };
+    Some(format!(
+        "{{{time}\"level\": {}, \"caller\": {}, \"msg\": {}{comma}{fields}",
+        text(level),
+        text(caller),
+        text(msg)
+    ))
+}
+
+fn first_word(text: &str) -> Option<(&str, &str)> {
+    let (word, rest) = text.split_once(['\t', ' '])?;
+    Some((word, rest.trim_start()))
+}
+
+/// The pod and the line as logfmt, if a table of Grafana was copied that shows `pod - level: message`.
+pub(crate) fn table(text: &str) -> Option<(&str, String)> {
+    let (pod, rest) = text.split_once(' ')?;
+    let (level, msg) = rest.strip_prefix("- ")?.split_once(": ")?;
+    let is_level = matches!(level, "debug" | "info" | "warn" | "error");
+    let is_name = pod.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b));
+    let msg = msg.replace('\\', "\\\\").replace('"', "\\\"");
+    (is_level && is_name && !pod.is_empty()).then(|| (pod, format!("level={level} msg=\"{msg}\"")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_end_where_the_next_field_begins() {
+        let line = "ERR ratestore.go:109 > | err=empty ring msg=getting ingester clients \"x\" ts=1";
+        assert_eq!(
+            logfmt(line).as_deref(),
+            Some(
+                "level=error caller=ratestore.go:109 err=\"empty ring\" msg=\"getting ingester clients \\\"x\\\"\" ts=\"1\""
+            )
+        );
+        let line = "2024-12-25T03:58:10.168Z\terror\texporterhelper/queue_sender.go:97\tExporting failed.\t{\"error\": \"x\"}";
+        let json = collector(line).unwrap();
+        assert_eq!(serde_json::from_str::<serde_json::Value>(&json).unwrap()["msg"], "Exporting failed.");
+        assert!(
+            serde_json::from_str::<serde_json::Value>(&collector("1 info a.go:1 Ready").unwrap()).is_ok()
+        );
+        assert!(collector("error  internal/queue_sender.go:57  Exporting failed.  {\"a\": 1}").is_some());
+        assert_eq!(collector("2024 info this is a word"), None);
+        assert_eq!(collector("error in a.go:1 of"), None);
+        assert_eq!(
+            table("loki-backend-1 - error: say \"x\""),
+            Some(("loki-backend-1", "level=error msg=\"say \\\"x\\\"\"".to_owned()))
+        );
+        assert_eq!(table("I said - error: this is not one"), None);
+        for other in ["WRN is a word > here", "INFO a.go:1 > a=b", "level=warn msg=x"] {
+            assert_eq!(logfmt(other), None, "{other}");
+        }
+    }
+}

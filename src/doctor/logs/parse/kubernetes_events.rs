@@ -1,0 +1,56 @@
+//! Events of Kubernetes, as `kubectl get events` lists them and `kubectl describe pod` ends with them.
+
+use crate::cluster::platform::{is_namespace, is_pod};
+
+/// The pod that an event is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Event<'l> {
+    pub(crate) pod: &'l str,
+    pub(crate) namespace: Option<&'l str>,
+}
+
+/// Reads a line without fields.
+pub(crate) fn read(line: &str) -> Option<Event<'_>> {
+    // `Back-off restarting failed container loki in pod loki-0_logs(3d1f)`
+    if let Some((_, rest)) = line.split_once(" in pod ")
+        && let Some((pod, namespace)) = rest.split('(').next().and_then(|name| name.rsplit_once('_'))
+        && is_pod(pod)
+        && is_namespace(namespace)
+    {
+        return Some(Event { pod, namespace: Some(namespace) });
+    }
+    // `logs   2m   Warning   Unhealthy   pod/loki-0   Readiness probe failed`
+    let mut words = line.split_whitespace().take(8);
+    let (first, second) = (words.next()?, words.next()?);
+    let name = [first, second].into_iter().chain(words).find_map(|word| word.strip_prefix("pod/"));
+    let is_age = |word: &str| word.starts_with(|c: char| c.is_ascii_digit());
+    let namespace = Some(first).filter(|name| is_age(second) && !is_age(name) && is_namespace(name));
+    Some(Event { pod: name.filter(|name| is_pod(name))?, namespace })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_event_names_its_pod_and_maybe_the_namespace() {
+        for (line, pod, namespace) in [
+            (
+                "Warning  BackOff  2m (x9 over 10m)  kubelet  Back-off restarting failed container loki in pod loki-0_logs(3d-1f)",
+                "loki-0",
+                Some("logs"),
+            ),
+            ("2m13s   Warning   Unhealthy   pod/loki-1   Readiness probe failed", "loki-1", None),
+            (
+                "obs   5m   Normal   Killing   pod/loki-write-2   Stopping container loki",
+                "loki-write-2",
+                Some("obs"),
+            ),
+        ] {
+            assert_eq!(read(line), Some(Event { pod, namespace }), "{line}");
+        }
+        for line in ["", "pod", "level=info msg=x", "failed in pod somewhere", "x y pod/$(z)"] {
+            assert_eq!(read(line), None, "{line}");
+        }
+    }
+}

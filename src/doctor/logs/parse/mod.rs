@@ -1,0 +1,10 @@
+//! Turns bytes into log lines and their fields, whatever tool saved them.
+
+mod console;
+pub(super) mod csv;
+pub(super) mod envelope;
+pub(super) mod fields;
+mod gunzip;
+pub(super) mod kubernetes_events;
+pub(super) mod lines;
+pub(super) mod stream;

@@ -1,0 +1,11 @@
+//! Turns the analysis of logs into a report: incidents, most urgent first, with their texts and commands.
+
+mod commands;
+mod failures;
+pub(super) mod incidents;
+pub mod lanes;
+pub mod markdown;
+pub(super) mod quote;
+mod ranking;
+mod rejections;
+pub(super) mod wording;

@@ -1,0 +1,10 @@
+//! What the processes' responses say, before anything is diagnosed.
+
+pub mod gather;
+pub(super) mod instances;
+pub(super) mod names;
+pub(super) mod overview;
+pub(super) mod process_outcome;
+pub(super) mod recent_logs;
+pub(crate) mod role;
+pub(super) mod view;

@@ -1,0 +1,5 @@
+//! Findings about heartbeats and clocks.
+
+pub(super) mod clock;
+pub(super) mod history;
+pub(super) mod stale;

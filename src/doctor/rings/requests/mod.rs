@@ -1,0 +1,5 @@
+//! Whether pushes and queries work, and why not.
+
+mod partitions;
+pub(super) mod service;
+mod unreachable;

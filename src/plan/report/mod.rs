@@ -1,0 +1,8 @@
+//! The plan as the user reads it: verdict, table, text, JSON, Markdown and HTML.
+
+pub(super) mod format;
+pub(super) mod html;
+mod link;
+pub(super) mod output;
+pub(super) mod table;
+pub(super) mod verdict;

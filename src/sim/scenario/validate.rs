@@ -1,0 +1,229 @@
+//! Checks that options are valid.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use litemap::LiteMap;
+
+use crate::sim::network::dns::HostPort;
+use crate::sim::{Options, OptionsError, Span, StoreKind};
+
+/// The most pods a simulation takes.
+pub const MOST_PODS: usize = 10_000;
+
+impl Options {
+    /// Finds the first invalid value, and refuses combinations that would be too much.
+    pub fn check(&self) -> Result<(), OptionsError> {
+        let wrong = |field: &str, value: String, allowed: &str| {
+            Err(OptionsError { field: format!("options.{field}"), value, allowed: allowed.into() })
+        };
+        let pods: usize = self.groups.iter().map(|group| group.count).fold(0, usize::saturating_add);
+        if pods == 0 || pods > MOST_PODS {
+            return wrong("groups", format!("{pods} pods"), "1 to 10000 pods in total");
+        }
+        for (index, group) in self.groups.iter().enumerate() {
+            if group.name.is_empty() || group.name.len() > 200 {
+                return wrong(&format!("groups[{index}].name"), group.name.clone(), "1 to 200 bytes");
+            }
+            if self.groups[..index].iter().any(|other| other.name == group.name) {
+                return wrong(&format!("groups[{index}].name"), group.name.clone(), "a unique name");
+            }
+            if let Some(name) = group.names.iter().find(|name| name.is_empty() || name.len() > 200) {
+                return wrong(&format!("groups[{index}].names"), name.clone(), "1 to 200 bytes each");
+            }
+            if !group.address.is_empty() && group.address.parse::<std::net::Ipv4Addr>().is_err() {
+                return wrong(
+                    &format!("groups[{index}].address"),
+                    group.address.clone(),
+                    "an IPv4 address or nothing",
+                );
+            }
+            if let Some(timeout) = group.heartbeat_timeout.filter(|timeout| *timeout < Span::millis(1)) {
+                return wrong(
+                    &format!("groups[{index}].heartbeat_timeout"),
+                    timeout.to_string(),
+                    "at least 1ms",
+                );
+            }
+            if group.zones.iter().any(|zone| zone.len() > 16) && self.memberlist.zone_aware_routing {
+                return wrong(
+                    &format!("groups[{index}].zones"),
+                    group.zones.join(","),
+                    "at most 16 bytes each",
+                );
+            }
+        }
+        let positive = [
+            ("replication_factor", self.replication_factor, 1, 100),
+            ("lifecycler.num_tokens", self.lifecycler.num_tokens, 1, 4096),
+            ("memberlist.gossip_nodes", self.memberlist.gossip_nodes, 1, 1000),
+            ("memberlist.max_join_retries", self.memberlist.max_join_retries, 1, 1000),
+            ("memberlist.max_concurrent_writes", self.memberlist.max_concurrent_writes, 1, 1000),
+            ("memberlist.retransmit_factor", self.memberlist.retransmit_factor as usize, 1, 100),
+            ("workload.streams", self.workload.streams as usize, 1, 1_000_000),
+            ("workload.streams_per_push", self.workload.streams_per_push as usize, 1, 1000),
+            ("workload.lines_per_stream", self.workload.lines_per_stream as usize, 1, 10_000),
+            ("workload.shards", self.workload.shards as usize, 1, 1000),
+        ];
+        for (field, value, low, high) in positive {
+            if !(low..=high).contains(&value) {
+                return wrong(field, value.to_string(), &format!("{low} to {high}"));
+            }
+        }
+        let bounded = [
+            ("workload.pushes_per_second", self.workload.pushes_per_second, 10_000),
+            ("workload.queries_per_second", self.workload.queries_per_second, 10_000),
+            ("workload.skew", self.workload.skew, 3),
+            ("network.loss", self.network.loss, 1_000_000),
+            ("network.duplication", self.network.duplication, 1_000_000),
+        ];
+        for (field, value, high) in bounded {
+            if value > high {
+                return wrong(field, value.to_string(), &format!("0 to {high}"));
+            }
+        }
+        let spans = [
+            ("lifecycler.heartbeat_period", self.lifecycler.heartbeat_period),
+            ("lifecycler.heartbeat_timeout", self.lifecycler.heartbeat_timeout),
+            ("memberlist.gossip_interval", self.memberlist.gossip_interval),
+            ("memberlist.min_join_backoff", self.memberlist.min_join_backoff),
+            ("memberlist.stream_timeout", self.memberlist.stream_timeout),
+            ("memberlist.packet_dial_timeout", self.memberlist.packet_dial_timeout),
+        ];
+        for (field, value) in spans {
+            if value < Span::millis(1) {
+                return wrong(field, value.to_string(), "at least 1ms");
+            }
+        }
+        for (field, low, high) in [
+            ("network.latency_max", self.network.latency_min, self.network.latency_max),
+            ("central.latency_max", self.central.latency_min, self.central.latency_max),
+            (
+                "memberlist.max_join_backoff",
+                self.memberlist.min_join_backoff,
+                self.memberlist.max_join_backoff,
+            ),
+        ] {
+            if high < low {
+                return wrong(field, high.to_string(), &format!("at least the minimum, {low}"));
+            }
+        }
+        self.check_settled()?;
+        self.check_cost(Span::ZERO)
+    }
+
+    /// Refuses clusters that never settle, or not as one.
+    fn check_settled(&self) -> Result<(), OptionsError> {
+        let wrong = |field: String, value: String, allowed: &str| {
+            let (field, allowed) =
+                (format!("options.{field}"), format!("{allowed} if the run begins settled"));
+            Err(OptionsError { field, value, allowed })
+        };
+        let settled = self.groups.iter().enumerate().filter(|(_, group)| self.begins_settled(group));
+        let mut names = LiteMap::new_vec();
+        let mut addresses = BTreeSet::new();
+        for (index, group) in settled {
+            if group.foreign {
+                return wrong(
+                    format!("groups[{index}].foreign"),
+                    "true".into(),
+                    "false, or a later start_at",
+                );
+            }
+            let label = group.cluster_label.as_ref().filter(|label| **label != self.memberlist.cluster_label);
+            if let Some(label) = label {
+                let field = format!("groups[{index}].cluster_label");
+                return wrong(field, format!("{label:?}"), "the same cluster_label everywhere");
+            }
+            let members = group.join_members.as_ref();
+            if let Some(members) = members.filter(|members| **members != self.memberlist.join_members) {
+                let field = format!("groups[{index}].join_members");
+                return wrong(field, members.join(", "), "the same join_members everywhere");
+            }
+            for ordinal in 0..group.starting() {
+                let name = Arc::<str>::from(group.pod_name(ordinal));
+                if names.contains_key(&name) {
+                    return wrong(
+                        format!("groups[{index}]"),
+                        format!("a second {name}"),
+                        "a name for each pod",
+                    );
+                }
+                names.insert(name, ());
+                addresses.insert(group.first_ip(index).wrapping_add(ordinal as u32));
+            }
+        }
+        let leads_to_some = |member: &String| {
+            let looked_up = member.split_once('+').map(|(_, name)| name);
+            let target = HostPort::parse(looked_up.unwrap_or(member));
+            let is_listed =
+                self.dns.publish_not_ready_addresses || self.deployment.readiness_period > Span::ZERO;
+            match target.ip() {
+                Some(ip) => addresses.contains(&ip),
+                None => {
+                    is_listed
+                        && self.dns.names_service(target.host)
+                        && (looked_up.is_none() || target.port.is_some())
+                }
+            }
+        };
+        let needs_others = self.store == StoreKind::Memberlist && names.len() > 1;
+        if needs_others && !self.memberlist.join_members.iter().any(leads_to_some) {
+            let members = self.memberlist.join_members.join(", ");
+            return wrong(
+                "memberlist.join_members".into(),
+                format!("{members:?}"),
+                "a member that leads to a pod",
+            );
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::sim::Scenario;
+
+    #[test]
+    fn a_cluster_that_never_becomes_one_does_not_begin_settled() {
+        let with = |options: &str| {
+            let json =
+                format!(r#"{{"name": "x", "until": "1m", "options": {{"settled": true, {options}}}}}"#);
+            Scenario::parse(&json).map_err(|error| error.to_string())
+        };
+        for (options, says) in [
+            (
+                r#""groups": [{}, {"name": "b", "foreign": true}]"#,
+                "options.groups[1].foreign: true is not allowed; expected false, or a later start_at",
+            ),
+            (
+                r#""groups": [{"cluster_label": "b"}]"#,
+                "options.groups[0].cluster_label: \"b\" is not allowed; expected the same cluster_label everywhere",
+            ),
+            (
+                r#""groups": [{}, {"name": "b", "join_members": ["a", "b"]}]"#,
+                "options.groups[1].join_members: a, b is not allowed",
+            ),
+            (
+                r#""groups": [{}, {"name": "b", "names": ["loki-1"]}]"#,
+                "options.groups[1]: a second loki-1 is not allowed",
+            ),
+            (
+                r#""memberlist": {"join_members": ["dns+gossip-ring", "10.244.0.9", "gossip-ringer:7946"]}"#,
+                "options.memberlist.join_members: \"dns+gossip-ring, 10.244.0.9, gossip-ringer:7946\" is not allowed",
+            ),
+        ] {
+            let error = with(options).unwrap_err();
+            assert!(error.starts_with(says) && error.ends_with(" if the run begins settled"), "{error}");
+        }
+        for options in [
+            r#""groups": [{}, {"name": "b", "foreign": true, "start_at": "10s"}]"#,
+            r#""groups": [{"count": 1}], "memberlist": {"join_members": []}"#,
+            r#""store": "consul", "memberlist": {"join_members": []}"#,
+            r#""memberlist": {"join_members": ["nowhere", "10.244.0.12"]}"#,
+            r#""memberlist": {"join_members": ["gossip-ring.loki.svc"]}"#,
+        ] {
+            with(options).unwrap();
+        }
+    }
+}

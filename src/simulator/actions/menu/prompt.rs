@@ -1,0 +1,106 @@
+use crate::base::go::duration;
+use crate::loki::Labels;
+use crate::sim::{Command, Span};
+use crate::simulator::setup::settings::millionths;
+
+/// A question to answer before an action.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Question {
+    /// How long a pod's next WAL replay takes.
+    WalReplay { pod: String },
+    /// How much a pod's clock changes.
+    Clock { pod: String },
+    /// Which stream to push to a pod.
+    Push { pod: String },
+    /// How much a link is delayed.
+    Delay { from: String, to: String },
+    /// How much of a link's traffic is lost.
+    Loss { from: String, to: String },
+    /// How much of all traffic is lost.
+    NetworkLoss,
+    /// How much a message is delayed.
+    Later { message: u64 },
+    /// Which pods to cut off from all others. These are proposed.
+    Part { names: String },
+}
+
+impl Question {
+    pub fn prompt(&self) -> String {
+        match self {
+            Self::WalReplay { pod } => {
+                format!("How long should the next WAL replay of {pod} take? (1m30s)")
+            }
+            Self::Clock { pod } => {
+                format!("By how much should the clock of {pod} change? (1m30s is ahead, -1m30s back)")
+            }
+            Self::Push { pod } => format!("Which stream should {pod} get? (labels)"),
+            Self::Delay { from, to } => {
+                format!("How much longer should traffic from {from} to {to} take? (1s)")
+            }
+            Self::Loss { from, to } => {
+                format!("How much of the traffic from {from} to {to} should be lost? (30 %; 0 % for none)")
+            }
+            Self::NetworkLoss => "How much of all traffic should be lost from now on? (5 %)".into(),
+            Self::Later { .. } => "How much later should it arrive? (500ms)".into(),
+            Self::Part { .. } => {
+                "Which pods should be cut off from the rest? (names of pods, zone:NAME or group:NAME)".into()
+            }
+        }
+    }
+
+    /// The default answer.
+    pub fn proposal(&self) -> &str {
+        match self {
+            Self::WalReplay { .. } => "5m0s",
+            Self::Clock { .. } => "1m0s",
+            Self::Push { .. } => "{app=\"one\"}",
+            Self::Delay { .. } => "1s",
+            Self::Loss { .. } => "30 %",
+            Self::NetworkLoss => "5 %",
+            Self::Later { .. } => "500ms",
+            Self::Part { names } => names,
+        }
+    }
+
+    /// The command for an answer, or why it is invalid.
+    pub fn answer(&self, text: &str) -> Result<Command, String> {
+        let text = text.trim();
+        let share = |text: &str| {
+            let wrong = || format!("{text:?} is not a percentage; write it like 5 % or 0.1 %, up to 100 %");
+            millionths(text).ok_or_else(wrong)
+        };
+        let span = |text: &str| {
+            duration::parse(text).map(Span).map_err(|error| format!("{error}; write it like 1m30s or 500ms"))
+        };
+        Ok(match self {
+            Self::WalReplay { pod } => Command::WalReplay { pod: pod.clone(), takes: span(text)? },
+            Self::Clock { pod } => {
+                let (sign, length) = text.strip_prefix('-').map_or((1, text), |length| (-1, length));
+                let millis = i64::try_from(span(length)?.0.as_millis())
+                    .map_err(|_| format!("{text:?} is too large"))?;
+                Command::Clock { pod: pod.clone(), step_ms: sign * millis }
+            }
+            Self::Push { pod } => {
+                Labels::parse(text).map_err(|error| error.to_string())?;
+                Command::Push { via: pod.clone(), labels: text.into(), lines: 1 }
+            }
+            Self::Delay { from, to } => {
+                Command::Clog { from: from.clone(), to: to.clone(), delay: span(text)? }
+            }
+            Self::Loss { from, to } => {
+                Command::LinkLoss { from: from.clone(), to: to.clone(), millionths: share(text)? }
+            }
+            Self::NetworkLoss => Command::Loss { millionths: share(text)? },
+            Self::Later { message } => Command::Delay { message: *message, by: span(text)? },
+            Self::Part { .. } => {
+                let names = text.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_owned);
+                let names = Vec::from_iter(names);
+                if names.is_empty() {
+                    return Err("name at least one pod".into());
+                }
+                // All other pods are in the first part.
+                Command::Partition { parts: vec![Vec::new(), names] }
+            }
+        })
+    }
+}

@@ -1,0 +1,6 @@
+//! What a user can do to a run: the menus, the script of commands, and suggested fixes.
+
+pub mod menu;
+pub mod partition;
+pub mod remedy;
+pub mod script;

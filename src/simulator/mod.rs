@@ -1,0 +1,27 @@
+//! The simulator page without its user interface, as plain functions and data.
+//!
+//! Nothing here uses the browser or a clock. The page says how much time has passed and how much work may be done.
+
+pub mod actions;
+pub(crate) mod clock;
+pub mod health;
+pub mod narration;
+pub mod playback;
+pub mod run;
+pub mod setup;
+pub mod share;
+pub mod story;
+pub mod view;
+
+pub use clock::{Clock, Speed};
+pub use health::verdicts::{AllPushes, Answer, Verdicts, verdicts};
+pub use playback::run_until::{Found, Until};
+pub use playback::{Frame, LabError, Laboratory};
+pub use run::branch::Branch;
+pub use run::log_store::LogStore;
+pub use run::record::Record;
+pub use view::series::{Sample, Series};
+pub use view::snapshot::look_at_ring;
+
+#[cfg(test)]
+mod tests;

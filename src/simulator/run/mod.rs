@@ -1,0 +1,7 @@
+//! One run, and what is recorded while it advances: logs, samples and failures.
+
+pub(crate) mod branch;
+pub mod health_history;
+pub mod log_store;
+pub(super) mod record;
+mod request_failures;

@@ -1,0 +1,223 @@
+//! Builds a simulated cluster from a real ring: same names, zones and tokens, and soon the same states.
+//!
+//! A ring page has nothing about the rest of the cluster. So every instance becomes a process with a token file, which runs
+//! already, and everything else has Loki's defaults. Then UNHEALTHY instances are killed and LEAVING ones are stopped.
+
+use std::collections::BTreeMap;
+
+use crate::base::time::{Instant, WallTime};
+use crate::dskit::ring::{ReplicationStrategy, Ring, ShownState};
+use crate::sim::{Command, Group, Options, Scenario, Span, Target, TimedCommand};
+
+/// When unhealthy instances are stopped.
+const STOPPED_AT: Span = Span::secs(1);
+/// Larger rings would be too slow to use.
+pub const MOST_INSTANCES: usize = 1_000;
+
+/// Why a ring cannot become a cluster.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum FromRingError {
+    /// It is empty.
+    #[error("the ring is empty, so there is no cluster to build")]
+    Empty,
+    #[error("the ring has {0} instances; the simulator takes at most {MOST_INSTANCES}")]
+    TooMany(usize),
+    /// It is not an ingester ring.
+    #[error("this is not the ingesters\u{2019} ring, and the simulator needs that one to build a cluster")]
+    NotIngesters,
+}
+
+/// A scenario, and the instant at which it looks like the ring.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ScenarioAt {
+    pub scenario: Scenario,
+    /// The instant at which the cluster looks like the ring.
+    pub at: Instant,
+}
+
+/// Builds the cluster for `ring` as seen at `now`.
+pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, FromRingError> {
+    let count = ring.instances().len();
+    match () {
+        () if count == 0 => return Err(FromRingError::Empty),
+        () if count > MOST_INSTANCES => return Err(FromRingError::TooMany(count)),
+        () if ring.config().strategy != ReplicationStrategy::Default => {
+            return Err(FromRingError::NotIngesters);
+        }
+        () => {}
+    }
+    let health = ring.health_at(now);
+    let mut options = Options {
+        groups: groups(ring),
+        replication_factor: ring.config().replication_factor,
+        zone_awareness_enabled: ring.config().zone_awareness_enabled,
+        tokens_files: tokens_files(ring),
+        settled: true,
+        ..Options::default()
+    };
+    options.lifecycler.persist_tokens = true;
+    options.lifecycler.heartbeat_timeout = Span(ring.config().heartbeat_timeout);
+    let most_tokens = ring.instances().iter().map(|(_, instance)| instance.tokens.len()).max().unwrap_or(0);
+    options.lifecycler.num_tokens = most_tokens.clamp(1, 4096);
+    // Killed pods stay down, as in the real cluster.
+    options.deployment.restart_backoff = Span::ZERO;
+
+    let mut steps = Vec::new();
+    for (id, instance) in ring.instances() {
+        let pod = id.to_string();
+        let (command, note) = match ShownState::of(instance, health) {
+            ShownState::Unhealthy => (Command::Kill { pod, dark: false }, "it was UNHEALTHY"),
+            ShownState::LEAVING => {
+                // An instance that unregisters is only LEAVING for a moment.
+                options.lifecycler.unregister_on_shutdown = false;
+                (Command::Terminate { pod }, "it was LEAVING")
+            }
+            ShownState::Stated(_) => continue,
+        };
+        steps.push(TimedCommand { at: STOPPED_AT, command, note: note.to_owned() });
+    }
+    let at = match steps.is_empty() {
+        true => STOPPED_AT,
+        false => Span(STOPPED_AT.0 + ring.config().heartbeat_timeout + Span::secs(20).0),
+    };
+    let scenario = Scenario {
+        name: "observed".to_owned(),
+        title: format!("The ring at {}", now.to_rfc3339()),
+        about: format!(
+            "A cluster built from the {count} instances of a real ring, with the same names, zones and tokens. \
+             Everything a ring page does not show has Loki's defaults."
+        ),
+        seed: 1,
+        until: Span(at.0 + Span::secs(600).0),
+        options,
+        steps,
+        watch: Vec::new(),
+        expect: Vec::new(),
+    };
+    Ok(ScenarioAt { scenario, at: Instant::START + at.0 })
+}
+
+/// One group per zone. Ingesters alone cannot take pushes and queries, so other pods are added.
+fn groups(ring: &Ring) -> Vec<Group> {
+    let target = target_of(ring);
+    let mut zones: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for (id, instance) in ring.instances() {
+        zones.entry(&instance.zone).or_default().push(id.to_string());
+    }
+    let group = |(zone, names): (&str, Vec<String>)| Group {
+        name: if zone.is_empty() { "observed".to_owned() } else { format!("observed-{zone}") },
+        count: names.len(),
+        names,
+        target,
+        zones: if zone.is_empty() { Vec::new() } else { vec![zone.to_owned()] },
+        ..Group::default()
+    };
+    let mut groups = Vec::from_iter(zones.into_iter().map(group));
+    let company: &[(&str, Target)] = match target {
+        Target::Ingester => &[("distributor", Target::Distributor), ("querier", Target::Querier)],
+        Target::Write => &[("read", Target::Read)],
+        _ => &[],
+    };
+    let single = |&(name, target): &(&str, Target)| Group {
+        name: format!("observed-{name}"),
+        names: vec![format!("{name}-x")],
+        count: 1,
+        target,
+        ..Group::default()
+    };
+    groups.extend(company.iter().map(single));
+    groups
+}
+
+/// Guesses the target from the instances' names.
+fn target_of(ring: &Ring) -> Target {
+    let all = |word: &str| ring.instances().iter().all(|(id, _)| id.contains(word));
+    match () {
+        () if all("ingester") => Target::Ingester,
+        () if all("write") => Target::Write,
+        () => Target::All,
+    }
+}
+
+fn tokens_files(ring: &Ring) -> BTreeMap<String, Vec<u32>> {
+    let files = ring.instances().iter().filter(|(_, instance)| !instance.tokens.is_empty());
+    files.map(|(id, instance)| (id.to_string(), instance.tokens.to_vec())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::endpoints::ring;
+    use crate::dskit::ring::RingConfig;
+    use crate::loki::tally::{Share, Tally};
+    use crate::simulator::tests::go_to;
+    use crate::simulator::{Laboratory, look_at_ring};
+
+    fn seen(entries: &[(&str, &str, &str)]) -> (Ring, WallTime) {
+        let shard = |(place, (id, state, zone)): (usize, &(&str, &str, &str))| {
+            let heartbeat = if *state == "UNHEALTHY" { 10 } else { 1000 };
+            let tokens = (0..16).map(|token| token * 250_000_000 + place as u32 * 7_000_001 + 3);
+            format!(
+                r#"{{"id":"{id}","state":"{state}","zone":"{zone}","timestamp":{heartbeat},"tokens":{:?}}}"#,
+                Vec::from_iter(tokens)
+            )
+        };
+        let shards = entries.iter().enumerate().map(shard).collect::<Vec<_>>().join(",");
+        let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
+        let config = RingConfig { zone_awareness_enabled: !entries[0].2.is_empty(), ..RingConfig::default() };
+        (Ring::new(&page.desc, config), WallTime::from_unix_secs(1000))
+    }
+
+    /// Names, zones, tokens and states of the ring in the laboratory.
+    fn facts(ring: &Ring, now: WallTime) -> Vec<String> {
+        let states = Tally::of(ring, now).instances;
+        let fact =
+            |((id, instance), share): (&(std::sync::Arc<str>, crate::dskit::ring::InstanceDesc), &Share)| {
+                format!("{id} {} {} {:?}", instance.zone, share.shown_state, instance.tokens)
+            };
+        ring.instances().iter().zip(&states).map(fact).collect()
+    }
+
+    fn rebuilt(ring: &Ring, now: WallTime) -> Vec<String> {
+        let handed = scenario_from_ring(ring, now).unwrap();
+        let mut lab = Laboratory::new(handed.scenario).unwrap();
+        go_to(&mut lab, handed.at);
+        let simulation = lab.simulation();
+        let observer = simulation.pods.iter().find(|pod| pod.process.is_some()).unwrap().index;
+        let mut seen = None;
+        let wall = look_at_ring(simulation, Some(observer), &mut seen);
+        facts(&seen.unwrap(), wall)
+    }
+
+    #[test]
+    fn a_healthy_ring_comes_up_with_its_names_and_tokens() {
+        let (ring, now) =
+            seen(&[("loki-1", "ACTIVE", ""), ("loki-7", "ACTIVE", ""), ("odd name", "ACTIVE", "")]);
+        assert_eq!(rebuilt(&ring, now), facts(&ring, now));
+    }
+
+    #[test]
+    fn zones_stay_and_those_that_were_not_well_are_not_well_again() {
+        let (ring, now) = seen(&[
+            ("ingester-0", "ACTIVE", "a"),
+            ("ingester-1", "UNHEALTHY", "b"),
+            ("ingester-2", "ACTIVE", "c"),
+            ("ingester-3", "LEAVING", "a"),
+            ("ingester-4", "ACTIVE", "b"),
+        ]);
+        let (rebuilt, seen) = (rebuilt(&ring, now), facts(&ring, now));
+        // A LEAVING entry without heartbeats is UNHEALTHY by then, as in the real ring.
+        let expected = Vec::from_iter(seen.iter().map(|fact| fact.replace("LEAVING", "UNHEALTHY")));
+        assert_eq!(rebuilt, expected);
+    }
+
+    #[test]
+    fn a_ring_that_makes_no_cluster_is_refused() {
+        let empty = Ring::new(&crate::dskit::ring::Desc::default(), RingConfig::default());
+        assert_eq!(scenario_from_ring(&empty, WallTime::from_unix_secs(0)), Err(FromRingError::Empty));
+        let (ring, now) = seen(&[("a", "ACTIVE", "")]);
+        let config = RingConfig { strategy: ReplicationStrategy::IgnoreUnhealthy, ..RingConfig::default() };
+        let desc = ring.instances().iter().cloned().collect();
+        assert_eq!(scenario_from_ring(&Ring::new(&desc, config), now), Err(FromRingError::NotIngesters));
+    }
+}

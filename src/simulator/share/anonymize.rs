@@ -1,0 +1,97 @@
+//! Takes the names of a real cluster out of a run before it is shared.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::Shared;
+use crate::sim::{Group, Scenario};
+
+impl Shared {
+    /// Names that were given to single pods, as those of a real cluster are.
+    pub fn given_names(&self) -> impl Iterator<Item = &str> {
+        self.scenario.options.groups.iter().flat_map(|group| &group.names).map(String::as_str)
+    }
+
+    /// The same run with other names for pods, groups and zones. `None` if it would not be a scenario any more.
+    pub fn renamed(&self) -> Option<Self> {
+        let groups = &self.scenario.options.groups;
+        let mut names = BTreeMap::new();
+        for (number, Group { name, zones, .. }) in groups.iter().enumerate() {
+            names.insert(name.clone(), format!("group-{number}"));
+            for zone in zones.iter().filter(|zone| !zone.is_empty()) {
+                let number = names.len();
+                names.entry(zone.clone()).or_insert_with(|| format!("zone-{number}"));
+            }
+        }
+        names.extend(
+            self.given_names().enumerate().map(|(number, name)| (name.to_owned(), format!("pod-{number}"))),
+        );
+        let mut value = serde_json::to_value(&self.scenario).ok()?;
+        rename(&mut value, &names);
+        let scenario = Scenario::from_value(&value).ok()?;
+        let new = |name: &Option<String>| Some(names.get(name.as_ref()?)?.clone());
+        // Names decide which process is asked first, so the new run differs in details.
+        let [observer, selected, follow] = [&self.observer, &self.selected, &self.follow].map(new);
+        Some(Self { scenario, observer, selected, follow, fingerprint: None, ..self.clone() })
+    }
+}
+
+/// Replaces every text and key that is one of these names, alone or behind `group:` or `zone:`.
+fn rename(value: &mut Value, names: &BTreeMap<String, String>) {
+    let renamed = |text: &str| {
+        let (kind, name) = match text.split_once(':') {
+            Some((kind @ ("group" | "zone"), name)) => (Some(kind), name),
+            _ => (None, text),
+        };
+        let new = names.get(name)?;
+        Some(kind.map_or_else(|| new.clone(), |kind| format!("{kind}:{new}")))
+    };
+    match value {
+        Value::String(text) => {
+            if let Some(new) = renamed(text) {
+                *text = new;
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(|item| rename(item, names)),
+        Value::Object(fields) => {
+            let old = std::mem::take(fields);
+            fields.extend(old.into_iter().map(|(key, mut value)| {
+                rename(&mut value, names);
+                (renamed(&key).unwrap_or(key), value)
+            }));
+        }
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::time::WallTime;
+    use crate::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
+    use crate::simulator::Laboratory;
+    use crate::simulator::setup::from_ring::scenario_from_ring;
+
+    #[test]
+    fn no_name_of_a_real_cluster_is_left_and_the_run_still_runs() {
+        let instance = |number: u32| {
+            let desc = InstanceDesc {
+                timestamp: 1_000,
+                zone: "eu-west-1a-secret".into(),
+                tokens: (0..8).map(|token| token * 500_000_000 + number * 7_000).collect(),
+                ..InstanceDesc::default()
+            };
+            (format!("loki-payments-{number}"), desc)
+        };
+        let ring = Ring::new(&(0..3).map(instance).collect::<Desc>(), RingConfig::default());
+        let real = scenario_from_ring(&ring, WallTime::from_unix_secs(1_003)).unwrap();
+        let shared = Shared { observer: Some("loki-payments-1".into()), ..Shared::new(real.scenario) };
+        assert!(shared.given_names().any(|name| name == "loki-payments-2"));
+        let renamed = shared.renamed().unwrap();
+        let text = renamed.to_file();
+        assert!(!text.contains("payments") && !text.contains("secret"), "{text}");
+        assert_eq!(renamed.observer.as_deref(), Some("pod-1"));
+        Laboratory::new(renamed.scenario).unwrap();
+    }
+}

@@ -1,0 +1,182 @@
+use std::borrow::Cow;
+
+use super::gossip::bytes;
+use super::{Section, Tone, name};
+use crate::base::text::plain_plural;
+use crate::base::time::Instant;
+use crate::draw::snapshot::ProcessState;
+use crate::dskit::lifecycle::RingKind;
+use crate::sim::{Pod, Simulation, Span};
+use crate::simulator::Sample;
+use crate::simulator::setup::settings::in_percent;
+use crate::simulator::view::snapshot::process_state;
+
+/// Maximum number of rows.
+const LISTED: usize = 10;
+/// Number of samples that rates are averaged over.
+const RECENT: usize = 10;
+
+/// An overview of the cluster. `samples` are the run's numbers so far, oldest first.
+pub fn cluster(simulation: &Simulation, samples: &[Sample]) -> Vec<Section> {
+    let now = simulation.now().nanos();
+    let seen = &samples[..samples.partition_point(|sample| sample.at_nanos <= now)];
+    vec![nodes(simulation, seen), wrong(simulation), requests(simulation, seen)]
+}
+
+/// The pods of a zone; empty if there is no such zone.
+pub fn zone(simulation: &Simulation, zone: u16) -> Vec<Section> {
+    if usize::from(zone) >= simulation.world.zones.len() {
+        return Vec::new();
+    }
+    let pods = Vec::from_iter(simulation.pods.iter().filter(|pod| pod.zone_number == zone));
+    let mut section = Section::new("Zone");
+    section.fact("Pods", pods.len().to_string());
+    let ready = pods.iter().filter(|pod| pod.ready).count();
+    section.fact("Ready", format!("{ready} of {}", pods.len()));
+    let row = |pod: &&Pod| {
+        let state = process_state(pod);
+        (Cow::from(pod.name.to_string()), state.name().to_owned(), tone_of(state))
+    };
+    section.some(pods.iter().map(row), LISTED);
+    vec![section]
+}
+
+const fn tone_of(process: ProcessState) -> Tone {
+    match process {
+        ProcessState::Up => Tone::Good,
+        ProcessState::Waiting | ProcessState::Unknown => Tone::Warn,
+        ProcessState::Paused | ProcessState::Down => Tone::Bad,
+    }
+}
+
+fn nodes(simulation: &Simulation, samples: &[Sample]) -> Section {
+    let mut section = Section::new("Cluster");
+    let pods = || simulation.pods.iter().filter(|pod| !pod.foreign);
+    let number = |state: ProcessState| pods().filter(|pod| process_state(pod) == state).count();
+    let mut states = vec![ProcessState::Up, ProcessState::Paused, ProcessState::Down, ProcessState::Waiting];
+    states.retain(|state| number(*state) > 0);
+    let text = states.iter().map(|state| format!("{} {}", number(*state), state.name()));
+    let tone = states.iter().map(|state| tone_of(*state)).max().unwrap_or_default();
+    section.fact("Processes", Vec::from_iter(text).join(", ")).tone(tone);
+    let ready = pods().filter(|pod| pod.ready).count();
+    section.fact("Ready", format!("{ready} of {}", pods().count())).help(
+        "Pods that Kubernetes considers ready. Clients, and DNS names that list only ready pods, go by that.",
+    );
+    let ingesters = pods().filter_map(|pod| {
+        let lifecycler = pod.process.as_ref()?.slot(RingKind::Ingester)?.lifecycler.as_ref()?;
+        lifecycler.is_running().then(|| lifecycler.state().name())
+    });
+    let mut states: Vec<(&str, usize)> = Vec::new();
+    for state in ingesters {
+        match states.iter_mut().find(|(known, _)| *known == state) {
+            Some((_, number)) => *number += 1,
+            None => states.push((state, 1)),
+        }
+    }
+    let text = states.iter().map(|(state, number)| format!("{number} {state}"));
+    let text = Vec::from_iter(text).join(", ");
+    section
+        .fact("Ingesters", if text.is_empty() { "none in the ring".into() } else { text })
+        .help("The state each instance has for itself.");
+    let zones = simulation.world.zones.iter().filter(|zone| !zone.is_empty()).count();
+    section.fact("Zones", if zones == 0 { "none".into() } else { zones.to_string() });
+    if let Some(last) = samples.last() {
+        let (agreeing, all) = (last.agreeing, last.observers);
+        let at = Instant::from_nanos(last.at_nanos).in_short();
+        section
+            .fact("Correct copies", format!("{agreeing} of {all}, at {at}"))
+            .tone(if agreeing == all { Tone::Good } else { Tone::Warn })
+            .help("Processes whose copy of the ingesters' ring is correct, ignoring heartbeats.");
+    }
+    section
+}
+
+/// All faults at the moment.
+fn wrong(simulation: &Simulation) -> Section {
+    let mut section = Section::new("Active faults");
+    let world = &simulation.world;
+    let pods = |text: fn(&Pod) -> Option<&'static str>| {
+        let rows = simulation.pods.iter().filter_map(move |pod| Some((pod, text(pod)?)));
+        rows.map(|(pod, text)| format!("{} {text}.", pod.name))
+    };
+    let mut rows = Vec::from_iter(pods(|pod| (!pod.is_up() && pod.epoch > 0).then_some("is down")));
+    rows.extend(pods(|pod| (pod.is_up() && pod.paused).then_some("is paused")));
+    rows.extend(pods(|pod| pod.disk_full.then_some("has a full disk")));
+    rows.extend(pods(|pod| (pod.clock_offset != 0).then_some("has a wrong clock")));
+    let network = &world.network;
+    if network.is_partitioned() {
+        rows.push("The network is partitioned.".into());
+    }
+    let link = |from: u32, to: u32| format!("from {} to {}", name(simulation, from), name(simulation, to));
+    rows.extend(network.cuts().map(|(from, to)| format!("No traffic gets through {}.", link(from, to))));
+    let slow =
+        |(from, to, by): (u32, u32, _)| format!("Traffic takes {} longer {}.", Span(by), link(from, to));
+    rows.extend(network.clogs().map(slow));
+    rows.extend(network.losses().map(|(from, to, loss)| {
+        format!("{}\u{202f}% of the packets {} are lost.", in_percent(loss.millionths()), link(from, to))
+    }));
+    rows.extend(
+        network
+            .blocked_ports()
+            .map(|host| format!("The memberlist port of {} is blocked.", name(simulation, host))),
+    );
+    if network.loss().millionths() > 0 {
+        rows.push(format!("{}\u{202f}% of all packets are lost.", in_percent(network.loss().millionths())));
+    }
+    if world.dns.is_down() {
+        rows.push("DNS is down.".into());
+    }
+    if world.is_store_down() {
+        rows.push("The ring store is down.".into());
+    }
+    if rows.is_empty() {
+        section.sentence("No active faults.").tone(Tone::Good);
+    }
+    section.sentences(rows, Tone::Bad, LISTED);
+    section
+}
+
+fn requests(simulation: &Simulation, samples: &[Sample]) -> Section {
+    let mut section = Section::new("Traffic since the start");
+    let ledger = &simulation.world.ledger;
+    let tally = &ledger.tally;
+    for (what, ok, failed) in [
+        ("Pushes", tally.pushes_ok, tally.pushes_failed),
+        ("Queries", tally.queries_ok, tally.queries_failed),
+    ] {
+        let text = match ok + failed {
+            0 => "none yet".to_owned(),
+            _ => format!("{ok} ok, {failed} failed"),
+        };
+        let tone = match (ok, failed) {
+            (0, 0) => Tone::Plain,
+            (_, 0) => Tone::Good,
+            _ => Tone::Warn,
+        };
+        section.fact(what, text).tone(tone).help("Since the start.");
+    }
+    if tally.lines_accepted > 0 {
+        let lost = tally.lines_lost;
+        section
+            .fact("Log lines", format!("{} accepted, {lost} of them lost", tally.lines_accepted))
+            .tone(if lost == 0 { Tone::Good } else { Tone::Bad })
+            .help("Lost means: the push succeeded, but no copy of the line exists any more.");
+    }
+    let mut errors = Vec::from_iter(&ledger.errors);
+    errors.sort_by_key(|(_, times)| std::cmp::Reverse(**times));
+    let row = |(text, times): (&String, &u64)| {
+        (Cow::from(plain_plural(*times as usize, "time")), text.clone(), Tone::Warn)
+    };
+    section.some(errors.into_iter().map(row), 3);
+    let recent = &samples[samples.len().saturating_sub(RECENT + 1)..];
+    if let [before, .., last] = recent {
+        let seconds = last.at_nanos.saturating_sub(before.at_nanos).max(1) as f64 / 1e9;
+        let rate = |total: fn(&Sample) -> u64| total(last).saturating_sub(total(before)) as f64 / seconds;
+        let messages = rate(|sample| sample.messages.iter().sum());
+        let sent = rate(|sample| sample.bytes.iter().sum());
+        section.fact("Gossip", format!("{messages:.1} messages/s, {}/s", bytes(sent as u64))).help(
+            "Sent by all nodes together, averaged over the last ten samples (at first one per second).",
+        );
+    }
+    section
+}

@@ -1,0 +1,10 @@
+//! A run at one instant, as data for the pictures, the charts and the inspector.
+
+pub mod chart;
+pub mod cluster_picture;
+pub(super) mod heartbeat_spread;
+pub mod inspect;
+pub mod islands;
+pub mod ring_view;
+pub(super) mod series;
+pub mod snapshot;

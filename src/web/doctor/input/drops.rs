@@ -1,0 +1,63 @@
+//! Files and texts that are dropped or pasted anywhere on the page.
+
+use leptos::ev;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+
+use super::field::{self, FIELD};
+use crate::cluster::access::address;
+use crate::web::doctor::session::ClusterSession;
+use crate::web::page::{carries_files, listen};
+
+/// Takes dropped files for as long as the owner lives. `dropping` is true while files are dragged over the page.
+pub(crate) fn accept_drops(session: ClusterSession, dropping: RwSignal<bool>) {
+    listen(ev::dragover, move |event| {
+        if carries_files(&event) {
+            event.prevent_default();
+            dropping.set(true);
+        }
+    });
+    listen(ev::dragleave, move |event| {
+        // When the pointer leaves the window, there is no related element.
+        if event.related_target().is_none() {
+            dropping.set(false);
+        }
+    });
+    listen(ev::drop, move |event| {
+        dropping.set(false);
+        if carries_files(&event) {
+            event.prevent_default();
+            if let Some(files) = event.data_transfer().and_then(|data| data.files()) {
+                session.take_files(&files);
+            }
+        }
+    });
+}
+
+/// Takes texts pasted anywhere on the page, except into another text field.
+pub(crate) fn accept_pastes(session: ClusterSession) {
+    listen(ev::paste, move |event| {
+        let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
+        let is_field = target.as_ref().is_some_and(|target| target.id() == FIELD);
+        let is_other =
+            target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA")) && !is_field;
+        let has_text = is_field && field::element().is_some_and(|field| !field.value().is_empty());
+        let Some(data) = event.clipboard_data().filter(|_| !is_other && !has_text) else { return };
+        if let Some(files) = data.files().filter(|files| files.length() > 0) {
+            event.prevent_default();
+            session.take_files(&files);
+            return;
+        }
+        let text = data.get_data("text/plain").unwrap_or_default();
+        if text.trim().is_empty() || is_field && address::is_one(&text) {
+            return;
+        }
+        // A long text would freeze the field, so it goes straight to the list.
+        event.prevent_default();
+        match field::element().filter(|_| address::is_one(&text)) {
+            Some(field) => field.set_value(text.trim()),
+            None => session.take_text(&text),
+        }
+    });
+}

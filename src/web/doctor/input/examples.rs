@@ -1,0 +1,134 @@
+//! Examples to try without a cluster: rings, logs, a configuration.
+
+use leptos::prelude::*;
+
+use crate::cluster::settings::Settings;
+use crate::web::doctor::session::ClusterSession;
+
+#[derive(Clone, Copy)]
+struct Example {
+    /// Its name in links.
+    key: &'static str,
+    /// Its file below `samples/`.
+    file: &'static str,
+    /// What it is called once it is open: its process, or the file.
+    name: &'static str,
+    title: &'static str,
+    note: &'static str,
+    /// Whether its ring is one with zone awareness.
+    has_zones: bool,
+}
+
+/// The one that links without a ring open.
+pub(crate) const FIRST: &str = "three-healthy";
+
+const ALL: [Example; 7] = [
+    ring(
+        FIRST,
+        "three-healthy.json",
+        "3 healthy ingesters",
+        "captured from a running Loki: 128 tokens each, replication factor 3",
+    ),
+    ring(
+        "one-unhealthy",
+        "one-unhealthy.json",
+        "1 of 3 ingesters killed",
+        "captured from a running Loki, a minute after the kill",
+    ),
+    ring(
+        "single-replica",
+        "single-replica.json",
+        "1 ingester alone",
+        "captured from a running Loki with the replication factor still at 3",
+    ),
+    Example {
+        name: "ingester-zone-a-0",
+        has_zones: true,
+        ..ring(
+            "thirty-in-three-zones",
+            "thirty-in-three-zones.json",
+            "30 ingesters in 3 zones",
+            "made up: 1 of 30 ingesters is LEAVING",
+        )
+    },
+    paper(
+        "fast-join",
+        "doctor/fast-join.log",
+        "Log: failed to fast-join",
+        "written by the simulator: 3 pods start at once, and DNS lists them late",
+    ),
+    paper(
+        "dead-join-list",
+        "doctor/dead-join-list.log",
+        "Log: runs alone",
+        "captured from a running Loki, shortened: nothing listens at the only address in join_members",
+    ),
+    paper("mistakes", "doctor/mistakes.yaml", "Configuration with mistakes", "made up"),
+];
+
+const fn ring(key: &'static str, file: &'static str, title: &'static str, note: &'static str) -> Example {
+    Example { key, file, name: "loki-1", title, note, has_zones: false }
+}
+
+const fn paper(key: &'static str, file: &'static str, title: &'static str, note: &'static str) -> Example {
+    Example { key, file, name: file.split_at("doctor/".len()).1, title, note, has_zones: false }
+}
+
+#[component]
+pub(crate) fn Examples(has_anything: Memo<bool>) -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    view! {
+        <details class="fold" id="examples" open=move || !has_anything.get() && !session.connects.get()>
+            <summary id="examples-more">{move || if has_anything.get() { "Other examples" } else { "Try an example" }}</summary>
+            <div class="samples" role="group" aria-label="Examples">
+                <button type="button" class="chip" id="example-demo"
+                    title="simulated on this page: 2 of 3 pods are killed while you watch, and come back"
+                    on:click=move |_| session.watch_demo()>"A cluster that gets into trouble"</button>
+                {ALL.map(|example| view! {
+                    <button type="button" class="chip" id=format!("example-{}", example.key) title=example.note
+                        aria-pressed=move || session.settings.with(|settings| settings.sample == example.key).to_string()
+                        on:click=move |_| {
+                            session.open_example(example.key, None);
+                        }>{example.title}</button>
+                })}
+            </div>
+        </details>
+    }
+}
+
+impl ClusterSession {
+    /// Opens an example, with the settings of a link if it came with one. Returns whether there is anything to open.
+    pub(crate) fn open_example(self, key: &str, linked: Option<Settings>) -> bool {
+        let Some(example) = ALL.into_iter().find(|example| example.key == key) else {
+            self.problem.set(Some(format!("This link is for an example that doesn\u{2019}t exist: {key}.")));
+            return false;
+        };
+        if self.has_own() {
+            let why = "This link opens an example, and examples aren\u{2019}t mixed with your own data. Press Start over, then open it again.";
+            self.problem.set(Some(why.to_owned()));
+            return false;
+        }
+        let address = format!("samples/{}", example.file);
+        wasm_bindgen_futures::spawn_local(async move {
+            let answer =
+                gloo_net::http::Request::get(&address).send().await.ok().filter(|answer| answer.ok());
+            let text = match answer {
+                Some(answer) => answer.text().await.ok(),
+                None => None,
+            };
+            let Some(text) = text else {
+                let what = format!("Could not load the example from {address}. Are you still online?");
+                return self.problem.set(Some(what));
+            };
+            self.take_example(example.name, &text);
+            self.settings.update(|settings| match linked {
+                Some(linked) => *settings = linked,
+                None => {
+                    example.key.clone_into(&mut settings.sample);
+                    settings.zone_awareness = example.has_zones;
+                }
+            });
+        });
+        true
+    }
+}

@@ -1,0 +1,129 @@
+//! The settings that a ring page does not contain.
+
+use leptos::prelude::*;
+
+use crate::cluster::settings::Settings;
+use crate::web::doctor::session::ClusterSession;
+
+/// The form. For an invalid value the default is used, and the field shows an error.
+#[component]
+pub(crate) fn SettingsForm() -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    let now_note =
+        move || session.each_ring(|shown| format!("{} ({})", shown.now.to_rfc3339(), shown.now_source));
+    view! {
+        <section class="panel settings" aria-labelledby="settings-title">
+            <h2 id="settings-title">"Settings that no ring page shows"</h2>
+            <div class="pair">
+                <TextInput
+                    id="setting-rf" title="Replication factor" mode="numeric"
+                    read=|settings| settings.replication_factor.clone()
+                    write=|settings, text| settings.replication_factor = text
+                    error_id="setting-rf-error"
+                    error=|session| session.settings.with(|settings| settings.config().2.replication_factor)
+                />
+                <TextInput
+                    id="setting-timeout" title="Heartbeat timeout" mode="text"
+                    read=|settings| settings.heartbeat_timeout.clone()
+                    write=|settings, text| settings.heartbeat_timeout = text
+                    error_id="setting-timeout-error"
+                    error=|session| session.settings.with(|settings| settings.config().2.heartbeat_timeout)
+                />
+            </div>
+            <TextInput
+                id="setting-now" title="Time of the verdict; leave it empty for that of the data" mode="text"
+                read=|settings| settings.now.clone()
+                write=|settings, text| settings.now = text
+                error_id="setting-now-error"
+                error=|session| session.settings.with(|settings| settings.config().2.now)
+            />
+            <p class="note mono" id="now-used">{now_note}</p>
+            <CheckInput
+                id="setting-zones" title="Zone awareness"
+                read=|settings| settings.zone_awareness
+                write=|settings, on| settings.zone_awareness = on
+            />
+            <label for="setting-strategy">"Kind of ring"</label>
+            <select
+                id="setting-strategy"
+                on:change=move |event| {
+                    let one_is_enough = match &*event_target_value(&event) {
+                        "one" => Some(true),
+                        "majority" => Some(false),
+                        _ => None,
+                    };
+                    session.settings.update(|settings| settings.ignore_unhealthy = one_is_enough);
+                }
+                prop:value=move || match session.settings.with(|settings| settings.ignore_unhealthy) {
+                    None => "",
+                    Some(true) => "one",
+                    Some(false) => "majority",
+                }
+            >
+                <option value="">"Detect automatically"</option>
+                <option value="majority">"Ingesters: a push needs a majority"</option>
+                <option value="one">"Others, such as compactors: 1 is enough"</option>
+            </select>
+        </section>
+    }
+}
+
+/// A line of text, with what is wrong with it.
+#[component]
+pub(crate) fn TextInput(
+    id: &'static str,
+    title: &'static str,
+    /// The type of keyboard on a phone.
+    mode: &'static str,
+    #[prop(optional)] class: &'static str,
+    /// Reads the text from the settings.
+    read: fn(&Settings) -> String,
+    write: fn(&mut Settings, String),
+    /// Where the error stands; empty if there never is one.
+    #[prop(optional)]
+    error_id: &'static str,
+    #[prop(default = |_| None)] error: fn(ClusterSession) -> Option<String>,
+) -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    let wrong = Memo::new(move |_| error(session));
+    let described_by = (!error_id.is_empty()).then_some(error_id);
+    view! {
+        <div class="field">
+            <label for=id>{title}</label>
+            <input
+                id=id type="text" class=class inputmode=mode autocomplete="off" spellcheck="false"
+                aria-invalid=move || wrong.with(Option::is_some).to_string()
+                aria-describedby=described_by
+                prop:value=move || session.settings.with(read)
+                on:input=move |event| {
+                    let text = event_target_value(&event);
+                    session.settings.update(|settings| write(settings, text));
+                }
+            />
+            {described_by.map(|id| view! { <p class="error" id=id>{move || wrong.get()}</p> })}
+        </div>
+    }
+}
+
+/// A box to check.
+#[component]
+pub(crate) fn CheckInput(
+    id: &'static str,
+    title: &'static str,
+    read: fn(&Settings) -> bool,
+    write: fn(&mut Settings, bool),
+) -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    view! {
+        <label class="check" for=id>
+            <input
+                id=id type="checkbox" prop:checked=move || session.settings.with(read)
+                on:change=move |event| {
+                    let on = event_target_checked(&event);
+                    session.settings.update(|settings| write(settings, on));
+                }
+            />
+            {title}
+        </label>
+    }
+}

@@ -1,0 +1,89 @@
+//! The tokens of the selected instance, with the keys that each owns.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::model::RingShown;
+use crate::base::text;
+use crate::draw::{Target, TokenArc};
+use crate::web::doctor::session::ClusterSession;
+use crate::web::doctor::widgets::virtual_table::long_table;
+
+/// Closed at first, and empty until an instance is selected.
+#[component]
+pub(crate) fn TokenTable() -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    let instance = Memo::new(move |_| session.focus.with(|focus| focus.instance));
+    let tokens = Memo::new(move |_| {
+        let tokens = session.each_ring(|shown| positions(shown, instance.get()?)).flatten();
+        Arc::new(tokens.unwrap_or_default())
+    });
+    let title = move || {
+        let name = session.each_ring(|shown| {
+            let (id, _) = shown.ring().instances().get(instance.get()? as usize)?;
+            Some(id.to_string())
+        });
+        match name.flatten() {
+            Some(name) => {
+                format!("Tokens of {name} ({})", text::count(tokens.with(|tokens| tokens.len()) as u64))
+            }
+            None => "Tokens: select an instance".to_owned(),
+        }
+    };
+    let head = view! {
+        <th scope="col" class="number">"Token"</th>
+        <th scope="col">"Owns keys"</th>
+        <th scope="col" class="number">"Keys"</th>
+        <th scope="col" class="number">"Share of the ring"</th>
+    };
+    let selected = move || session.focus.with(|focus| focus.token);
+    let row = move |place, token| {
+        let arc = session.ring(|shown| shown.picture.arc(token)).flatten();
+        arc.map(|arc| row(session, arc, place))
+    };
+    view! {
+        <details class="panel table" id="tokens-details">
+            <summary><h2>{title}</h2></summary>
+            {long_table("token-table", "Tokens", head, tokens, selected, row)}
+            <p class="note">
+                "A key belongs to the first token above it, in any zone. The column \u{201c}Owns\u{201d} above \
+                 counts each zone by itself, so the numbers differ when there are several zones."
+            </p>
+        </details>
+    }
+}
+
+/// The positions of an instance's tokens in the ring.
+fn positions(shown: &RingShown, instance: u32) -> Option<Vec<usize>> {
+    let (_, desc) = shown.ring().instances().get(instance as usize)?;
+    Some(desc.tokens.iter().filter_map(|&token| shown.picture.position_of(instance, token)).collect())
+}
+
+fn row(session: ClusterSession, arc: TokenArc, place: usize) -> impl IntoView {
+    let selected = move || session.focus.with(|focus| focus.token == Some(arc.position));
+    let hover = move |target| session.focus.update(|focus| focus.hover = target);
+    view! {
+        <tr data-testid="token-row" aria-rowindex=place + 2 class:selected=selected
+            on:pointerenter=move |_| hover(Some(Target::Token(arc.position)))
+            on:pointerleave=move |_| hover(None)
+            on:click=move |_| session.select_token(Some(arc.position))>
+            <th scope="row" class="number">
+                <button type="button" class="name mono" aria-pressed=move || selected().to_string()>{arc.token}</button>
+            </th>
+            <td class="mono">{range(arc)}</td>
+            <td class="number">{text::count(arc.keys)}</td>
+            <td class="number">{share(arc)}</td>
+        </tr>
+    }
+}
+
+/// The keys that a token owns, including both ends.
+pub(crate) fn range(arc: TokenArc) -> String {
+    format!("{} \u{2013} {}", arc.from, arc.token.wrapping_sub(1))
+}
+
+/// Its share of all keys.
+pub(crate) fn share(arc: TokenArc) -> String {
+    text::percent(arc.keys as f64 / crate::draw::geometry::KEYS * 100.0)
+}

@@ -1,0 +1,52 @@
+//! A text that readers copy.
+
+use leptos::prelude::*;
+
+use crate::web::browser;
+
+/// `rows` is how many lines of it are in sight.
+#[component]
+pub(super) fn Copied(
+    label: &'static str,
+    id: &'static str,
+    #[prop(into)] text: Signal<String>,
+    rows: u32,
+    /// Whether the keyboard begins here.
+    #[prop(optional)]
+    is_first: bool,
+) -> impl IntoView {
+    let done = RwSignal::new(None::<bool>);
+    let field = NodeRef::<leptos::html::Textarea>::new();
+    let select = move || {
+        if let Some(field) = field.get_untracked() {
+            field.select();
+        }
+    };
+    Effect::new(move || {
+        text.track();
+        done.set(None);
+    });
+    let copy = move |_| {
+        let text = text.get_untracked();
+        leptos::task::spawn_local(async move {
+            let copied = browser::copy(text).await;
+            done.set(Some(copied));
+            if !copied {
+                select();
+            }
+        });
+    };
+    let said = move || match done.get() {
+        None => "",
+        Some(true) => "Copied.",
+        Some(false) => "The browser blocked copying. The text is selected: press Ctrl or \u{2318} + C.",
+    };
+    view! {
+        <div class="share-copied">
+            <label for=id>{label}</label>
+            <textarea id=id readonly spellcheck="false" rows=rows node_ref=field data-testid=id prop:value=move || text.get() on:focus=move |_| select()></textarea>
+            <button type="button" autofocus=is_first data-testid=format!("{id}-copy") on:click=copy>"Copy"</button>
+            <p class="note" role="status">{said}</p>
+        </div>
+    }
+}

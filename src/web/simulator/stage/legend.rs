@@ -1,0 +1,104 @@
+//! The legends of the pictures: a row for each symbol.
+
+use leptos::prelude::*;
+
+use crate::draw::state_style;
+use crate::dskit::ring::ShownState;
+use crate::web::simulator::session::pane::PictureKind;
+
+/// A part of a symbol, in a square of 24.
+struct Stroke {
+    path: &'static str,
+    fill: &'static str,
+    stroke: &'static str,
+    dashes: &'static str,
+}
+
+const fn fill(path: &'static str, fill: &'static str) -> Stroke {
+    Stroke { path, fill, stroke: "none", dashes: "none" }
+}
+
+const fn line(path: &'static str, stroke: &'static str, dashes: &'static str) -> Stroke {
+    Stroke { path, fill: "none", stroke, dashes }
+}
+
+const OWNER: &str = "var(--owner-1)";
+const INK: &str = "var(--ink)";
+const BAD: &str = "var(--bad)";
+const GREY: &str = "var(--traffic)";
+const SOLID: &str = "none";
+const DISC: &str = "M6 12a6 6 0 1 0 12 0a6 6 0 1 0-12 0";
+const RIM: &str = "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0";
+const DOT: &str = "M9 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0";
+const ACROSS: &str = "M2 12H22";
+const BAND: &str = "M2 8H22V16H2Z";
+const CROSS: &str = "M9 9L15 15M15 9L9 15";
+
+type Row = (&'static [Stroke], &'static str);
+
+const RING: [Row; 11] = [
+    (&[fill(DISC, OWNER)], "Ingester that is running"),
+    (&[line(DISC, OWNER, SOLID), line(CROSS, BAD, SOLID)], "Ingester that is down"),
+    (
+        &[fill(DISC, OWNER), line("M12 3a9 9 0 1 1-9 9", OWNER, SOLID)],
+        "Time left until its heartbeat is too old",
+    ),
+    (&[fill(DISC, OWNER), line(RIM, BAD, SOLID)], "UNHEALTHY in the ring"),
+    (&[fill(DISC, OWNER), line(RIM, OWNER, "4 3")], "JOINING the ring"),
+    (&[fill(BAND, OWNER)], "Part of the hash space that it owns"),
+    (&[fill(BAND, GREY), fill("M8 4H16V16H8Z", OWNER)], "Part that a new ingester has just taken"),
+    (&[line("M2 12H13", GREY, SOLID), fill("M12 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0", GREY)], "Message"),
+    (&[line(ACROSS, INK, SOLID)], "Copy of the log stream"),
+    (&[line(ACROSS, BAD, "4 3")], "Copy that is refused or lost"),
+    (&[line(ACROSS, BAD, "2 3"), line(CROSS, BAD, SOLID)], "Link that is cut"),
+];
+
+const TIME: [Row; 6] = [
+    (&[fill(BAND, OWNER)], "ACTIVE"),
+    (&[fill(BAND, BAD)], "UNHEALTHY"),
+    (&[line(ACROSS, BAD, SOLID), line("M4 8L12 16M12 8L4 16", BAD, SOLID)], "Down"),
+    (&[fill("M12 6L18 18H6Z", BAD)], "What was done to the cluster"),
+    (&[fill(DOT, "var(--ink-soft)")], "What happened then"),
+    (&[line(DOT, INK, SOLID)], "Still to come"),
+];
+
+fn row((strokes, words): &Row) -> impl IntoView + use<> {
+    let strokes = strokes.iter().map(|Stroke { path, fill, stroke, dashes }| {
+        view! { <path d=*path fill=*fill stroke=*stroke stroke-dasharray=*dashes stroke-width="2.5" /> }
+    });
+    view! {
+        <li><svg viewBox="0 0 24 24" width="24" height="24" aria-hidden="true">{strokes.collect_view()}</svg>{*words}</li>
+    }
+}
+
+/// The legend of a picture, closed at first.
+#[component]
+pub(crate) fn Key(kind: PictureKind) -> impl IntoView {
+    let rows = match kind {
+        PictureKind::Cluster | PictureKind::Timeline => view! {
+            <section><h3>"Ring"</h3><ul>{RING.iter().map(row).collect_view()}</ul></section>
+            <section><h3>"Timeline"</h3><ul>{TIME.iter().map(row).collect_view()}</ul></section>
+        }
+        .into_any(),
+        PictureKind::Beliefs => {
+            let mark = |state: ShownState| {
+                view! { <li><span class=state_style::tone(state) aria-hidden="true">{state_style::sign(state)}</span>{state.name()}</li> }
+            };
+            view! {
+                <section>
+                    <p>"Each row is one node's view, each column the node that it sees. Upper left: the ring; \
+                        lower right: memberlist."</p>
+                    <ul>{ShownState::ALL.map(mark).collect_view()}</ul>
+                    <p>"Blank: unknown. Darker: older heartbeat. Hatched: not running. Outlined: wrong."</p>
+                </section>
+            }
+            .into_any()
+        }
+    };
+    view! {
+        <details class="lab-key">
+            <summary>"Legend"</summary>
+            <div class="lab-key-rows" role="region" aria-label="Legend" tabindex="0">{rows}</div>
+        </details>
+    }
+}

@@ -1,0 +1,4 @@
+//! Small components that the simulator's panels share.
+
+pub(super) mod icon;
+pub(super) mod panel;

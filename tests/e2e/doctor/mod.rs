@@ -1,0 +1,12 @@
+//! My cluster.
+
+mod bad_input;
+mod fetching;
+mod files;
+mod live;
+mod logs;
+pub(crate) mod reader;
+mod ring_diagram;
+mod rings;
+mod table;
+mod tracing;

@@ -1,0 +1,13 @@
+//! Simulate.
+
+mod all_scenarios;
+mod controls;
+mod crash_recovery;
+mod heartbeat;
+mod learning;
+mod panels;
+mod random_walk;
+mod settings;
+pub(crate) mod sharing;
+mod soak;
+mod story;
