@@ -3,7 +3,7 @@
 
 use std::f64::consts::TAU;
 
-use super::geometry::{KEYS, Point, Size, Span, angle_of, key_at, sin_cos};
+use super::geometry::{KEYS, Point, Size, Span, angle_of, key_at};
 
 /// At the largest zoom one key is this many pixels long.
 const MAX_PIXELS_PER_KEY: f64 = 2.0;
@@ -60,7 +60,7 @@ impl Camera {
 
     /// The point at `key`, `offset` pixels outside the ring.
     pub fn at(&self, key: f64, offset: f64) -> Point {
-        let (sin, cos) = sin_cos(angle_of(key));
+        let (sin, cos) = angle_of(key).sin_cos();
         let radius = self.radius + offset;
         Point::new(self.center.x + radius * sin, self.center.y - radius * cos)
     }
@@ -88,7 +88,7 @@ impl Camera {
             // Along the line through the pointer the band may move to the middle of the canvas. The key stays under
             // the pointer.
             let (_, offset) = self.place(self.size.middle());
-            let (sin, cos) = sin_cos(angle_of(key));
+            let (sin, cos) = angle_of(key).sin_cos();
             let shift = offset * 0.2 * factor.log2().min(1.0);
             self.center = Point::new(self.center.x + shift * sin, self.center.y - shift * cos);
         }
@@ -110,7 +110,7 @@ impl Camera {
             *self = self.at_home();
             return;
         }
-        let (sin, cos) = sin_cos(angle_of(key));
+        let (sin, cos) = angle_of(key).sin_cos();
         let middle = self.size.middle();
         self.center = Point::new(middle.x - self.radius * sin, middle.y + self.radius * cos);
     }
@@ -190,7 +190,7 @@ impl Camera {
         let reach = self.size.width.min(self.size.height) * 0.45;
         let allowed = offset.clamp(-home.max(reach), reach);
         if allowed != offset {
-            let (sin, cos) = sin_cos(angle_of(key));
+            let (sin, cos) = angle_of(key).sin_cos();
             let shift = offset - allowed;
             self.center = Point::new(self.center.x + shift * sin, self.center.y - shift * cos);
         }

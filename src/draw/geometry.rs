@@ -1,24 +1,10 @@
 //! Points on the screen and positions on the ring. Lengths are CSS pixels, and y grows downwards. Angles are radians
 //! clockwise from 12 o'clock, where key 0 is.
 
-use std::f64::consts::{FRAC_PI_2, TAU};
+use std::f64::consts::TAU;
 
 /// The number of keys, 2³².
 pub const KEYS: f64 = 4_294_967_296.0;
-
-/// As [`f64::sin_cos`], for angles of a few turns. That one is exact for any angle, which takes 3 kB of a figure.
-pub(super) fn sin_cos(angle: f64) -> (f64, f64) {
-    let quarters = (angle / FRAC_PI_2 + 0.5).floor();
-    let rest = angle - quarters * FRAC_PI_2;
-    let (mut sine, mut cosine) = (1.0, 1.0);
-    // Taylor's series, from its last term.
-    for power in [16.0, 14.0, 12.0, 10.0, 8.0, 6.0, 4.0, 2.0] {
-        sine = 1.0 - sine * (rest * rest / (power * (power + 1.0)));
-        cosine = 1.0 - cosine * (rest * rest / (power * (power - 1.0)));
-    }
-    let sine = sine * rest;
-    [(sine, cosine), (cosine, -sine), (-sine, -cosine), (-cosine, sine)][(quarters as i64 & 3) as usize]
-}
 
 /// A point on the screen, from the canvas's upper left corner.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -120,14 +106,6 @@ impl Span {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn sine_and_cosine_are_those_of_the_standard_library_for_a_few_turns() {
-        for angle in (-2_000..2_000).map(|hundredths| f64::from(hundredths) / 100.0) {
-            let (sine, cosine) = sin_cos(angle);
-            assert!((sine - angle.sin()).abs().max((cosine - angle.cos()).abs()) < 1e-14, "{angle}");
-        }
-    }
 
     #[test]
     fn a_quarter_of_the_keys_is_a_quarter_of_the_circle() {

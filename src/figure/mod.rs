@@ -25,7 +25,6 @@ use crate::draw::snapshot::{Milestone, ProcessState};
 use crate::draw::{Hover, Interaction};
 use crate::loki::Labels;
 use crate::loki::service::Service;
-use crate::sim::experiment::catalog::{self, Find};
 use crate::sim::{Command, Pod, Simulation};
 use crate::simulator::narration::narrate;
 use crate::simulator::playback::run_until::Until;
@@ -320,16 +319,11 @@ impl Figure {
 
     /// The present moment as a link; that of the beginning, if the run has become too long for one.
     pub fn link(&self) -> Option<String> {
-        self.link_among(catalog::find)
-    }
-
-    /// The same for a program that has its built-in scenarios from `find`.
-    pub(crate) fn link_among(&self, find: Find) -> Option<String> {
         let opening = &self.opening.shared;
         let usual = stream_of(&opening.scenario.name);
         let stream = Some(self.picture.traced.labels.to_string()).filter(|stream| stream != usual);
         let shared = Shared { observer: opening.observer.clone(), stream, ..Shared::of(self.lab.current()) };
-        shared.to_link_among(find).or_else(|_| opening.to_link_among(find)).ok()
+        shared.to_link().or_else(|_| opening.to_link()).ok()
     }
 
     /// What is going on now, in a few sentences.

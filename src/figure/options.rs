@@ -1,7 +1,6 @@
 use crate::base::query;
 use crate::base::text::read_number;
 use crate::loki::{Labels, LabelsError};
-use crate::sim::experiment::catalog::{self, Find};
 use crate::simulator::clock::Speed;
 use crate::simulator::share::{LinkError, Shared};
 use crate::simulator::story::stream_of;
@@ -64,14 +63,6 @@ impl Opening {
     /// Reads the attributes of the element, named as in a link: `scenario`, `seed`, `t`, `observer`; `state` is a whole
     /// link, and they change what it says.
     pub fn read(attribute: impl Fn(&str) -> Option<String>) -> Result<Self, OpeningError> {
-        Self::read_among(attribute, catalog::find)
-    }
-
-    /// The same for a program that has its built-in scenarios from `find`.
-    pub(crate) fn read_among(
-        attribute: impl Fn(&str) -> Option<String>,
-        find: Find,
-    ) -> Result<Self, OpeningError> {
         let given = ["scenario", "seed", "t", "observer"].map(|name| (name, attribute(name)));
         let given = given.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?)));
         let state = attribute("state").unwrap_or_default();
@@ -80,7 +71,7 @@ impl Opening {
         let link = format!("{state}&{}", query::write(given));
         let has_scenario = query::read(&link).any(|(name, _)| name == "scenario" || name == "s");
         let link = if has_scenario { link } else { format!("{USUAL}&{link}") };
-        Self::of(Shared::from_link_among(&link, find)?.ok_or(OpeningError::Nothing)?, attribute)
+        Self::of(Shared::from_link(&link)?.ok_or(OpeningError::Nothing)?, attribute)
     }
 
     /// A scenario that came from elsewhere, with the attributes that are not about it.

@@ -7,7 +7,6 @@ use wasm_bindgen::prelude::*;
 use web_sys::EventTarget;
 
 use super::browser;
-use crate::sim::experiment::catalog::Find;
 use crate::simulator::Branch;
 use crate::simulator::share::Shared;
 
@@ -18,7 +17,6 @@ thread_local! {
 
 struct Shown {
     place: EventTarget,
-    find: Find,
     /// The last moment that was drawn, and the version of its run.
     moment: Option<(u64, Shared)>,
 }
@@ -27,10 +25,10 @@ struct Shown {
 pub(super) struct LastSeen(usize);
 
 impl LastSeen {
-    /// For a place that shows nothing yet, and has its built-in scenarios from `find`.
-    pub(super) fn at(place: EventTarget, find: Find) -> Self {
+    /// For a place that shows nothing yet.
+    pub(super) fn at(place: EventTarget) -> Self {
         ALL.with_borrow_mut(|all| {
-            all.push(Some(Shown { place, find, moment: None }));
+            all.push(Some(Shown { place, moment: None }));
             Self(all.len() - 1)
         })
     }
@@ -74,8 +72,7 @@ fn tell(name: &str) {
     ALL.with(|all| {
         // If the program stopped while it changed them, they can't be read.
         for shown in all.try_borrow().iter().flat_map(|all| all.iter()).flatten() {
-            if let Some(Ok(link)) = shown.moment.as_ref().map(|(_, shared)| shared.to_link_among(shown.find))
-            {
+            if let Some(Ok(link)) = shown.moment.as_ref().map(|(_, shared)| shared.to_link()) {
                 links.set(&shown.place, &link.into());
             }
         }

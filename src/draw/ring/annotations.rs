@@ -6,7 +6,7 @@ use super::band;
 use super::layout::{Layout, polar};
 use super::occupancy::Space;
 use super::view::{Followed, Outsider, RingView, Stream};
-use crate::draw::geometry::{Point, angle_of, sin_cos};
+use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene};
 use crate::draw::text_width::text_width;
@@ -100,7 +100,7 @@ pub(super) fn slices(view: &RingView, layout: &Layout, space: &mut Space, scene:
         ];
         let angle = angle_of((from + to) / 2.0);
         // A wide text needs more room where the band is to its side.
-        let away = 20.0 + lines[0].width().max(lines[1].width()) / 2.0 * sin_cos(angle).0.abs();
+        let away = 20.0 + lines[0].width().max(lines[1].width()) / 2.0 * angle.sin().abs();
         let spots = [away, away + 24.0, -layout.band - away, -layout.band - away - 24.0];
         let _ = spots.into_iter().any(|away| {
             write(&lines, polar(layout.center, angle, layout.radius + away), Anchor::Middle, space, scene)
@@ -147,7 +147,7 @@ pub(super) fn zones(
         let spots = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].into_iter().flat_map(|step| {
             let angle = middle + step * part;
             // A wide text needs more room where the ring is to its side.
-            let away = 12.0 + reach * sin_cos(angle).0.abs();
+            let away = 12.0 + reach * angle.sin().abs();
             let distances = [away, away + 14.0, away + 30.0].map(|away| sector.inner - away).into_iter();
             distances.filter(|far| *far >= APART).map(move |far| polar(layout.center, angle, far))
         });

@@ -7,7 +7,7 @@ use super::Attention;
 use super::layout::{Layout, Scale, polar};
 use super::traffic::Flight;
 use super::view::RingView;
-use crate::draw::geometry::{KEYS, Point, angle_of, sin_cos};
+use crate::draw::geometry::{KEYS, Point, angle_of};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Layer, Scene, Style};
 
@@ -106,7 +106,7 @@ fn beat(Flight { now, least }: Flight) -> f64 {
         Duration::ZERO => 1.0,
         length => {
             let share = (now.nanos() as u128 % length.as_nanos()) as f64 / length.as_nanos() as f64;
-            0.5 - 0.5 * sin_cos(share * TAU).1
+            0.5 - 0.5 * (share * TAU).cos()
         }
     }
 }

@@ -6,7 +6,7 @@ use super::NARROW;
 use super::area::Area;
 use super::view::RingView;
 use crate::draw::camera::Camera;
-use crate::draw::geometry::{KEYS, Point, Span, angle_of, sin_cos};
+use crate::draw::geometry::{KEYS, Point, Span, angle_of};
 use crate::draw::palette;
 
 /// How much an ingester can show.
@@ -82,7 +82,7 @@ const TIGHT: f64 = 6.0;
 
 /// The point at an angle and a distance.
 pub(in crate::draw) fn polar(center: Point, angle: f64, distance: f64) -> Point {
-    let (sine, cosine) = sin_cos(angle);
+    let (sine, cosine) = angle.sin_cos();
     Point::new(center.x + sine * distance, center.y - cosine * distance)
 }
 

@@ -13,12 +13,6 @@ macro_rules! catalog {
     ($($heading:literal: [$($name:literal,)*],)*) => {
         /// Names and files by group, in display order.
         const GROUPS: &[(&str, &[(&str, &str)])] = &[$(($heading, &[$(($name, file!($name))),*])),*];
-
-        /// Names, and what `find_run` needs of the files. These are copies, so that the linker can leave the files out.
-        const RUNS: &[(&str, [&[u8]; 2])] = &[$($({
-            const PARTS: [&[u8]; 2] = run_of(file!($name).as_bytes());
-            ($name, [&copy::<{ PARTS[0].len() }>(PARTS[0]), &copy::<{ PARTS[1].len() }>(PARTS[1])])
-        }),*),*];
     };
 }
 
@@ -83,39 +77,6 @@ catalog! {
     ],
 }
 
-/// The fields of a file before `about`, and those between it and `watch`. The file has them in the order of [`Scenario`], each on
-/// a new line, as `ringside scenarios NAME` writes it.
-const fn run_of(file: &[u8]) -> [&[u8]; 2] {
-    /// Splits a text before the comma of the first field with this indent whose name begins with one of two letters.
-    const fn split(text: &[u8], indent: usize, [one, other]: [u8; 2]) -> (&[u8], &[u8]) {
-        let mut rest = text;
-        while let [first, after @ ..] = rest {
-            if *first == b',' && after[0] == b'\n' && after[1 + indent] == b'"' {
-                let letter = after[2 + indent];
-                if letter == one || letter == other {
-                    break;
-                }
-            }
-            rest = after;
-        }
-        text.split_at(text.len() - rest.len())
-    }
-
-    let mut indent = 0;
-    while file["{\n".len() + indent] == b' ' {
-        indent += 1;
-    }
-    let (before, about) = split(file, indent, *b"aa");
-    let (_, after) = split(about, indent, *b"su");
-    [before, split(after, indent, *b"we").0]
-}
-
-const fn copy<const LEN: usize>(bytes: &[u8]) -> [u8; LEN] {
-    let mut copy = [0; LEN];
-    copy.copy_from_slice(bytes);
-    copy
-}
-
 /// All scenarios by kind, for a menu: the heading, and what is under it.
 pub fn groups() -> impl Iterator<Item = (&'static str, Vec<Scenario>)> {
     let parse = |(_, text): &(&str, &str)| Scenario::parse(text).ok();
@@ -124,7 +85,7 @@ pub fn groups() -> impl Iterator<Item = (&'static str, Vec<Scenario>)> {
 
 /// The names, in the order of the groups.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    RUNS.iter().map(|(name, _)| *name)
+    files().map(|(name, _)| name)
 }
 
 /// All scenarios, in the order of the groups.
@@ -136,16 +97,6 @@ pub fn all() -> impl Iterator<Item = Scenario> {
 pub fn find(name: &str) -> Option<Scenario> {
     let (_, text) = files().find(|(known, _)| *known == name)?;
     Scenario::parse(text).ok()
-}
-
-/// Finds a built-in scenario: [`find`], or `find_run` in a figure.
-pub(crate) type Find = fn(&str) -> Option<Scenario>;
-
-/// The scenario of this name without `about`, `watch` and `expect`. Figures show none of them, and download 9 kB less.
-#[cfg(any(test, feature = "web"))]
-pub(crate) fn find_run(name: &str) -> Option<Scenario> {
-    let (_, [before, after]) = RUNS.iter().find(|(known, _)| *known == name)?;
-    Scenario::parse(str::from_utf8(&[before, after, &b"}"[..]].concat()).ok()?).ok()
 }
 
 fn files() -> impl Iterator<Item = (&'static str, &'static str)> {
@@ -186,22 +137,6 @@ mod tests {
             assert!(!scenario.expect.is_empty(), "{name} expects nothing");
             assert!(scenario.until <= Span::secs(600), "{name} is long");
         }
-    }
-
-    #[test]
-    fn a_figure_has_all_of_every_scenario_that_its_run_needs() {
-        for whole in all() {
-            let run = Scenario { about: String::new(), watch: Vec::new(), expect: Vec::new(), ..whole };
-            assert_eq!(find_run(&run.name), Some(run));
-        }
-    }
-
-    #[test]
-    fn the_texts_are_also_left_out_of_a_file_as_the_command_line_writes_it() {
-        let whole = Scenario { seed: 7, ..find("healthy-3").unwrap() };
-        let text = [&run_of(whole.to_json().as_bytes()).concat()[..], b"}"].concat();
-        let run = Scenario { about: String::new(), watch: Vec::new(), expect: Vec::new(), ..whole };
-        assert_eq!(Scenario::parse(str::from_utf8(&text).unwrap()).unwrap(), run);
     }
 
     #[test]

@@ -3,7 +3,7 @@ use super::{LONGEST_LINK, LinkError, Shared, TooLong, minimal};
 use crate::base::go::duration;
 use crate::base::query;
 use crate::base::time::Instant;
-use crate::sim::experiment::catalog::{self, Find};
+use crate::sim::experiment::catalog;
 use crate::sim::{Scenario, ScenarioError};
 
 /// Size limit for reading, in bytes. Larger than for writing, as others may add to a link.
@@ -16,12 +16,7 @@ impl Shared {
     /// The query of a link: `scenario=NAME&seed=7&t=42.18s&view=mesh`. A scenario that is not built in is packed into
     /// `s=`.
     pub fn to_link(&self) -> Result<String, TooLong> {
-        self.to_link_among(catalog::find)
-    }
-
-    /// The same for a program that has its built-in scenarios from `find`.
-    pub(crate) fn to_link_among(&self, find: Find) -> Result<String, TooLong> {
-        let link = self.query(self.is_among(find));
+        let link = self.query(self.is_built_in());
         if link.len() > LONGEST_LINK { Err(TooLong { length: link.len() }) } else { Ok(link) }
     }
 
@@ -54,18 +49,13 @@ impl Shared {
 
     /// Reads the query of a link; `None` if it has no scenario. Ignores unknown names.
     pub fn from_link(link: &str) -> Result<Option<Self>, LinkError> {
-        Self::from_link_among(link, catalog::find)
-    }
-
-    /// The same for a program that has its built-in scenarios from `find`.
-    pub(crate) fn from_link_among(link: &str, find: Find) -> Result<Option<Self>, LinkError> {
         if link.len() > LONGEST_READ {
             return Err(LinkError::TooLong { what: "the link", length: link.len(), most: LONGEST_READ });
         }
         let scenario = match (text(link, "s", LONGEST_READ)?, text(link, "scenario", LONGEST_NAME)?) {
             (Some(packed), _) => packed_scenario(&packed)?,
             (None, Some(name)) => {
-                let mut scenario = built_in(&name, find)?;
+                let mut scenario = built_in(&name)?;
                 if let Some(seed) = parsed(link, "seed", "a whole number", |seed| seed.parse().ok())? {
                     scenario.seed = seed;
                 }
@@ -99,11 +89,7 @@ impl Shared {
 
     /// Whether a scenario is built in and unchanged, except for its seed.
     pub fn is_built_in(&self) -> bool {
-        self.is_among(catalog::find)
-    }
-
-    fn is_among(&self, find: Find) -> bool {
-        let known = find(&self.scenario.name);
+        let known = catalog::find(&self.scenario.name);
         known.is_some_and(|known| Scenario { seed: self.scenario.seed, ..known } == self.scenario)
     }
 }
@@ -151,8 +137,8 @@ fn is_mark(c: char) -> bool {
 }
 
 /// The built-in scenario that a link names. If there is none, the error has the whole value.
-fn built_in(name: &str, find: Find) -> Result<Scenario, LinkError> {
-    find(name.trim_end_matches(is_mark)).ok_or_else(|| LinkError::UnknownScenario {
+fn built_in(name: &str) -> Result<Scenario, LinkError> {
+    catalog::find(name.trim_end_matches(is_mark)).ok_or_else(|| LinkError::UnknownScenario {
         name: name.to_owned(),
         known: catalog::names().collect::<Vec<_>>().join(", "),
     })

@@ -9,7 +9,6 @@ use crate::draw::palette;
 use crate::figure::{Controls, Figure as Running, Pursuit, Verdict};
 use crate::loki::service::Service;
 use crate::sim::Pod;
-use crate::sim::experiment::catalog::find_run;
 use crate::web::browser;
 
 /// The elements of a figure.
@@ -250,7 +249,7 @@ impl Parts {
     /// Points the link at the present moment.
     pub(super) fn aim(&self, running: &Running) {
         if let Some(link) = &self.link {
-            let state = running.link_among(find_run).unwrap_or_default();
+            let state = running.link().unwrap_or_default();
             let _ = link.set_attribute("href", &format!("{}#/simulate?{state}", self.site));
         }
     }

@@ -25,7 +25,6 @@ use crate::draw::palette;
 use crate::figure::{Figure as Running, Opening, OpeningError, Play, Question, Reached, Verdict};
 use crate::loki::Labels;
 use crate::sim::Command;
-use crate::sim::experiment::catalog::find_run;
 use crate::simulator::share::{LinkError, Shared};
 use crate::simulator::{Found, LabError, Until};
 
@@ -96,7 +95,7 @@ impl Figure {
         let attribute = |name: &str| host.get_attribute(name);
         let opening = match scenario {
             Some(text) => Opening::of(Shared::from_file(text)?, attribute)?,
-            None => Opening::read_among(attribute, find_run)?,
+            None => Opening::read(attribute)?,
         };
         let (play, controls) = (opening.play, opening.controls);
         let mut running = Running::new(opening)?;
@@ -106,7 +105,7 @@ impl Figure {
         let surface = Surface::new(parts.canvas.clone()).ok_or(FigureError::NoCanvas)?;
         let inner = Rc::new(RefCell::new(Inner {
             running,
-            seen: LastSeen::at(host.clone().into(), find_run),
+            seen: LastSeen::at(host.clone().into()),
             host,
             surface,
             parts,
@@ -207,7 +206,7 @@ impl Figure {
             "sentence": running.sentence(),
             "verdicts": verdicts(running),
             "facts": running.facts(),
-            "state": running.link_among(find_run),
+            "state": running.link(),
         })
     }
 

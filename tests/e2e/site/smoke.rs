@@ -44,7 +44,7 @@ fn a_figure_and_the_first_page_stay_light() {
     let name = element.split('"').find(|text| text.ends_with("_bg.wasm")).unwrap();
     let program = |encoding| site.weight(name, encoding);
     assert!(site.weight("ringside.js", "gzip") < 4_000, "{}", site.weight("ringside.js", "gzip"));
-    assert!(program("br") < 365_500 && program("gzip") < 452_000, "{} {}", program("br"), program("gzip"));
+    assert!(program("br") < 420_000 && program("gzip") < 520_000, "{} {}", program("br"), program("gzip"));
     let page = text(&site.address);
     let files = page.split('"').filter(|text| text.ends_with(".css") || text.ends_with("start.js"));
     let total = site.weight("index.html", "gzip") + files.map(|file| site.weight(file, "gzip")).sum::<u32>();

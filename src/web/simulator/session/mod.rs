@@ -16,7 +16,6 @@ use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::Snapshot;
 use crate::dskit::ring::Ring;
 use crate::loki::Labels;
-use crate::sim::experiment::catalog;
 use crate::sim::{Command, MOST_MEGABYTES, Scenario};
 use crate::simulator::actions::menu::Target;
 use crate::simulator::actions::remedy::Remedy;
@@ -443,7 +442,7 @@ impl LabState {
             scheduled: false,
             untold: true,
             record: browser::recorder("__ringside_lab_frames"),
-            last_seen: browser::window().map(|window| LastSeen::at(window.into(), catalog::find)),
+            last_seen: browser::window().map(|window| LastSeen::at(window.into())),
         }
     }
 
