@@ -1,5 +1,6 @@
-//! How long a reader waits on the home page: until the still is there, and until it moves. On localhost, then on a slow
-//! connection with a slow machine. `make bench-web` runs it on the built page.
+//! Measures how long a visitor waits on the home page until the still image appears, and until the figure
+//! starts to move: on localhost, then with a slow connection and a slow CPU. `make bench-web` runs it on the
+//! built site.
 
 #![allow(clippy::unwrap_used, reason = "a measurement that cannot read its page has failed")]
 
@@ -11,9 +12,11 @@ use browser::page::{Page, Screen};
 use browser::server::Site;
 use serde_json::json;
 
-/// The figure's event is not passed up, but every ancestor sees it on its way down.
-const NOTE: &str = "addEventListener('ready', () => { window.__ready = performance.now() }, true)";
-const TIMES: &str = "const still = performance.getEntriesByName('first-contentful-paint')[0]?.startTime;
+/// Records when the figure is ready. The event doesn't bubble, so the listener uses the capture phase.
+const RECORD_READY_SCRIPT: &str =
+    "addEventListener('ready', () => { window.__ready = performance.now() }, true)";
+const READ_TIMES_SCRIPT: &str =
+    "const still = performance.getEntriesByName('first-contentful-paint')[0]?.startTime;
     return [still ?? null, window.__ready ?? null]";
 
 fn main() {
@@ -27,22 +30,22 @@ fn main() {
     });
 }
 
-/// The median of five first visits, each in a browser of its own.
-fn report(site: &Site, what: &str, slow_down: impl Fn(&Page)) {
+/// Prints the median of five first visits, each in a new browser.
+fn report(site: &Site, label: &str, throttle: impl Fn(&Page)) {
     let mut visits = Vec::from_iter((0..5).map(|_| {
-        // Not the page itself, which would then be in the browser's cache.
-        let page = Page::open(&format!("{}nothing", site.address), Screen::DESK);
-        page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": NOTE }));
-        slow_down(&page);
+        // Start on another URL, so that the home page isn't in the browser's cache.
+        let page = Page::open(&format!("{}nothing", site.address), Screen::DESKTOP);
+        page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": RECORD_READY_SCRIPT }));
+        throttle(&page);
         page.eval("location.href = arguments[0]", &[site.address.as_str().into()]);
-        page.wait_until("a figure that moves", |page| page.eval(TIMES, &[])[1].is_f64());
-        let times = page.eval(TIMES, &[]);
-        [0, 1].map(|place| times[place].as_f64().unwrap_or(f64::NAN))
+        page.wait_until("a figure that moves", |page| page.eval(READ_TIMES_SCRIPT, &[])[1].is_f64());
+        let times = page.eval(READ_TIMES_SCRIPT, &[]);
+        [0, 1].map(|index| times[index].as_f64().unwrap_or(f64::NAN))
     }));
-    let mut median = |place: usize| {
-        visits.sort_by(|a, b| a[place].total_cmp(&b[place]));
-        visits[2][place] / 1000.0
+    let mut median = |index: usize| {
+        visits.sort_by(|a, b| a[index].total_cmp(&b[index]));
+        visits[2][index] / 1000.0
     };
     let (still, motion) = (median(0), median(1));
-    let _ = writeln!(std::io::stdout(), "{what}: still after {still:.2} s, motion after {motion:.2} s");
+    let _ = writeln!(std::io::stdout(), "{label}: still after {still:.2} s, motion after {motion:.2} s");
 }

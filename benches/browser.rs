@@ -1,4 +1,4 @@
-//! The words of the end-to-end tests, for benchmarks of the built page.
+//! Re-exports the helpers of the end-to-end tests, for benchmarks of the built site.
 
 #![allow(dead_code, reason = "no benchmark needs all of them")]
 

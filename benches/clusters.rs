@@ -1,14 +1,15 @@
-//! Clusters that have come to rest: ingesters with 128 tokens, heartbeats every five seconds, gossip as configured.
+//! Converged clusters for the benchmarks: ingesters with 128 tokens, heartbeats every five seconds, gossip as
+//! configured.
 
 use std::time::Duration;
 
 use ringside::base::time::Instant;
-use ringside::sim::{Group, Options, Simulation, Span, Target};
+use ringside::sim::{Options, PodGroup, Simulation, Span, Target};
 
-/// `nodes` ingesters that all know the first three.
+/// Options for `nodes` ingesters that all join through the first three.
 pub(crate) fn options(nodes: usize) -> Options {
     let ingesters =
-        Group { name: "ingester".into(), count: nodes, target: Target::Ingester, ..Group::default() };
+        PodGroup { name: "ingester".into(), count: nodes, target: Target::Ingester, ..PodGroup::default() };
     let mut options = Options { groups: vec![ingesters], ..Options::default() };
     options.lifecycler.rings.clear();
     options.deployment.readiness_period = Span::ZERO;
@@ -17,8 +18,8 @@ pub(crate) fn options(nodes: usize) -> Options {
     options
 }
 
-/// The cluster when everybody has found everybody.
-pub(crate) fn warm(nodes: usize) -> Simulation {
+/// A cluster that has been simulated until all members know each other.
+pub(crate) fn warmed_up(nodes: usize) -> Simulation {
     let Ok(mut simulation) = Simulation::new(options(nodes), 1) else {
         panic!("{nodes} nodes are no cluster")
     };
@@ -26,7 +27,7 @@ pub(crate) fn warm(nodes: usize) -> Simulation {
     simulation
 }
 
-/// The cluster as one that has been running for a long time, without the wait for its join.
+/// A cluster that starts in a converged state, without simulating its join.
 pub(crate) fn settled(nodes: usize) -> Simulation {
     let Ok(simulation) = Simulation::new(Options { settled: true, ..options(nodes) }, 1) else {
         panic!("{nodes} nodes are no cluster")

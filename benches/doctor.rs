@@ -1,15 +1,15 @@
-//! How fast the doctor reads logs: `cargo bench --features bench --bench doctor`. Usually one line of a hundred is a message that it knows;
-//! in a cluster in trouble nearly all are.
+//! Measures how fast the doctor reads logs: `cargo bench --features bench --bench doctor`. Usually one line
+//! in a hundred is a message from the catalogue; in a failing cluster nearly all are.
 
 mod logs;
 
 use std::fmt::Write as _;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use ringside::doctor::logs::Decoder;
+use ringside::doctor::logs::LogDecoder;
 
-/// What members log about each other, and what follows when one of them does not answer.
-const RING: [&str; 6] = [
+/// The lines that members log about each other, and the errors that follow when one of them isn't responding.
+const RING_LINES: [&str; 6] = [
     "info {at} caller=memberlist_logger.go:74 msg=\"Suspect loki-{a}-4aa6fd89 has failed, no acks received\"",
     "warn {at} caller=memberlist_logger.go:74 msg=\"Refuting a suspect message (from: loki-{a}-1b2c3d4e)\"",
     "warn {at} caller=tcp_transport.go:509 component=\"memberlist TCPTransport\" msg=\"WriteTo failed\" addr=10.0.0.{a}:7946 err=\"dial tcp 10.0.0.{a}:7946: connect: connection refused\"",
@@ -18,7 +18,7 @@ const RING: [&str; 6] = [
     "info {at} caller=memberlist_logger.go:74 msg=\"Marking loki-{a}-4aa6fd89 as failed, suspect timeout reached (2 peer confirmations)\"",
 ];
 
-/// A log of about `bytes` bytes with nothing but messages about the ring, as from a cluster in trouble.
+/// A log of about `bytes` bytes with only messages about the ring, as from a failing cluster.
 fn ring_log(bytes: usize) -> String {
     let mut log = String::with_capacity(bytes + 1024);
     for line in 0_usize.. {
@@ -26,9 +26,14 @@ fn ring_log(bytes: usize) -> String {
             break;
         }
         let (minute, second, millis) = (line / 6000 % 60, line / 100 % 60, line * 10 % 1000);
-        let at = format!("ts=2026-11-22T{:02}:{minute:02}:{second:02}.{millis:03}Z", 10 + line / 360_000);
+        let timestamp =
+            format!("ts=2026-11-22T{:02}:{minute:02}:{second:02}.{millis:03}Z", 10 + line / 360_000);
         let peer = (line % 7).to_string();
-        let _ = writeln!(log, "level={}", RING[line % RING.len()].replace("{at}", &at).replace("{a}", &peer));
+        let _ = writeln!(
+            log,
+            "level={}",
+            RING_LINES[line % RING_LINES.len()].replace("{at}", &timestamp).replace("{a}", &peer)
+        );
     }
     log
 }
@@ -38,15 +43,15 @@ fn decode(c: &mut Criterion) {
     group.sample_size(10);
     const SIZE: usize = 16 << 20;
     for (name, log) in [
-        ("1% matches", logs::log(SIZE, 100)),
-        ("20% matches", logs::log(SIZE, 5)),
-        ("no match", logs::log(SIZE, usize::MAX)),
+        ("1% matches", logs::generate_log(SIZE, 100)),
+        ("20% matches", logs::generate_log(SIZE, 5)),
+        ("no match", logs::generate_log(SIZE, usize::MAX)),
         ("ring messages only", ring_log(SIZE)),
     ] {
         group.throughput(Throughput::Bytes(log.len() as u64));
         group.bench_function(name, |b| {
             b.iter(|| {
-                let mut decoder = Decoder::new();
+                let mut decoder = LogDecoder::new();
                 log.as_bytes().chunks(256 << 10).for_each(|chunk| decoder.feed(chunk));
                 decoder.finish().totals.lines
             });

@@ -1,5 +1,5 @@
-//! The engine's speed on the workloads that Go was measured on. `make bench` prints times; the ratios
-//! to Go's figures stand in docs/benchmarks.md.
+//! Measures the engine on the same workloads as the Go benchmarks. `make bench` prints the times; the ratios
+//! to Go's results are in docs/benchmarks.md.
 
 mod workloads;
 
@@ -41,25 +41,25 @@ fn get(c: &mut Criterion) {
 
 fn merge(c: &mut Criterion) {
     let base = desc(100, 128, 0);
-    let one: Desc = newer(&base).ingesters.into_iter().take(1).collect();
+    let one_newer: Desc = with_newer_heartbeats(&base).ingesters.into_iter().take(1).collect();
     let conflicting: Desc = {
         let stolen = base.ingesters.values().take(10).flat_map(|entry| entry.tokens.iter().copied().take(13));
         let entry = InstanceDesc { timestamp: NOW_SECS, tokens: stolen.collect(), ..InstanceDesc::default() };
         [("new", entry)].into_iter().collect()
     };
-    for (name, into, other) in [
+    for (name, target, other) in [
         ("identical_full_state_no_change", base.clone(), base.clone()),
-        ("all_heartbeats_newer", base.clone(), newer(&base)),
-        ("one_heartbeat_newer", base.clone(), one),
+        ("all_heartbeats_newer", base.clone(), with_newer_heartbeats(&base)),
+        ("one_heartbeat_newer", base.clone(), one_newer),
         ("full_state_into_empty", Desc::default(), base.clone()),
         ("new_instance_with_token_conflicts", base.clone(), conflicting),
     ] {
         c.bench_function(&format!("Merge/100x128/{name}"), |b| {
             b.iter_batched(
-                || (into.clone(), other.clone()),
-                |(mut into, other)| {
-                    let change = into.merge(other, false, NOW);
-                    (into, change)
+                || (target.clone(), other.clone()),
+                |(mut target, other)| {
+                    let change = target.merge(other, false, NOW);
+                    (target, change)
                 },
                 BatchSize::LargeInput,
             );
@@ -103,7 +103,7 @@ fn shuffle_shard(c: &mut Criterion) {
     }
 }
 
-fn other(c: &mut Criterion) {
+fn miscellaneous(c: &mut Criterion) {
     let mut group = c.benchmark_group("Other");
     group.sample_size(20);
     for (instances, tokens) in [(3, 128), (100, 128), (1000, 512)] {
@@ -135,14 +135,15 @@ fn other(c: &mut Criterion) {
     group.bench_function("StableHash/5_labels", |b| b.iter(|| black_box(&labels).stable_hash()));
 }
 
-/// `desc` with every heartbeat a second newer, its tokens read off the wire and so not shared.
-fn newer(desc: &Desc) -> Desc {
-    let beat = |entry: &InstanceDesc| InstanceDesc {
+/// `desc` with every heartbeat a second newer. The tokens are copied rather than shared, as if they had been
+/// decoded from the wire.
+fn with_newer_heartbeats(desc: &Desc) -> Desc {
+    let advance = |entry: &InstanceDesc| InstanceDesc {
         timestamp: entry.timestamp + 1,
         tokens: entry.tokens.to_vec().into(),
         ..entry.clone()
     };
-    desc.ingesters.iter().map(|(id, entry)| (Arc::clone(id), beat(entry))).collect()
+    desc.ingesters.iter().map(|(id, entry)| (Arc::clone(id), advance(entry))).collect()
 }
 
 criterion_group!(engine, get, merge, tokens, shuffle_shard, other);

@@ -1,5 +1,5 @@
-//! The picture's speed in headless Chromium without a graphics card: what a frame costs while 1,000
-//! instances of 512 tokens are panned. `make bench-web` runs it on the built page.
+//! Measures the ring diagram in headless Chromium without a GPU: the cost of a frame while panning a ring of
+//! 1,000 instances with 512 tokens each. `make bench-web` runs it on the built site.
 
 #![allow(clippy::unwrap_used, reason = "a measurement that cannot read its page has failed")]
 
@@ -13,15 +13,15 @@ use browser::server::Site;
 use ringside::dskit::ring::{Desc, InstanceDesc};
 use serde_json::{Value, json};
 
-/// Steps of the pointer in one measurement.
+/// The number of pointer moves in one measurement.
 const MOVES: u32 = 240;
 
 fn main() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    page.go("?bench=1#/cluster");
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("?bench=1#/cluster");
     page.upload("#given-files", "thousand.json", &ring_page(&workloads::desc(1000, 512, 0)));
-    page.sees("#table-count", "of 1\u{202f}000");
+    page.wait_for_text("#table-count", "of 1\u{202f}000");
 
     report("1,000 x 512, the whole ring", &measure(&page));
     for _ in 0..12 {
@@ -33,22 +33,22 @@ fn main() {
     report("1,000 x 512, one instance selected", &measure(&page));
 }
 
-/// Drags the picture about, and gives the milliseconds of work that each frame took, ascending.
+/// Drags the diagram around, and returns the milliseconds of work for each frame, in ascending order.
 fn measure(page: &Page) -> Vec<f64> {
     page.eval("document.querySelector('#ring-canvas').scrollIntoView({ block: 'center' }); window.__ringside_frames.length = 0", &[]);
-    let corner = page.eval(
+    let center = page.eval(
         "const box = document.querySelector('#ring-canvas').getBoundingClientRect(); return [box.x + box.width / 2, box.y + box.height / 2]",
         &[],
     );
-    let (x, y) = (corner[0].as_f64().unwrap(), corner[1].as_f64().unwrap());
+    let (x, y) = (center[0].as_f64().unwrap(), center[1].as_f64().unwrap());
     let mouse = |kind: &str, x: f64, y: f64| {
         let event = json!({ "type": kind, "x": x, "y": y, "button": "left", "buttons": 1, "clickCount": 1 });
         page.devtools("Input.dispatchMouseEvent", event);
     };
     mouse("mousePressed", x, y);
     for step in 0..MOVES {
-        let swing = f64::from(step % 60) - 30.0;
-        mouse("mouseMoved", x + swing * 4.0, y + f64::from(step % 40) * 3.0 - 60.0);
+        let offset = f64::from(step % 60) - 30.0;
+        mouse("mouseMoved", x + offset * 4.0, y + f64::from(step % 40) * 3.0 - 60.0);
     }
     mouse("mouseReleased", x, y);
     let frames = page.eval("return window.__ringside_frames", &[]);
@@ -58,20 +58,20 @@ fn measure(page: &Page) -> Vec<f64> {
 }
 
 fn report(name: &str, frames: &[f64]) {
-    let at = |share: f64| {
-        frames.get((frames.len() as f64 * share) as usize).or(frames.last()).copied().unwrap_or(0.0)
+    let percentile = |fraction: f64| {
+        frames.get((frames.len() as f64 * fraction) as usize).or(frames.last()).copied().unwrap_or(0.0)
     };
     let _ = writeln!(
         std::io::stdout(),
         "{name:36} {:4} frames, work a frame: p50 {:.1} ms, p95 {:.1} ms, max {:.1} ms",
         frames.len(),
-        at(0.50),
-        at(0.95),
-        at(1.0)
+        percentile(0.50),
+        percentile(0.95),
+        percentile(1.0)
     );
 }
 
-/// The ring as its page would answer.
+/// The JSON that `/ring` would return for this ring.
 fn ring_page(desc: &Desc) -> String {
     let time = |seconds: i64| ringside::base::time::WallTime::from_unix_secs(seconds).to_rfc3339();
     let shard = |(id, instance): (&std::sync::Arc<str>, &InstanceDesc)| {

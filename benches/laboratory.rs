@@ -1,8 +1,9 @@
-//! The laboratory in headless Chromium without a graphics card: the work of a frame while a cluster runs, and how soon
-//! dragging through time and stepping back answer.
+//! Measures the simulator in headless Chromium without a GPU: the work for a frame while a cluster runs, and
+//! the latency of scrubbing through time and of stepping back.
 //!
-//! `make bench-web` runs it on the built page. `cargo bench --bench laboratory -- travel` runs only that part; the
-//! others are `frames` and `speed`. `make soak` tells whether a page that is left running grows.
+//! `make bench-web` runs it on the built site. `cargo bench --bench laboratory -- travel` runs only that
+//! part; the others are `frames` and `speed`. `make soak` checks whether the web UI's memory grows when it is
+//! left running.
 
 #![allow(clippy::unwrap_used, reason = "a measurement that cannot read its page has failed")]
 
@@ -16,30 +17,30 @@ use browser::page::{Page, Screen};
 use browser::server::Site;
 use ringside::base::time::Instant;
 use ringside::sim::Scenario;
-use ringside::simulator::share::Shared;
+use ringside::simulator::share::Permalink;
 use serde_json::{Value, json};
 
-/// How long each picture runs, in seconds.
-const SECONDS: u64 = 20;
+/// How long each diagram runs.
+const RUN_SECONDS: u64 = 20;
 
 fn main() {
-    let wanted = std::env::args().skip(1).find(|part| !part.starts_with('-'));
+    let selected = std::env::args().skip(1).find(|part| !part.starts_with('-'));
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    let is_wanted = |part| wanted.as_ref().is_none_or(|wanted| wanted == part);
-    if is_wanted("frames") {
-        run(&page);
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    let is_selected = |part| selected.as_ref().is_none_or(|selected| selected == part);
+    if is_selected("frames") {
+        bench_frames(&page);
     }
-    if is_wanted("travel") {
-        travel(&page);
+    if is_selected("travel") {
+        bench_time_travel(&page);
     }
-    if is_wanted("speed") {
-        speed(&page);
+    if is_selected("speed") {
+        bench_fast_forward(&page);
     }
 }
 
-/// Clusters of several sizes in each picture.
-fn run(page: &Page) {
+/// Measures frames for clusters of several sizes, in each diagram.
+fn bench_frames(page: &Page) {
     for (nodes, picture) in
         [(100, "cluster"), (200, "cluster"), (1000, "cluster"), (200, "beliefs"), (200, "timeline")]
     {
@@ -47,14 +48,14 @@ fn run(page: &Page) {
         page.click("[data-testid=play]");
         thread::sleep(Duration::from_secs(2));
         page.eval("window.__ringside_lab_frames.length = 0", &[]);
-        thread::sleep(Duration::from_secs(SECONDS));
-        report(&format!("{nodes} nodes, {picture}, at 1x"), &frames(page));
+        thread::sleep(Duration::from_secs(RUN_SECONDS));
+        report(&format!("{nodes} nodes, {picture}, at 1x"), &frame_times(page));
         page.click("[data-testid=play]");
     }
 }
 
-/// Dragging through ten minutes, and going back event by event.
-fn travel(page: &Page) {
+/// Measures scrubbing through ten minutes, and going back event by event.
+fn bench_time_travel(page: &Page) {
     for (nodes, target, name) in [
         (100, "ingester", "100 ingesters"),
         (100, "all", "100 whole Lokis with clients"),
@@ -69,29 +70,30 @@ fn travel(page: &Page) {
     }
 }
 
-/// How fast the page runs ahead to the moment of a link, with its checkpoints and all that it writes down.
-fn speed(page: &Page) {
+/// Measures how fast the web UI fast-forwards to the time in a link, including its checkpoints and recording.
+fn bench_fast_forward(page: &Page) {
     let now = || page.eval("return Date.now() / 1000", &[]).as_f64().unwrap();
     for (nodes, seconds) in [(100, 590), (300, 300), (1000, 60)] {
-        let [near, far] = [1, 1 + seconds].map(|second| {
-            let began = now();
+        let [short_run, long_run] = [1, 1 + seconds].map(|second| {
+            let start = now();
             open_target(page, nodes, "ingester", "cluster", second);
-            now() - began
+            now() - start
         });
-        let speed = seconds as f64 / (far - near);
+        let speed = seconds as f64 / (long_run - short_run);
         let _ = writeln!(
             std::io::stdout(),
-            "{nodes} ingesters open in {near:.1} s, and run {speed:.0} s a second"
+            "{nodes} ingesters open in {short_run:.1} s, and run {speed:.0} s a second"
         );
     }
 }
 
-/// Opens a cluster that is well, with one picture, at a second.
+/// Opens a healthy cluster with one diagram, at the given second.
 fn open(page: &Page, nodes: u32, picture: &str, second: u64) {
     open_target(page, nodes, if nodes < 1000 { "all" } else { "ingester" }, picture, second);
 }
 
-/// The same with pods that run only one of Loki's targets. Clients need more than ingesters.
+/// Opens a healthy cluster whose pods all run this Loki `target`. The client workload needs more than
+/// ingesters.
 fn open_target(page: &Page, nodes: u32, target: &str, picture: &str, second: u64) {
     let scenario = json!({
         "name": format!("bench-{nodes}"), "title": "A cluster to measure", "until": "10m",
@@ -100,19 +102,20 @@ fn open_target(page: &Page, nodes: u32, target: &str, picture: &str, second: u64
     });
     let scenario = Scenario::parse(&scenario.to_string()).unwrap();
     let at = Instant::from_nanos(second * 1_000_000_000);
-    let shared = Shared { at, picture: picture.to_owned(), ..Shared::new(scenario) };
-    page.go("?bench=1#/");
-    page.go(&format!("?bench=1#/simulate?{}", shared.to_link().unwrap()));
-    let there = at.on_watch(3);
-    let is_there =
-        || page.eval("return document.querySelector('[data-testid=now]')?.innerText ?? ''", &[]) == there;
-    while !is_there() {
+    let permalink = Permalink { at, picture: picture.to_owned(), ..Permalink::new(scenario) };
+    page.navigate("?bench=1#/");
+    page.navigate(&format!("?bench=1#/simulate?{}", permalink.to_link().unwrap()));
+    let expected_time = at.format_stopwatch(3);
+    let has_arrived = || {
+        page.eval("return document.querySelector('[data-testid=now]')?.innerText ?? ''", &[]) == expected_time
+    };
+    while !has_arrived() {
         thread::sleep(Duration::from_millis(20));
     }
 }
 
-/// Milliseconds of work of each frame, ascending.
-fn frames(page: &Page) -> Vec<f64> {
+/// The milliseconds of work for each frame, in ascending order.
+fn frame_times(page: &Page) -> Vec<f64> {
     sorted(&page.eval("return window.__ringside_lab_frames", &[]))
 }
 
@@ -122,7 +125,7 @@ fn sorted(times: &Value) -> Vec<f64> {
     times
 }
 
-/// Puts the cursor here and there, and gives the milliseconds until the page shows it.
+/// Jumps to scattered times, and returns the milliseconds until the web UI shows each.
 fn scrub(page: &Page, seconds: u64, jumps: u64) -> Vec<f64> {
     let script = "
         const bar = document.querySelector('[data-testid=scrubber]'), now = document.querySelector('[data-testid=now]');
@@ -141,11 +144,11 @@ fn scrub(page: &Page, seconds: u64, jumps: u64) -> Vec<f64> {
             return times;
         };
         return run();";
-    let places = (1..=jumps).map(|step| step * 7_919_003 % (seconds * 1000));
-    sorted(&page.eval(script, &[places.collect()]))
+    let targets = (1..=jumps).map(|step| step * 7_919_003 % (seconds * 1000));
+    sorted(&page.eval(script, &[targets.collect()]))
 }
 
-/// Goes one event back again and again, and gives the milliseconds until the page shows each.
+/// Steps back one event repeatedly, and returns the milliseconds until the web UI shows each step.
 fn step_back(page: &Page) -> Vec<f64> {
     let script = "
         const button = document.querySelector(`[data-testid='do-,']`), frames = window.__ringside_lab_frames;
@@ -168,15 +171,15 @@ fn step_back(page: &Page) -> Vec<f64> {
 }
 
 fn report(name: &str, frames: &[f64]) {
-    let at = |share: f64| {
-        frames.get((frames.len() as f64 * share) as usize).or(frames.last()).copied().unwrap_or(0.0)
+    let percentile = |fraction: f64| {
+        frames.get((frames.len() as f64 * fraction) as usize).or(frames.last()).copied().unwrap_or(0.0)
     };
     let _ = writeln!(
         std::io::stdout(),
         "{name:44} {:4} times: p50 {:.1} ms, p95 {:.1} ms, max {:.1} ms",
         frames.len(),
-        at(0.50),
-        at(0.95),
-        at(1.0)
+        percentile(0.50),
+        percentile(0.95),
+        percentile(1.0)
     );
 }

@@ -1,11 +1,11 @@
-//! How fast a cluster runs in virtual time, and what going back in it costs. The tables stand in
+//! Measures how fast a cluster runs in virtual time, and the cost of seeking in it. The results are in
 //! docs/benchmarks.md.
 
 mod clusters;
 
 use std::time::Duration;
 
-use clusters::{options, settled, warm};
+use clusters::{options, settled, warmed_up};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
 use ringside::sim::{Options, Scenario, Simulation, Span, Timeline};
@@ -15,11 +15,12 @@ fn run(c: &mut Criterion) {
     group.sample_size(10);
     group.sampling_mode(SamplingMode::Flat);
     for nodes in [10, 100, 300, 1000, 3000] {
-        // Made only if this size is asked for. It goes on and on, since a fresh copy would not be in the cache.
+        // Built only if this size is selected. The same cluster keeps running, since a fresh copy would not
+        // be in the CPU cache.
         let mut cluster = None;
         group.bench_function(format!("{nodes} nodes"), |b| {
             let cluster =
-                cluster.get_or_insert_with(|| if nodes > 1000 { settled(nodes) } else { warm(nodes) });
+                cluster.get_or_insert_with(|| if nodes > 1000 { settled(nodes) } else { warmed_up(nodes) });
             b.iter(|| cluster.run_until(cluster.now() + Duration::from_secs(1)));
         });
     }
@@ -30,13 +31,15 @@ fn join(c: &mut Criterion) {
     let mut group = c.benchmark_group("the first 20 seconds");
     group.sample_size(10);
     for nodes in [100, 300, 1000] {
-        let begin = || Simulation::new(options(nodes), 1).ok();
+        let setup = || Simulation::new(options(nodes), 1).ok();
         let run = |mut cluster: Option<Simulation>| {
-            cluster.iter_mut().for_each(|it| it.run_until(Instant::START + Duration::from_secs(20)));
+            cluster
+                .iter_mut()
+                .for_each(|simulation| simulation.run_until(Instant::START + Duration::from_secs(20)));
             cluster
         };
         group.bench_function(format!("{nodes} nodes"), |b| {
-            b.iter_batched(begin, run, BatchSize::PerIteration)
+            b.iter_batched(setup, run, BatchSize::PerIteration)
         });
     }
     group.finish();
@@ -59,7 +62,7 @@ fn open(c: &mut Criterion) {
 }
 
 fn checkpoint(c: &mut Criterion) {
-    let cluster = warm(100);
+    let cluster = warmed_up(100);
     c.bench_function("checkpoint of 100 nodes", |b| b.iter(|| cluster.clone()));
 }
 
@@ -80,9 +83,9 @@ fn seek(c: &mut Criterion) {
     let mut group = c.benchmark_group("seek in 10 minutes of 100 nodes");
     group.sample_size(10);
     // Far apart, and none of them next to a checkpoint.
-    let mut places = [597, 13, 409, 256, 101, 599, 333].into_iter().cycle();
+    let mut target_seconds = [597, 13, 409, 256, 101, 599, 333].into_iter().cycle();
     group.bench_function("anywhere", |b| {
-        b.iter(|| timeline.seek(Instant::START + Duration::from_secs(places.next().unwrap_or(0))));
+        b.iter(|| timeline.seek(Instant::START + Duration::from_secs(target_seconds.next().unwrap_or(0))));
     });
     group.finish();
 }

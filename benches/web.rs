@@ -1,4 +1,4 @@
-//! The look-up benchmark in a browser: `make bench-web`. Natively there is nothing to run.
+//! The ring lookup benchmark in a browser: `make bench-web`. Natively there is nothing to run.
 
 #[cfg(target_arch = "wasm32")]
 mod workloads;
@@ -12,7 +12,7 @@ mod web {
 
     wasm_bindgen_test_configure!(run_in_browser);
 
-    /// Interaction-ups a measured call: one alone is shorter than the browser's clock can tell.
+    /// Lookups per measured call. A single one is below the resolution of the browser's clock.
     const LOOKUPS: usize = 4096;
 
     fn get(c: &mut Criterion, zones: usize, instances: usize, tokens: usize) {

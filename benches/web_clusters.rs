@@ -1,5 +1,5 @@
-//! A cluster in a browser: `make bench-web`. Natively there is nothing to run. Apart from the look-ups, because
-//! a page that is busy for long looks dead to its driver.
+//! The simulation benchmark in a browser: `make bench-web`. Natively there is nothing to run. It is separate
+//! from the lookup benchmark, because the driver treats a page that is busy for long as hung.
 
 #[cfg(target_arch = "wasm32")]
 mod clusters;
@@ -14,7 +14,7 @@ mod web {
 
     wasm_bindgen_test_configure!(run_in_browser);
 
-    /// A little time a call, of a cluster that goes on and on.
+    /// Each call advances the same cluster by 50 ms.
     #[wasm_bindgen_bench]
     fn simulated_time(c: &mut Criterion) {
         for (nodes, mut cluster) in [(100, warm(100)), (300, settled(300)), (1000, settled(1000))] {

@@ -1,11 +1,11 @@
-//! The log doctor in a browser: `make bench-web`. Natively there is nothing to run.
+//! The log doctor benchmark in a browser: `make bench-web`. Natively there is nothing to run.
 
 #[cfg(target_arch = "wasm32")]
 mod logs;
 
 #[cfg(target_arch = "wasm32")]
 mod web {
-    use ringside::doctor::logs::Decoder;
+    use ringside::doctor::logs::LogDecoder;
     use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
     use super::logs;

@@ -1,5 +1,5 @@
-//! What the benchmarks measure, natively and in the browser: rings like those that Go's figures were
-//! taken on (`vectors/go_bench.json`), tokens from the random generator, one generator a ring.
+//! The workloads of the native and the browser benchmarks: rings like those of the Go benchmarks
+//! (`vectors/go_bench.json`), with tokens from one random generator per ring.
 
 #![allow(dead_code, reason = "no benchmark needs all of them")]
 
@@ -11,7 +11,7 @@ use ringside::dskit::ring::{Desc, InstanceDesc, RandomTokenGenerator, Ring, Ring
 pub(crate) const NOW_SECS: i64 = 1_700_000_000;
 pub(crate) const NOW: WallTime = WallTime::from_unix_secs(NOW_SECS);
 
-/// A ring of ACTIVE instances with fresh heartbeats; with zones, they take turns.
+/// A ring of ACTIVE instances with fresh heartbeats, assigned to the zones in turn.
 pub(crate) fn desc(instances: usize, tokens: usize, zones: usize) -> Desc {
     let entry = |(i, tokens): (usize, Tokens)| {
         let desc = InstanceDesc {
@@ -27,25 +27,25 @@ pub(crate) fn desc(instances: usize, tokens: usize, zones: usize) -> Desc {
     all_tokens(instances, tokens).into_iter().enumerate().map(entry).collect()
 }
 
-/// The tokens of all instances, drawn one instance after the other.
+/// The tokens of all instances, generated for one instance after the other.
 pub(crate) fn all_tokens(instances: usize, tokens: usize) -> Vec<Tokens> {
     let mut generator = RandomTokenGenerator::new(42);
     let mut taken = BTreeSet::new();
-    let mut drawn = Vec::with_capacity(instances);
+    let mut token_sets = Vec::with_capacity(instances);
     for _ in 0..instances {
         let tokens = generator.generate_tokens(tokens, &taken);
         taken.extend(tokens.iter().copied());
-        drawn.push(tokens);
+        token_sets.push(tokens);
     }
-    drawn
+    token_sets
 }
 
-/// A ring of RF 3, zone-aware if it has zones.
+/// A ring with replication factor 3, zone-aware if it has zones.
 pub(crate) fn ring(desc: &Desc, zones: usize) -> Ring {
     Ring::new(desc, RingConfig { zone_awareness_enabled: zones > 0, ..RingConfig::default() })
 }
 
-/// The keys to look up, in a fixed order without pattern.
+/// The keys to look up, in a fixed pseudo-random order.
 pub(crate) fn keys() -> Vec<u32> {
     let mut rand = ringside::base::go::rand::GoRand::new(1);
     (0..4096).map(|_| rand.uint32()).collect()

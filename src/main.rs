@@ -2,6 +2,6 @@
 
 fn main() {
     // start.js listens, and tells the reader.
-    ringside::web::stopped::announce("application-stopped");
+    ringside::web::stopped::install_panic_hook("application-stopped");
     ringside::web::start();
 }

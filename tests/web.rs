@@ -1,4 +1,5 @@
-//! That a browser answers as this machine does: one test, run natively and in headless Chromium, with one answer.
+//! Checks that the WASM build gives the same results as the native one. Each test runs natively and in
+//! headless Chromium, against the same expected hash.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot read its input has failed")]
 
@@ -11,7 +12,7 @@ use ringside::dskit::ring::{
     SpreadMinimizingTokenGenerator, ownership_percent, wire,
 };
 use ringside::loki::token_for;
-use ringside::sim::experiment::{Report, catalog, swarm};
+use ringside::sim::experiment::{ScenarioReport, catalog, swarm};
 use sha2::{Digest as _, Sha256};
 
 #[cfg(target_arch = "wasm32")]
@@ -21,8 +22,8 @@ const NOW: WallTime = WallTime::from_unix_secs(1_790_000_000);
 
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 #[cfg_attr(not(target_arch = "wasm32"), test)]
-fn a_ring_answers_alike_here_and_in_the_browser() {
-    let desc = desc();
+fn ring_results_are_the_same_natively_and_in_the_browser() {
+    let desc = sample_desc();
     let ring = Ring::new(&desc, RingConfig::default());
     let mut digest = Sha256::new();
 
@@ -54,13 +55,13 @@ fn a_ring_answers_alike_here_and_in_the_browser() {
     );
 }
 
-/// Whole clusters: every built-in scenario, and as many drawn at random as make fifty.
+/// Simulates every built-in scenario, and enough random ones to make fifty.
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 #[cfg_attr(not(target_arch = "wasm32"), test)]
-fn fifty_clusters_run_alike_here_and_in_the_browser() {
-    let drawn = (0..).map(swarm::scenario);
-    let runs = catalog::all().chain(drawn).take(50).map(|scenario| {
-        let report = Report::of(&scenario).unwrap();
+fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
+    let random = (0..).map(swarm::scenario);
+    let runs = catalog::all().chain(random).take(50).map(|scenario| {
+        let report = ScenarioReport::run(&scenario).unwrap();
         format!("{} {:016x}", scenario.name, report.simulation.fingerprint())
     });
     let runs = Vec::from_iter(runs).join("\n");
@@ -71,8 +72,9 @@ fn fifty_clusters_run_alike_here_and_in_the_browser() {
     );
 }
 
-/// Thirty instances in three zones: most are well, some leave, join, or have gone silent.
-fn desc() -> Desc {
+/// Thirty instances in three zones: most are healthy, and some are leaving, joining or have a stale
+/// heartbeat.
+fn sample_desc() -> Desc {
     let mut generator = RandomTokenGenerator::new(7);
     let instance = |n: usize| {
         let instance = InstanceDesc {

@@ -1,12 +1,12 @@
-use super::prefetch::each_line;
+use super::prefetch::touch_cache_lines;
 
-/// A set of small numbers.
+/// A growable set of small integers, one bit each.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Bits(Vec<u64>);
+pub(crate) struct BitSet(Vec<u64>);
 
-impl Bits {
+impl BitSet {
     #[inline(always)]
-    pub(crate) fn has(&self, number: usize) -> bool {
+    pub(crate) fn contains(&self, number: usize) -> bool {
         self.word(number / 64) >> (number % 64) & 1 != 0
     }
 
@@ -19,8 +19,8 @@ impl Bits {
     }
 
     #[cold]
-    fn grow(&mut self, words: usize) {
-        self.0.resize(words, 0);
+    fn grow(&mut self, word_count: usize) {
+        self.0.resize(word_count, 0);
     }
 
     #[inline(always)]
@@ -30,57 +30,59 @@ impl Bits {
         }
     }
 
-    /// Returns those of `numbers` that it doesn't have, in their order. All of them are in `all`, which shows when the last one is
-    /// found: it looks from the end, where they mostly are. `room` is for the answer.
+    /// Returns the elements of `numbers` that are not in this set, in their original order, using `buffer` as
+    /// storage.
+    ///
+    /// `superset` must contain all of `numbers`. It bounds the size of the result, so the scan can stop
+    /// early. The scan starts at the end, where the missing numbers usually are.
     #[inline(always)]
     pub(crate) fn missing<'a>(
         &mut self,
         numbers: &[u32],
-        all: &Self,
-        room: &'a mut Vec<u32>,
+        superset: &Self,
+        buffer: &'a mut Vec<u32>,
     ) -> &'a mut [u32] {
-        if self.0.len() < all.0.len() {
-            self.grow(all.0.len());
+        if self.0.len() < superset.0.len() {
+            self.grow(superset.0.len());
         }
-        let (ours, all) = (self.0.as_slice(), all.0.as_slice());
-        let (mut most, mut place) = (0, 0);
-        while place < all.len() && place < ours.len() {
-            most += (all[place] & !ours[place]).count_ones() as usize;
-            place += 1;
+        let (own_words, superset_words) = (self.0.as_slice(), superset.0.as_slice());
+        let (mut max_missing, mut word_index) = (0, 0);
+        while word_index < superset_words.len() && word_index < own_words.len() {
+            max_missing += (superset_words[word_index] & !own_words[word_index]).count_ones() as usize;
+            word_index += 1;
         }
-        if room.len() < most {
-            room.resize(most, 0);
+        if buffer.len() < max_missing {
+            buffer.resize(max_missing, 0);
         }
-        let missing = room.as_mut_slice().split_at_mut(most).0;
-        let (mut place, mut next) = (numbers.len(), most.wrapping_sub(1));
-        // Without a branch on the answer, which no processor can guess.
-        while place > 0 && next < missing.len() {
-            place -= 1;
-            let number = numbers[place];
+        let missing = buffer.as_mut_slice().split_at_mut(max_missing).0;
+        let (mut index, mut next) = (numbers.len(), max_missing.wrapping_sub(1));
+        // Branchless, because the CPU can't predict whether a number is missing.
+        while index > 0 && next < missing.len() {
+            index -= 1;
+            let number = numbers[index];
             missing[next] = number;
-            next = next.wrapping_sub(usize::from(ours[number as usize / 64] & 1 << (number % 64) == 0));
+            next = next.wrapping_sub(usize::from(own_words[number as usize / 64] & 1 << (number % 64) == 0));
         }
         missing.split_at_mut(next.wrapping_add(1)).1
     }
 
-    /// Becomes equal to `other`, in the memory that it has.
+    /// Overwrites this set with `other`, reusing the allocation.
     #[inline(always)]
-    pub(crate) fn copy(&mut self, other: &Self) {
+    pub(crate) fn copy_from(&mut self, other: &Self) {
         if self.0.len() != other.0.len() {
             self.0.resize(other.0.len(), 0);
         }
         self.0.copy_from_slice(&other.0);
     }
 
-    /// Adds what `others` have.
-    pub(crate) fn add(&mut self, others: &Self) {
-        if self.0.len() < others.0.len() {
-            self.grow(others.0.len());
+    pub(crate) fn union_with(&mut self, other: &Self) {
+        if self.0.len() < other.0.len() {
+            self.grow(other.0.len());
         }
-        self.0.iter_mut().zip(&others.0).for_each(|(word, other)| *word |= other);
+        self.0.iter_mut().zip(&other.0).for_each(|(word, other_word)| *word |= other_word);
     }
 
-    /// Gives back the memory behind its highest number.
+    /// Drops trailing zero words, and frees the spare capacity if there is a lot of it.
     pub(crate) fn shrink(&mut self) {
         while self.0.pop_if(|word| *word == 0).is_some() {}
         if self.0.capacity() > 4 * self.0.len() + 32 {
@@ -88,27 +90,25 @@ impl Bits {
         }
     }
 
-    /// The numbers from 64 times `place` on, as bits.
+    /// The bits for the 64 numbers that start at `64 * index`; 0 past the end.
     #[inline(always)]
-    pub(crate) fn word(&self, place: usize) -> u64 {
-        if place < self.0.len() { self.0.as_slice()[place] } else { 0 }
+    pub(crate) fn word(&self, index: usize) -> u64 {
+        if index < self.0.len() { self.0.as_slice()[index] } else { 0 }
     }
 
-    /// How many words there are, see [`Self::word`].
-    pub(crate) fn words(&self) -> usize {
+    pub(crate) fn word_count(&self) -> usize {
         self.0.len()
     }
 
-    /// Reads all of it, so that it is in the cache.
+    /// Loads the whole set into the CPU cache.
     #[inline(always)]
-    pub(crate) fn fetch(&self) -> usize {
-        each_line(&self.0, |word| word as usize)
+    pub(crate) fn prefetch(&self) -> usize {
+        touch_cache_lines(&self.0, |word| word as usize)
     }
 
-    /// Removes what `others` do not have.
-    pub(crate) fn keep(&mut self, others: &Self) {
-        self.0.truncate(others.0.len());
-        self.0.iter_mut().zip(&others.0).for_each(|(word, other)| *word &= other);
+    pub(crate) fn intersect_with(&mut self, other: &Self) {
+        self.0.truncate(other.0.len());
+        self.0.iter_mut().zip(&other.0).for_each(|(word, other_word)| *word &= other_word);
     }
 
     pub(crate) fn clear(&mut self) {
@@ -121,30 +121,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_grows_with_its_numbers_and_has_no_others() {
-        let mut bits = Bits::default();
+    fn insert_remove_intersect_and_clear() {
+        let mut bits = BitSet::default();
         [3, 64, 200].into_iter().for_each(|number| bits.insert(number));
         bits.remove(64);
         bits.remove(9_999);
-        assert_eq!(Vec::from_iter((0..300).filter(|number| bits.has(*number))), [3, 200]);
-        let mut others = Bits::default();
-        others.insert(3);
-        bits.keep(&others);
-        assert_eq!(Vec::from_iter((0..300).filter(|number| bits.has(*number))), [3]);
+        assert_eq!(Vec::from_iter((0..300).filter(|number| bits.contains(*number))), [3, 200]);
+        let mut other = BitSet::default();
+        other.insert(3);
+        bits.intersect_with(&other);
+        assert_eq!(Vec::from_iter((0..300).filter(|number| bits.contains(*number))), [3]);
         bits.clear();
-        assert!(!bits.has(3));
+        assert!(!bits.contains(3));
     }
 
     #[test]
-    fn missing_numbers_come_in_their_order_also_where_the_set_of_all_has_more() {
-        let of = |numbers: &[usize]| {
-            let mut bits = Bits::default();
+    fn missing_keeps_order_even_with_a_larger_superset() {
+        let set_of = |numbers: &[usize]| {
+            let mut bits = BitSet::default();
             numbers.iter().for_each(|number| bits.insert(*number));
             bits
         };
-        for all in [of(&[3, 5, 70, 200]), of(&[3, 4, 5, 70, 200, 900])] {
-            assert_eq!(of(&[5]).missing(&[200, 5, 3, 70], &all, &mut Vec::new()), [200, 3, 70]);
-            assert_eq!(all.clone().missing(&[200, 5, 3, 70], &all, &mut Vec::new()), [0; 0]);
+        for superset in [set_of(&[3, 5, 70, 200]), set_of(&[3, 4, 5, 70, 200, 900])] {
+            assert_eq!(set_of(&[5]).missing(&[200, 5, 3, 70], &superset, &mut Vec::new()), [200, 3, 70]);
+            assert_eq!(superset.clone().missing(&[200, 5, 3, 70], &superset, &mut Vec::new()), [0; 0]);
         }
     }
 }

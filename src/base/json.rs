@@ -1,119 +1,120 @@
-//! Reads JSON into types. An error names the field that is wrong: a person has to find it.
+//! Deserializes JSON with errors that give the path of the invalid field, so that the user can find it.
 
 use serde::Deserialize;
 
-/// Why a text does not fit.
+/// A deserialization error, with the path of the field that caused it.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {reason}")]
 pub struct JsonError {
-    /// The wrong field, such as `options.groups[0].count`; `.` if it is the whole.
+    /// The invalid field, such as `options.groups[0].count`; `.` for the whole document.
     pub path: String,
-    /// The reason, without its place.
+    /// The parser's message, without line and column.
     pub reason: String,
-    /// The reason in the words of the parser.
+    /// The parser's original error.
     #[source]
     pub source: serde_json::Error,
 }
 
-/// Reads a text that is one value.
-pub fn read<'t, T: Deserialize<'t>>(text: &'t str) -> Result<T, JsonError> {
-    // Not generic over the way of reading, as crates are that follow the path: in the page, each type weighs once.
+/// Deserializes a text that holds exactly one JSON value.
+pub fn parse<'t, T: Deserialize<'t>>(text: &'t str) -> Result<T, JsonError> {
+    // Path-tracking crates wrap the deserializer, which would compile each type's code into the WASM module
+    // twice. The path is recovered from the error position instead.
     serde_json::from_str(text).map_err(|source| {
         let message = source.to_string();
-        let place = format!(" at line {} column {}", source.line(), source.column());
-        let reason = message.strip_suffix(&place).unwrap_or(&message).to_owned();
+        let position_suffix = format!(" at line {} column {}", source.line(), source.column());
+        let reason = message.strip_suffix(&position_suffix).unwrap_or(&message).to_owned();
         JsonError { path: path_at(text, source.line(), source.column(), &reason), reason, source }
     })
 }
 
-/// The brackets that are open at a place of a text.
-enum Open {
+/// An object or array that has been opened but not yet closed.
+enum OpenContainer {
     Object { key: String, is_in_value: bool },
-    Array { index: usize, is_begun: bool },
+    Array { index: usize, has_items: bool },
 }
 
-/// The field that a parser was reading when it stopped at a place; or the object in which it missed one, or found a
-/// variant that does not exist.
+/// The path of the field that the parser was reading at `line` and `column`. For a missing field or an
+/// unknown variant, this is the path of the enclosing object.
 fn path_at(text: &str, line: usize, column: usize, reason: &str) -> String {
     let is_missing = reason.starts_with("missing field");
-    let before = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum::<usize>();
-    let end = (before + column).min(text.len());
-    let (mut open, mut place) = (Vec::new(), 0);
+    let line_start = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum::<usize>();
+    let end = (line_start + column).min(text.len());
+    let (mut stack, mut offset) = (Vec::new(), 0);
     let bytes = text.as_bytes();
-    while place < end {
-        let byte = bytes[place];
-        if let Some(Open::Array { is_begun, .. }) = open.last_mut()
+    while offset < end {
+        let byte = bytes[offset];
+        if let Some(OpenContainer::Array { has_items: is_begun, .. }) = stack.last_mut()
             && !byte.is_ascii_whitespace()
             && byte != b']'
         {
             *is_begun = true;
         }
         match byte {
-            b'{' => open.push(Open::Object { key: String::new(), is_in_value: false }),
-            b'[' => open.push(Open::Array { index: 0, is_begun: false }),
+            b'{' => stack.push(OpenContainer::Object { key: String::new(), is_in_value: false }),
+            b'[' => stack.push(OpenContainer::Array { index: 0, has_items: false }),
             // The parser reports where it stopped. If the wrong value is the last one of an object, that is after the
             // end of the object.
-            b'}' | b']' if place + 1 == end && !is_missing => {}
+            b'}' | b']' if offset + 1 == end && !is_missing => {}
             b'}' | b']' => {
-                open.pop();
+                stack.pop();
             }
-            b',' => match open.last_mut() {
-                Some(Open::Object { is_in_value, .. }) => *is_in_value = false,
-                Some(Open::Array { index, .. }) => *index += 1,
+            b',' => match stack.last_mut() {
+                Some(OpenContainer::Object { is_in_value, .. }) => *is_in_value = false,
+                Some(OpenContainer::Array { index, .. }) => *index += 1,
                 None => {}
             },
             b':' => {
-                if let Some(Open::Object { is_in_value, .. }) = open.last_mut() {
+                if let Some(OpenContainer::Object { is_in_value, .. }) = stack.last_mut() {
                     *is_in_value = true;
                 }
             }
             b'"' => {
-                let start = place + 1;
-                place = end_of_string(bytes, start);
-                if let Some(Open::Object { key, is_in_value: false }) = open.last_mut() {
-                    *key = String::from_utf8_lossy(&bytes[start..place.min(bytes.len())]).into_owned();
+                let start = offset + 1;
+                offset = end_of_string(bytes, start);
+                if let Some(OpenContainer::Object { key, is_in_value: false }) = stack.last_mut() {
+                    *key = String::from_utf8_lossy(&bytes[start..offset.min(bytes.len())]).into_owned();
                 }
             }
             _ => {}
         }
-        place += 1;
+        offset += 1;
     }
     if reason.starts_with("unknown variant")
-        && matches!(open.last(), Some(Open::Object { is_in_value: false, .. }))
+        && matches!(stack.last(), Some(OpenContainer::Object { is_in_value: false, .. }))
     {
-        open.pop();
+        stack.pop();
     }
     let mut path = String::new();
-    for step in open {
-        match step {
-            Open::Object { key, .. } if !key.is_empty() => {
+    for container in stack {
+        match container {
+            OpenContainer::Object { key, .. } if !key.is_empty() => {
                 if !path.is_empty() {
                     path.push('.');
                 }
                 path.push_str(&key);
             }
-            Open::Array { index, is_begun: true } => path.push_str(&format!("[{index}]")),
+            OpenContainer::Array { index, has_items: true } => path.push_str(&format!("[{index}]")),
             _ => {}
         }
     }
     if path.is_empty() { ".".into() } else { path }
 }
 
-/// The keys of the object that a text begins with, as far as it goes.
-pub fn keys(text: &str) -> Vec<&str> {
-    let (mut keys, mut depth, mut place) = (Vec::new(), 0_usize, 0);
+/// The top-level keys of the object at the start of `text`, which may be truncated.
+pub fn top_level_keys(text: &str) -> Vec<&str> {
+    let (mut keys, mut depth, mut offset) = (Vec::new(), 0_usize, 0);
     let bytes = text.as_bytes();
-    while let Some(byte) = bytes.get(place) {
-        place += 1;
+    while let Some(byte) = bytes.get(offset) {
+        offset += 1;
         match byte {
             b'{' | b'[' => depth += 1,
             b'}' | b']' if depth < 2 => break,
             b'}' | b']' => depth -= 1,
             b'"' => {
-                let start = place;
-                place = end_of_string(bytes, start);
-                let (key, after) = (text.get(start..place), text.get(place + 1..));
-                place += 1;
+                let start = offset;
+                offset = end_of_string(bytes, start);
+                let (key, after) = (text.get(start..offset), text.get(offset + 1..));
+                offset += 1;
                 if depth == 1 && after.is_some_and(|after| after.trim_start().starts_with(':')) {
                     keys.extend(key);
                 }
@@ -124,14 +125,17 @@ pub fn keys(text: &str) -> Vec<&str> {
     keys
 }
 
-/// The place of the quote that ends a string; at or behind the end of the text if it is cut off.
+/// The offset of a string's closing quote; at or past the end of the text if the string is truncated.
 fn end_of_string(bytes: &[u8], start: usize) -> usize {
-    let mut place = start;
-    while bytes.get(place).is_some_and(|byte| *byte != b'"') {
-        place += if bytes[place] == b'\\' { 2 } else { 1 };
+    let mut offset = start;
+    while bytes.get(offset).is_some_and(|byte| *byte != b'"') {
+        offset += if bytes[offset] == b'\\' { 2 } else { 1 };
     }
-    place
+    offset
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_base_json::*;
 
 #[cfg(test)]
 mod tests {
@@ -156,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn the_wrong_field_is_named_wherever_it_is() {
+    fn errors_give_the_path_of_the_invalid_field() {
         for (text, path, reason) in [
             (r#"{"name": 1}"#, "name", "invalid type"),
             (r#"{"name": {"a": "b"}}"#, "name", "invalid type: map"),
@@ -177,29 +181,29 @@ mod tests {
             ("", ".", "EOF"),
             ("{\"name\": \"\u{b5}\u{b5}", "name", "EOF"),
         ] {
-            let error = read::<Cluster>(text).unwrap_err();
+            let error = parse::<Cluster>(text).unwrap_err();
             assert_eq!(error.path, path, "{text}: {error}");
             assert!(error.reason.starts_with(reason), "{text}: {error}");
         }
-        assert_eq!(read::<Cluster>(r#"{"name": "a", "groups": [{"count": 1}]}"#).unwrap().groups.len(), 1);
+        assert_eq!(parse::<Cluster>(r#"{"name": "a", "groups": [{"count": 1}]}"#).unwrap().groups.len(), 1);
     }
 
     #[test]
-    fn an_object_has_its_own_keys_even_if_it_is_cut_off() {
+    fn finds_top_level_keys_even_in_truncated_json() {
         assert_eq!(
-            keys(r#" {"a": "b:", "c" : {"d": ["e"]}, "f\"": [{"g": 1}], "h": 1} {"i": 2}"#),
+            top_level_keys(r#" {"a": "b:", "c" : {"d": ["e"]}, "f\"": [{"g": 1}], "h": 1} {"i": 2}"#),
             ["a", "c", "f\\\"", "h"]
         );
-        assert_eq!(keys("{\"a\": {\"b\": 1"), ["a"]);
+        assert_eq!(top_level_keys("{\"a\": {\"b\": 1"), ["a"]);
         for text in ["", "{", "{\"", "{\"a\\", "{\"a\"", "{\"\u{1f600}\": 1", "}"] {
-            assert!(keys(text).len() < 2, "{text}");
+            assert!(top_level_keys(text).len() < 2, "{text}");
         }
     }
 
     #[test]
-    fn no_text_breaks_the_search_for_its_fault() {
+    fn malformed_json_does_not_panic() {
         for text in ["\"\\", "[\"\\", "{\"a\\", "[[[", "}}]", "{\"\u{1f600}\": [\"", "{\"a\":\"\\u00"] {
-            assert!(read::<BTreeMap<String, u8>>(text).is_err());
+            assert!(parse::<BTreeMap<String, u8>>(text).is_err());
         }
     }
 }

@@ -7,7 +7,6 @@ use std::fmt;
 
 use crate::base::time::WallTime;
 
-/// The level of a line.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Level {
     /// Hidden by default.
@@ -16,7 +15,7 @@ pub enum Level {
     Info,
     /// May be of interest to an operator.
     Warn,
-    /// Something failed, at least for now.
+    /// An operation failed, possibly only temporarily.
     Error,
 }
 
@@ -61,15 +60,15 @@ impl LogLine {
 
     /// Adds a field before `msg`.
     #[must_use]
-    pub fn within(mut self, key: &'static str, value: impl Into<Cow<'static, str>>) -> Self {
+    pub fn with_context(mut self, key: &'static str, value: impl Into<Cow<'static, str>>) -> Self {
         self.context.push((key, value.into()));
         self
     }
 
-    /// The line as written to the file at time `at`.
-    pub fn logfmt(&self, at: WallTime) -> String {
+    /// Formats the line as Loki would log it at time `at`.
+    pub fn to_logfmt(&self, at: WallTime) -> String {
         let mut out = String::new();
-        let mut put = |key: &str, value: &str| {
+        let mut append_field = |key: &str, value: &str| {
             if !out.is_empty() {
                 out.push(' ');
             }
@@ -80,17 +79,17 @@ impl LogLine {
         let time = at.to_rfc3339();
         // dskit's adapter for memberlist's own lines puts the level last.
         if self.caller.starts_with("memberlist_logger.go") {
-            put("ts", &time);
-            put("caller", self.caller);
-            put("level", self.level.name());
+            append_field("ts", &time);
+            append_field("caller", self.caller);
+            append_field("level", self.level.name());
         } else {
-            put("level", self.level.name());
-            put("ts", &time);
-            put("caller", self.caller);
+            append_field("level", self.level.name());
+            append_field("ts", &time);
+            append_field("caller", self.caller);
         }
-        self.context.iter().for_each(|(key, value)| put(key, value));
-        put("msg", &self.message);
-        self.fields.iter().for_each(|(key, value)| put(key, value));
+        self.context.iter().for_each(|(key, value)| append_field(key, value));
+        append_field("msg", &self.message);
+        self.fields.iter().for_each(|(key, value)| append_field(key, value));
         out
     }
 }
@@ -105,8 +104,9 @@ impl fmt::Display for LogLine {
 
 /// Writes a logfmt value, quoted like a JSON string if necessary.
 fn append_value(out: &mut String, value: &str) {
-    let bare = |c: char| c > ' ' && c != '=' && c != '"' && c != '\u{7f}' && c != char::REPLACEMENT_CHARACTER;
-    if value.chars().all(bare) {
+    let is_safe_unquoted =
+        |c: char| c > ' ' && c != '=' && c != '"' && c != '\u{7f}' && c != char::REPLACEMENT_CHARACTER;
+    if value.chars().all(is_safe_unquoted) {
         out.push_str(value);
         return;
     }
@@ -129,13 +129,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_reads_as_loki_wrote_it() {
+    fn formats_a_line_exactly_like_loki() {
         let at = WallTime::parse_rfc3339("2026-11-22T09:56:14.876528607Z").unwrap();
         let line = LogLine::new(Level::Info, "memberlist_client.go:782", "fast-joining node failed")
             .with("node", "127.0.0.99:7946")
             .with("err", "1 error occurred:\n\t* failed to join\n\n");
         assert_eq!(
-            line.logfmt(at),
+            line.to_logfmt(at),
             "level=info ts=2026-11-22T09:56:14.876528607Z caller=memberlist_client.go:782 \
              msg=\"fast-joining node failed\" node=127.0.0.99:7946 \
              err=\"1 error occurred:\\n\\t* failed to join\\n\\n\""
@@ -143,23 +143,24 @@ mod tests {
     }
 
     #[test]
-    fn empty_values_stay_bare_and_context_stands_before_the_message() {
+    fn empty_values_are_unquoted_and_context_precedes_the_message() {
         let at = WallTime::from_unix_secs(0);
-        let line =
-            LogLine::new(Level::Warn, "ring.go:1", "x").within("phase", "startup").with("cluster_label", "");
+        let line = LogLine::new(Level::Warn, "ring.go:1", "x")
+            .with_context("phase", "startup")
+            .with("cluster_label", "");
         assert_eq!(
-            line.logfmt(at),
+            line.to_logfmt(at),
             "level=warn ts=1970-01-01T00:00:00Z caller=ring.go:1 phase=startup msg=x cluster_label="
         );
     }
 
     #[test]
-    fn lines_of_the_library_have_another_key_order() {
+    fn memberlist_lines_use_a_different_key_order() {
         let at = WallTime::from_unix_secs(0);
         let line =
             LogLine::new(Level::Warn, "memberlist_logger.go:74", "Refuting a suspect message (from: a)");
         assert_eq!(
-            line.logfmt(at),
+            line.to_logfmt(at),
             "ts=1970-01-01T00:00:00Z caller=memberlist_logger.go:74 level=warn \
              msg=\"Refuting a suspect message (from: a)\""
         );

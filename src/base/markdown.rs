@@ -1,7 +1,7 @@
-//! Escapes other people's text for Markdown.
+//! Escapes untrusted text for Markdown.
 
-/// Text in a sentence, with Markdown's special characters escaped. No address in it becomes a link.
-pub fn words(text: &str) -> String {
+/// Escapes Markdown's special characters in inline text, and prevents URLs from becoming links.
+pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
@@ -17,13 +17,12 @@ pub fn words(text: &str) -> String {
 }
 
 /// A code block with a fence longer than any run of backticks in the text.
-pub fn block(text: &str, language: &str) -> String {
+pub fn code_block(text: &str, language: &str) -> String {
     let fence = fence(text, 3);
     format!("{fence}{language}\n{}\n{fence}\n", text.trim_end_matches('\n'))
 }
 
-/// Text as code in a sentence.
-pub fn code(text: &str) -> String {
+pub fn inline_code(text: &str) -> String {
     let fence = fence(text, 1);
     let text: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     if text.trim().is_empty() {
@@ -33,24 +32,27 @@ pub fn code(text: &str) -> String {
     format!("{fence} {text} {fence}")
 }
 
-/// More backticks than a text has in a row, and no fewer than `least`.
-fn fence(text: &str, least: usize) -> String {
+/// A run of at least `min_len` backticks that is longer than any run in `text`.
+fn fence(text: &str, min_len: usize) -> String {
     let (mut longest, mut run) = (0, 0);
     for c in text.chars() {
         run = if c == '`' { run + 1 } else { 0 };
         longest = longest.max(run);
     }
-    "`".repeat(least.max(longest + 1))
+    "`".repeat(min_len.max(longest + 1))
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_base_markdown::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn what_others_wrote_does_nothing() {
-        assert_eq!(words("<img> @team\n[a](b)"), "\\<img\\> @\u{200b}team \\[a\\](b)");
-        assert_eq!(words("see http://evil, www.evil"), "see http\\://evil, www\\.evil");
-        assert_eq!(block("a\n```\nb\n", "diff"), "````diff\na\n```\nb\n````\n");
+    fn untrusted_text_cannot_inject_markup() {
+        assert_eq!(escape("<img> @team\n[a](b)"), "\\<img\\> @\u{200b}team \\[a\\](b)");
+        assert_eq!(escape("see http://evil, www.evil"), "see http\\://evil, www\\.evil");
+        assert_eq!(code_block("a\n```\nb\n", "diff"), "````diff\na\n```\nb\n````\n");
     }
 }

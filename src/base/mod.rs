@@ -1,4 +1,4 @@
-//! Basics without any Loki in them: time, random numbers, log lines, Go's formats, numbers as text.
+//! Utilities that don't depend on Loki: time, random numbers, log lines, Go's formats, number formatting.
 
 pub(crate) mod bit_set;
 pub mod encoding;

@@ -1,13 +1,14 @@
-//! Brings memory into the processor's cache before it is needed; `sim/events/prefetch.rs` says when.
+//! Loads memory into the CPU cache before it is needed. The simulation's event loop decides when.
 
-/// Reads an item in each line of the cache that the items take. The caller must use the result, or nothing is read.
+/// Reads one item from each cache line that `items` occupies. The caller must use the result, or the reads
+/// are optimized away.
 #[inline(always)]
-pub(crate) fn each_line<T: Copy>(items: &[T], read: impl Fn(T) -> usize) -> usize {
+pub(crate) fn touch_cache_lines<T: Copy>(items: &[T], read: impl Fn(T) -> usize) -> usize {
     let [.., last] = *items else { return 0 };
-    let (mut sum, mut place) = (read(last), 0);
-    while place < items.len() {
-        sum ^= read(items[place]);
-        place += 64 / size_of::<T>();
+    let (mut checksum, mut index) = (read(last), 0);
+    while index < items.len() {
+        checksum ^= read(items[index]);
+        index += 64 / size_of::<T>();
     }
-    sum
+    checksum
 }

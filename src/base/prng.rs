@@ -1,5 +1,5 @@
-//! Named streams of random numbers. Every part of a simulated world has its own stream, so a change in one part does
-//! not change the luck of another.
+//! Named streams of random numbers. Every part of a simulation has its own stream, so a change in one part
+//! does not affect the numbers that another part draws.
 //!
 //! Integers only. Distributions are computed here, because those of the generator's crate may change between
 //! releases.
@@ -10,7 +10,7 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng as _, SeedableRng as _};
 use xxhash_rust::xxh64::xxh64;
 
-use super::time::nanos_of;
+use super::time::saturating_nanos;
 
 /// One stream of random numbers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,13 +25,13 @@ impl Ratio {
     pub const ZERO: Self = Self(0);
 
     /// Always happens.
-    pub const ONE: Self = Self(Self::WHOLE);
+    pub const ONE: Self = Self(Self::SCALE);
 
-    const WHOLE: u32 = 1_000_000;
+    const SCALE: u32 = 1_000_000;
 
-    /// `millionths` of a certainty, capped at 1,000,000.
+    /// Values above 1,000,000 are clamped.
     pub const fn from_millionths(millionths: u32) -> Self {
-        Self(if millionths < Self::WHOLE { millionths } else { Self::WHOLE })
+        Self(if millionths < Self::SCALE { millionths } else { Self::SCALE })
     }
 
     pub const fn millionths(self) -> u32 {
@@ -42,11 +42,10 @@ impl Ratio {
 impl Prng {
     /// The stream called `name` for this `seed`. `index` distinguishes streams with the same name.
     pub fn stream(seed: u64, name: &str, index: u64) -> Self {
-        let named = xxh64(name.as_bytes(), seed);
-        Self(Xoshiro256PlusPlus::seed_from_u64(xxh64(&index.to_le_bytes(), named)))
+        let name_hash = xxh64(name.as_bytes(), seed);
+        Self(Xoshiro256PlusPlus::seed_from_u64(xxh64(&index.to_le_bytes(), name_hash)))
     }
 
-    /// The next 64 bits.
     #[inline]
     pub fn next_u64(&mut self) -> u64 {
         self.0.next_u64()
@@ -58,7 +57,7 @@ impl Prng {
     #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         let word = self.next_u64();
-        // The same without 128 bits, which are slow in a browser.
+        // Gives the same result without 128-bit arithmetic, which is slow in a browser.
         if bound >> 32 == 0 {
             return ((word >> 32) * bound + (((word & 0xffff_ffff) * bound) >> 32)) >> 32;
         }
@@ -74,16 +73,16 @@ impl Prng {
     /// Uniform in `low..high`, in nanoseconds; `low` if the range is empty.
     pub fn between(&mut self, low: Duration, high: Duration) -> Duration {
         let span = high.saturating_sub(low);
-        low + Duration::from_nanos(self.below(nanos_of(span)))
+        low + Duration::from_nanos(self.below(saturating_nanos(span)))
     }
 
     /// Whether an event with this probability happens. Always uses one word.
     #[inline]
     pub fn chance(&mut self, ratio: Ratio) -> bool {
-        self.below(Ratio::WHOLE.into()) < ratio.0.into()
+        self.below(Ratio::SCALE.into()) < ratio.0.into()
     }
 
-    /// Shuffles `items` (Fisher and Yates).
+    /// Fisher-Yates shuffle.
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for last in (1..items.len()).rev() {
             items.swap(last, self.index(last + 1));
@@ -105,23 +104,23 @@ mod tests {
     }
 
     #[test]
-    fn draws_stay_below_their_bound_and_reach_all_of_it() {
+    fn draws_are_uniform_below_the_bound() {
         let mut prng = Prng::stream(7, "test", 0);
-        let mut seen = [0; 5];
+        let mut counts = [0; 5];
         for _ in 0..1000 {
-            seen[prng.index(5)] += 1;
+            counts[prng.index(5)] += 1;
         }
-        assert!(seen.iter().all(|count| (150..250).contains(count)), "{seen:?}");
+        assert!(counts.iter().all(|count| (150..250).contains(count)), "{counts:?}");
         assert_eq!(prng.below(0), 0);
         assert_eq!(prng.between(Duration::from_secs(3), Duration::from_secs(1)), Duration::from_secs(3));
     }
 
     #[test]
-    fn certain_things_happen_and_impossible_ones_do_not() {
+    fn chance_follows_the_ratio() {
         let mut prng = Prng::stream(7, "test", 0);
         assert!((0..100).all(|_| prng.chance(Ratio::ONE) && !prng.chance(Ratio::ZERO)));
         let half = Ratio::from_millionths(500_000);
-        let happened = (0..1000).filter(|_| prng.chance(half)).count();
-        assert!((450..550).contains(&happened), "{happened}");
+        let hits = (0..1000).filter(|_| prng.chance(half)).count();
+        assert!((450..550).contains(&hits), "{hits}");
     }
 }

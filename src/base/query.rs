@@ -1,7 +1,7 @@
-//! The query of a link: `name=value&name=value`, percent-encoded.
+//! Encodes and decodes URL query strings: `name=value&name=value`, percent-encoded.
 
-/// Writes pairs. Names must not need escaping.
-pub fn write<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
+/// Builds a query string. Names must not need escaping.
+pub fn encode<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
     let mut query = String::new();
     for (name, value) in pairs {
         if !query.is_empty() {
@@ -11,22 +11,22 @@ pub fn write<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> String 
         query.push('=');
         escape(value, &mut query);
     }
-    // As it is, it would be read as the end of a sentence.
-    if let Some(mark) = query.chars().next_back().filter(|last| MARKS.contains(last)) {
+    // Unescaped punctuation at the end of a link would be mistaken for part of the surrounding sentence.
+    if let Some(punctuation) = query.chars().next_back().filter(|last| TRAILING_PUNCTUATION.contains(last)) {
         query.pop();
-        query.push_str(&format!("%{:02X}", u32::from(mark)));
+        query.push_str(&format!("%{:02X}", u32::from(punctuation)));
     }
     query
 }
 
-/// Marks that may follow a link in a sentence or in Markdown without being part of it.
-const MARKS: [char; 10] = ['.', ',', ';', ':', '!', '?', ')', ']', '>', '*'];
+/// Punctuation that may follow a link in a sentence or in Markdown without being part of it.
+const TRAILING_PUNCTUATION: [char; 10] = ['.', ',', ';', ':', '!', '?', ')', ']', '>', '*'];
 
-/// Reads pairs. The value is `None` if its escapes are broken or it is not UTF-8. Anything that is not a pair is
-/// skipped, and so are the marks of a sentence around the link.
-pub fn read(query: &str) -> impl Iterator<Item = (&str, Option<String>)> {
+/// Parses a query string. A value is `None` if it has an invalid escape or is not UTF-8. Segments without `=`
+/// and trailing punctuation are ignored.
+pub fn decode(query: &str) -> impl Iterator<Item = (&str, Option<String>)> {
     query
-        .trim_end_matches(MARKS)
+        .trim_end_matches(TRAILING_PUNCTUATION)
         .split('&')
         .filter_map(|pair| pair.split_once('='))
         .map(|(name, value)| (name, unescape(value)))
@@ -60,32 +60,35 @@ fn unescape(text: &str) -> Option<String> {
     String::from_utf8(bytes).ok()
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_base_query::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn what_is_written_reads_back() {
+    fn pairs_round_trip() {
         let pairs = [("a", "1m0s, b"), ("b", "\u{fc}&=%+?#/"), ("c", "")];
-        let query = write(pairs);
+        let query = encode(pairs);
         assert_eq!(query, "a=1m0s,%20b&b=%C3%BC%26%3D%25%2B%3F%23%2F&c=");
-        let read = Vec::from_iter(read(&query));
-        assert_eq!(read, pairs.map(|(name, value)| (name, Some(value.to_owned()))));
+        let decoded = Vec::from_iter(decode(&query));
+        assert_eq!(decoded, pairs.map(|(name, value)| (name, Some(value.to_owned()))));
     }
 
     #[test]
     fn punctuation_after_a_link_is_not_part_of_it() {
-        assert_eq!(write([("a", "1."), ("b", "2.")]), "a=1.&b=2%2E");
+        assert_eq!(encode([("a", "1."), ("b", "2.")]), "a=1.&b=2%2E");
         for link in ["a=1.&b=2%2E", "a=1.&b=2%2E).", "a=1.&b=2%2E**"] {
-            let values = Vec::from_iter(read(link).filter_map(|(_, value)| value));
+            let values = Vec::from_iter(decode(link).filter_map(|(_, value)| value));
             assert_eq!(values, ["1.", "2."], "{link}");
         }
     }
 
     #[test]
     fn a_broken_escape_has_no_value_and_other_text_is_skipped() {
-        let read = Vec::from_iter(read("a=%zz&b=%e4&c&&d=%2&e=+"));
-        let values = read.iter().map(|(name, value)| (*name, value.as_deref()));
+        let decoded = Vec::from_iter(decode("a=%zz&b=%e4&c&&d=%2&e=+"));
+        let values = decoded.iter().map(|(name, value)| (*name, value.as_deref()));
         assert_eq!(Vec::from_iter(values), [("a", None), ("b", None), ("d", None), ("e", Some(" "))]);
     }
 }

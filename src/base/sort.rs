@@ -1,40 +1,40 @@
-//! A stable sort for what is seldom out of order, or seldom sorted. The standard sort adds 4 kB to the page for each type and order; this one is
-//! there once for all of them.
+//! A stable sort for slices that are usually in order already, or rarely need sorting. The standard sort adds
+//! 4 kB to the WASM module for each element type and comparator; this one is compiled once for all of them.
 
 use std::cmp::Ordering;
 
-/// As [`slice::sort_by`].
-pub(crate) fn by<T>(items: &mut [T], order: impl Fn(&T, &T) -> Ordering) {
-    // Labels mostly come sorted, and then cost no allocation.
-    if items.is_sorted_by(|one, next| order(one, next).is_le()) {
+/// Behaves like [`slice::sort_by`].
+pub(crate) fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
+    // Labels usually arrive sorted, and this check then avoids the allocation.
+    if items.is_sorted_by(|a, b| compare(a, b).is_le()) {
         return;
     }
-    let places = sorted_places(items.len(), &|one, other| order(&items[one], &items[other]));
-    arrange(places, &mut |one, other| items.swap(one, other));
+    let permutation = sorted_indices(items.len(), &|a, b| compare(&items[a], &items[b]));
+    apply_permutation(permutation, &mut |a, b| items.swap(a, b));
 }
 
-/// As [`slice::sort_by_key`].
+/// Behaves like [`slice::sort_by_key`].
 pub(crate) fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
-    by(items, |one, other| key(one).cmp(&key(other)));
+    by(items, |a, b| key(a).cmp(&key(b)));
 }
 
-/// For each place, where the item is that belongs there.
-fn sorted_places(len: usize, order: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
-    let mut from = Vec::from_iter(0..len);
-    from.sort_unstable_by(|one, other| order(*one, *other).then(one.cmp(other)));
-    from
+/// For each index of the sorted result, the current index of the item that belongs there.
+fn sorted_indices(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..len);
+    indices.sort_unstable_by(|a, b| compare(*a, *b).then(a.cmp(b)));
+    indices
 }
 
-/// Brings each item to its place, one cycle after the other.
-fn arrange(mut from: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
-    for start in 0..from.len() {
-        let mut place = start;
-        while from[place] != start {
-            let next = std::mem::replace(&mut from[place], place);
-            swap(place, next);
-            place = next;
+/// Moves each item to its target index, one cycle of the permutation at a time.
+fn apply_permutation(mut permutation: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
+    for start in 0..permutation.len() {
+        let mut index = start;
+        while permutation[index] != start {
+            let next = std::mem::replace(&mut permutation[index], index);
+            swap(index, next);
+            index = next;
         }
-        from[place] = place;
+        permutation[index] = index;
     }
 }
 
@@ -46,7 +46,7 @@ mod tests {
     fn it_sorts_like_the_standard_sort_and_keeps_equal_items_in_order() {
         for len in 0..200 {
             let mut prng = Prng::stream(len, "sort", 0);
-            let mut items = Vec::from_iter((0..len).map(|place| (prng.next_u64() % 30, place)));
+            let mut items = Vec::from_iter((0..len).map(|index| (prng.next_u64() % 30, index)));
             let mut expected = items.clone();
             expected.sort_by_key(|item| item.0);
             super::by_key(&mut items, |item| item.0);

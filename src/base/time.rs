@@ -27,7 +27,6 @@ impl Instant {
     /// Later than any event (584 years).
     pub const NEVER: Self = Self { nanos: u64::MAX };
 
-    /// `nanos` after the start.
     pub const fn from_nanos(nanos: u64) -> Self {
         Self { nanos }
     }
@@ -37,36 +36,42 @@ impl Instant {
         self.nanos
     }
 
-    /// Time since `earlier`; zero if that is later.
+    /// Time since `earlier`; zero if `earlier` is after `self`.
     pub const fn since(self, earlier: Self) -> Duration {
         Duration::from_nanos(self.nanos.saturating_sub(earlier.nanos))
     }
 
-    /// `1:02.180` on a watch that starts with the run, with so many digits of a second; `1:00:00` after an hour.
-    pub fn on_watch(self, digits: usize) -> String {
-        let (seconds, rest) = (self.nanos / 1_000_000_000, self.nanos % 1_000_000_000);
+    /// Formats the time since the start like a stopwatch, with `digits` fractional digits: `1:02.180`, or
+    /// `1:00:00` after an hour.
+    pub fn format_stopwatch(self, digits: usize) -> String {
+        let (seconds, subsec_nanos) = (self.nanos / 1_000_000_000, self.nanos % 1_000_000_000);
         let (hours, minutes, seconds) = (seconds / 3_600, seconds / 60 % 60, seconds % 60);
-        let fraction =
-            if digits == 0 { String::new() } else { format!(".{}", &format!("{rest:09}")[..digits.min(9)]) };
+        let fraction = if digits == 0 {
+            String::new()
+        } else {
+            format!(".{}", &format!("{subsec_nanos:09}")[..digits.min(9)])
+        };
         match hours {
             0 => format!("{minutes}:{seconds:02}{fraction}"),
             _ => format!("{hours}:{minutes:02}:{seconds:02}{fraction}"),
         }
     }
 
-    /// The same with parts of a second only if there are any: `1:00`, `1:02.180`.
-    pub fn in_short(self) -> String {
-        self.on_watch(if self.nanos % 1_000_000_000 < 1_000_000 { 0 } else { 3 })
+    /// Formats the time since the start like a stopwatch, with milliseconds only if they aren't zero: `1:00`,
+    /// `1:02.180`.
+    pub fn format_compact(self) -> String {
+        self.format_stopwatch(if self.nanos % 1_000_000_000 < 1_000_000 { 0 } else { 3 })
     }
 
-    /// Reads what [`on_watch`](Self::on_watch) writes, such as `0:50`, or a duration since the start, such as `1m30s`.
-    pub fn read(text: &str) -> Option<Self> {
+    /// Parses a stopwatch time such as `0:50` (see `format_stopwatch`), or a duration since the start, such
+    /// as `1m30s`.
+    pub fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
         let Some((before, seconds)) = text.rsplit_once(':') else {
             return Some(Self::START + duration::parse(text).ok()?);
         };
         let (hours, minutes) = before.split_once(':').unwrap_or(("0", before));
-        let is_number = |part: &str| part.starts_with(|letter: char| letter.is_ascii_digit());
+        let is_number = |part: &str| part.starts_with(|c: char| c.is_ascii_digit());
         if ![hours, minutes, seconds].into_iter().all(is_number) {
             return None;
         }
@@ -75,13 +80,13 @@ impl Instant {
 
     /// Goes back by `duration`, but not before the start.
     #[must_use]
-    pub fn before(self, duration: Duration) -> Self {
-        Self { nanos: self.nanos.saturating_sub(nanos_of(duration)) }
+    pub fn saturating_sub(self, duration: Duration) -> Self {
+        Self { nanos: self.nanos.saturating_sub(saturating_nanos(duration)) }
     }
 
-    /// So many nanoseconds later, but never later than [`Self::NEVER`].
+    /// Saturates at [`Self::NEVER`].
     #[inline(always)]
-    pub(crate) const fn after(self, nanos: u64) -> Self {
+    pub(crate) const fn add_nanos(self, nanos: u64) -> Self {
         Self { nanos: self.nanos.saturating_add(nanos) }
     }
 }
@@ -89,29 +94,31 @@ impl Instant {
 impl Add<Duration> for Instant {
     type Output = Self;
 
-    /// Never later than [`Instant::NEVER`].
+    /// Saturates at [`Instant::NEVER`].
     fn add(self, duration: Duration) -> Self {
-        self.after(nanos_of(duration))
+        self.add_nanos(saturating_nanos(duration))
     }
 }
 
-/// A duration in nanoseconds, or `u64::MAX` if it has more. It needs no 128 bits, which are slow in a browser.
+/// A duration in nanoseconds, saturating at `u64::MAX`. Avoids 128-bit arithmetic, which is slow in a
+/// browser.
 #[inline]
-pub(crate) const fn nanos_of(duration: Duration) -> u64 {
-    const SECOND: u64 = 1_000_000_000;
+pub(crate) const fn saturating_nanos(duration: Duration) -> u64 {
+    const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
-    if duration.as_secs() > u64::MAX / SECOND {
+    if duration.as_secs() > u64::MAX / NANOS_PER_SECOND {
         return u64::MAX;
     }
-    (duration.as_secs() * SECOND).saturating_add(duration.subsec_nanos() as u64)
+    (duration.as_secs() * NANOS_PER_SECOND).saturating_add(duration.subsec_nanos() as u64)
 }
 
-/// An age as text, rounded up to tenths of a second, so that one just past its limit shows it.
-pub fn age_text(age: Duration) -> String {
-    const SHOWN: Duration = Duration::from_millis(100);
+/// Formats an age, rounded up to tenths of a second, so that an age just over a limit doesn't look equal to
+/// the limit.
+pub fn format_age(age: Duration) -> String {
+    const RESOLUTION: Duration = Duration::from_millis(100);
 
-    let tenths = age.as_nanos().div_ceil(SHOWN.as_nanos());
-    duration::format(Duration::from_millis(tenths.saturating_mul(SHOWN.as_millis()) as u64))
+    let tenths = age.as_nanos().div_ceil(RESOLUTION.as_nanos());
+    duration::format(Duration::from_millis(tenths.saturating_mul(RESOLUTION.as_millis()) as u64))
 }
 
 /// The text is not an RFC 3339 time.
@@ -133,20 +140,20 @@ impl WallTime {
         Self { unix_nanos: nanos }
     }
 
-    /// Reads RFC 3339, with any offset and any number of fractional digits.
+    /// Parses RFC 3339, with any offset and any number of fractional digits.
     pub fn parse_rfc3339(text: &str) -> Result<Self, TimeError> {
         OffsetDateTime::parse(text, &Rfc3339)
             .map(|parsed| Self { unix_nanos: parsed.unix_timestamp_nanos() })
             .map_err(|error| TimeError { text: text.chars().take(80).collect(), reason: error.to_string() })
     }
 
-    /// Reads the date of an HTTP response: `Tue, 01 Dec 2026 15:56:59 GMT`.
+    /// Parses an HTTP date: `Tue, 01 Dec 2026 15:56:59 GMT`.
     pub fn parse_http(text: &str) -> Option<Self> {
         let parsed = OffsetDateTime::parse(text, &Rfc2822).ok()?;
         Some(Self { unix_nanos: parsed.unix_timestamp_nanos() })
     }
 
-    /// Writes RFC 3339 in UTC; instants beyond year 9999 are written as seconds.
+    /// Formats as RFC 3339 in UTC. Times beyond the year 9999 are formatted as Unix seconds.
     pub fn to_rfc3339(self) -> String {
         OffsetDateTime::from_unix_timestamp_nanos(self.unix_nanos)
             .ok()
@@ -175,48 +182,54 @@ impl WallTime {
         Self { unix_nanos: self.unix_nanos + nanos as i128 }
     }
 
-    /// Time since `earlier`; `None` if that is later.
+    /// Time since `earlier`; `None` if `earlier` is after `self`.
     pub fn since(self, earlier: Self) -> Option<Duration> {
         let nanos = self.unix_nanos - earlier.unix_nanos;
         u64::try_from(nanos).ok().map(Duration::from_nanos).or((nanos > 0).then_some(Duration::MAX))
     }
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_base_time::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_watch_shows_hours_only_after_the_first() {
+    fn stopwatch_format_omits_zero_hours() {
         let at = Instant::from_nanos;
-        assert_eq!(at(62_180_999_999).on_watch(3), "1:02.180");
-        assert_eq!(at(5_000_000_000).on_watch(0), "0:05");
-        assert_eq!(at(3_600_000_000_000).on_watch(0), "1:00:00");
-        assert_eq!([60_000_000_001, 62_180_000_000].map(|nanos| at(nanos).in_short()), ["1:00", "1:02.180"]);
+        assert_eq!(at(62_180_999_999).format_stopwatch(3), "1:02.180");
+        assert_eq!(at(5_000_000_000).format_stopwatch(0), "0:05");
+        assert_eq!(at(3_600_000_000_000).format_stopwatch(0), "1:00:00");
+        assert_eq!(
+            [60_000_000_001, 62_180_000_000].map(|nanos| at(nanos).format_compact()),
+            ["1:00", "1:02.180"]
+        );
     }
 
     #[test]
-    fn a_time_is_read_as_a_watch_shows_it_or_as_a_duration() {
+    fn parses_stopwatch_times_and_durations() {
         for nanos in [0, 50_000_000_000, 62_180_000_000, 3_661_000_000_000] {
             let at = Instant::from_nanos(nanos);
-            assert_eq!(Instant::read(&at.on_watch(3)), Some(at));
+            assert_eq!(Instant::parse(&at.format_stopwatch(3)), Some(at));
         }
-        assert_eq!(Instant::read(" 1m30s "), Some(Instant::from_nanos(90_000_000_000)));
+        assert_eq!(Instant::parse(" 1m30s "), Some(Instant::from_nanos(90_000_000_000)));
         for text in ["", ":", "1:", ":5", "1:2:3:4", "heal", "0:-5", "50", "1:5s"] {
-            assert_eq!(Instant::read(text), None, "{text:?}");
+            assert_eq!(Instant::parse(text), None, "{text:?}");
         }
     }
 
     #[test]
-    fn an_age_just_past_its_limit_shows_it() {
-        assert_eq!(age_text(Duration::from_millis(60_001)), "1m0.1s");
-        assert_eq!(age_text(Duration::from_nanos(60_000_000_001)), "1m0.1s");
-        assert_eq!(age_text(Duration::from_secs(60)), "1m0s");
-        assert_eq!(age_text(Duration::from_millis(14_577)), "14.6s");
+    fn ages_are_rounded_up() {
+        assert_eq!(format_age(Duration::from_millis(60_001)), "1m0.1s");
+        assert_eq!(format_age(Duration::from_nanos(60_000_000_001)), "1m0.1s");
+        assert_eq!(format_age(Duration::from_secs(60)), "1m0s");
+        assert_eq!(format_age(Duration::from_millis(14_577)), "14.6s");
     }
 
     #[test]
-    fn instants_read_and_print_in_utc() {
+    fn wall_times_parse_and_format_in_utc() {
         let instant = WallTime::parse_rfc3339("2026-11-22T10:55:03.094612473+01:00").unwrap();
         assert_eq!(instant.to_rfc3339(), "2026-11-22T09:55:03.094612473Z");
         assert_eq!(instant.unix_secs(), 1_795_341_303);
@@ -229,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lies_ahead_was_not_yet() {
+    fn since_is_none_for_a_future_time() {
         let (early, late) = (WallTime::from_unix_secs(5), WallTime::from_unix_secs(7));
         assert_eq!(late.since(early), Some(Duration::from_secs(2)));
         assert_eq!(early.since(late), None);

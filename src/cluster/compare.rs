@@ -9,66 +9,66 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::history::Frame;
+use super::history::RingFrame;
 use crate::base::go::duration;
 use crate::base::time::WallTime;
-use crate::dskit::ring::{InstanceState, ShownState};
+use crate::dskit::ring::{DisplayedState, InstanceState};
 
-/// Heartbeats that differ by no more than this are only delayed by gossip.
-pub const HEARTBEAT_SLACK: Duration = Duration::from_secs(20);
+/// Heartbeats that differ by no more than this are explained by gossip delay.
+pub const HEARTBEAT_TOLERANCE: Duration = Duration::from_secs(20);
 
-/// An instance as shown by the newest copy.
+/// An instance as shown by the copy that has its newest heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Newest {
+pub struct NewestEntry {
     pub id: Arc<str>,
-    /// Its newest heartbeat in any copy, in Unix seconds.
+    /// The newest heartbeat in any copy, in Unix seconds.
     pub heartbeat: i64,
     /// The state on the page with that heartbeat.
-    pub state: ShownState,
+    pub state: DisplayedState,
 }
 
-impl Newest {
-    /// Whether a copy with this state and heartbeat is up to date. UNHEALTHY for the same heartbeat only means that
-    /// the page was loaded later.
-    pub fn is_same_news(&self, shows: ShownState, heartbeat: i64) -> bool {
-        shows == self.state
-            || heartbeat == self.heartbeat && [shows, self.state].contains(&ShownState::Unhealthy)
+impl NewestEntry {
+    /// Whether a copy with this state and heartbeat is up to date. UNHEALTHY with the same heartbeat only
+    /// means that the page was loaded later.
+    pub fn agrees_with(&self, shown_state: DisplayedState, heartbeat: i64) -> bool {
+        shown_state == self.state
+            || heartbeat == self.heartbeat && [shown_state, self.state].contains(&DisplayedState::Unhealthy)
     }
 }
 
-/// The newest entries of all copies, by ID.
-pub fn newest<'f>(frames: impl IntoIterator<Item = &'f Frame>) -> Vec<Newest> {
-    let mut all: BTreeMap<&Arc<str>, (i64, InstanceState, WallTime, ShownState)> = BTreeMap::new();
+/// The newest entry of each instance across all copies, sorted by ID.
+pub fn newest_entries<'f>(frames: impl IntoIterator<Item = &'f RingFrame>) -> Vec<NewestEntry> {
+    let mut by_id: BTreeMap<&Arc<str>, (i64, InstanceState, WallTime, DisplayedState)> = BTreeMap::new();
     for frame in frames {
-        for (place, entry) in frame.roster.entries().iter().enumerate() {
-            let state = frame.state(place);
+        for (index, entry) in frame.roster.entries().iter().enumerate() {
+            let state = frame.state(index);
             // Within the same second the later lifecycle state wins, then the later page.
-            let news = (frame.heartbeat(place), state.assumed(), frame.at, state);
-            let known = all.entry(&entry.id).or_insert(news);
-            if (news.0, news.1, news.2) > (known.0, known.1, known.2) {
-                *known = news;
+            let candidate = (frame.heartbeat(index), state.assumed_state(), frame.at, state);
+            let best = by_id.entry(&entry.id).or_insert(candidate);
+            if (candidate.0, candidate.1, candidate.2) > (best.0, best.1, best.2) {
+                *best = candidate;
             }
         }
     }
-    let newest =
-        |(id, (heartbeat, _, _, state)): (&Arc<str>, _)| Newest { id: Arc::clone(id), heartbeat, state };
-    all.into_iter().map(newest).collect()
+    let to_entry =
+        |(id, (heartbeat, _, _, state)): (&Arc<str>, _)| NewestEntry { id: Arc::clone(id), heartbeat, state };
+    by_id.into_iter().map(to_entry).collect()
 }
 
 /// How a copy differs from the newest one.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Difference {
-    /// The instance is missing.
+pub enum CopyDifference {
+    /// The instance is missing from this copy.
     Unknown,
-    /// It shows a different state.
+    /// This copy shows a different state.
     State {
-        shows: ShownState,
+        shows: DisplayedState,
         /// The state in the newest copy.
-        newest: ShownState,
+        newest: DisplayedState,
     },
-    /// Its heartbeat is this much older.
+    /// The heartbeat in this copy is older by this much.
     Older(Duration),
-    /// It has different tokens.
+    /// This copy has different tokens.
     Tokens {
         /// Number of tokens in this copy.
         has: usize,
@@ -80,30 +80,30 @@ pub enum Difference {
 /// A difference, with the instance and the sources that have it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Disagreement {
-    /// Indices of the sources that have it.
+    /// Indices of the sources whose copies differ in this way.
     pub sources: Vec<usize>,
     pub id: Arc<str>,
-    pub difference: Difference,
+    pub difference: CopyDifference,
 }
 
 /// All differences between the copies, by instance. Sources with the same difference share an entry. Sources without
 /// a frame are ignored.
-pub fn disagreements(frames: &[Option<&Frame>]) -> Vec<Disagreement> {
-    let known = || frames.iter().copied().flatten();
-    let mut found: Vec<Disagreement> = Vec::new();
-    for newest in newest(known()) {
-        let first = found.len();
-        let tokens = known()
-            .filter_map(|frame| Some((frame, frame.roster.place(&newest.id)?)))
-            .max_by_key(|(frame, place)| frame.heartbeat(*place))
-            .map(|(frame, place)| &frame.roster.entries()[place].tokens);
+pub fn disagreements(frames: &[Option<&RingFrame>]) -> Vec<Disagreement> {
+    let present_frames = || frames.iter().copied().flatten();
+    let mut disagreements: Vec<Disagreement> = Vec::new();
+    for newest in newest_entries(present_frames()) {
+        let first = disagreements.len();
+        let tokens = present_frames()
+            .filter_map(|frame| Some((frame, frame.roster.index_of(&newest.id)?)))
+            .max_by_key(|(frame, index)| frame.heartbeat(*index))
+            .map(|(frame, index)| &frame.roster.entries()[index].tokens);
         for (source, frame) in frames.iter().enumerate() {
             let Some(frame) = frame else { continue };
-            for difference in differences(frame, &newest, tokens) {
-                let same = found[first..].iter_mut().find(|one| one.difference == difference);
-                match same {
-                    Some(same) => same.sources.push(source),
-                    None => found.push(Disagreement {
+            for difference in entry_differences(frame, &newest, tokens) {
+                let existing = disagreements[first..].iter_mut().find(|other| other.difference == difference);
+                match existing {
+                    Some(existing) => existing.sources.push(source),
+                    None => disagreements.push(Disagreement {
                         sources: vec![source],
                         id: Arc::clone(&newest.id),
                         difference,
@@ -112,38 +112,38 @@ pub fn disagreements(frames: &[Option<&Frame>]) -> Vec<Disagreement> {
             }
         }
     }
-    found
+    disagreements
 }
 
-fn differences(
-    frame: &Frame,
-    newest: &Newest,
+fn entry_differences(
+    frame: &RingFrame,
+    newest: &NewestEntry,
     tokens: Option<&crate::dskit::ring::Tokens>,
-) -> Vec<Difference> {
-    let Some(place) = frame.roster.place(&newest.id) else { return vec![Difference::Unknown] };
-    let mut found = Vec::new();
-    let shows = frame.state(place);
-    let heartbeat = frame.heartbeat(place);
-    if !newest.is_same_news(shows, heartbeat) {
-        found.push(Difference::State { shows, newest: newest.state });
+) -> Vec<CopyDifference> {
+    let Some(index) = frame.roster.index_of(&newest.id) else { return vec![CopyDifference::Unknown] };
+    let mut differences = Vec::new();
+    let shown_state = frame.state(index);
+    let heartbeat = frame.heartbeat(index);
+    if !newest.agrees_with(shown_state, heartbeat) {
+        differences.push(CopyDifference::State { shows: shown_state, newest: newest.state });
     }
-    let behind = Duration::from_secs(newest.heartbeat.saturating_sub(heartbeat).max(0) as u64);
-    if behind > HEARTBEAT_SLACK {
-        found.push(Difference::Older(behind));
+    let lag = Duration::from_secs(newest.heartbeat.saturating_sub(heartbeat).max(0) as u64);
+    if lag > HEARTBEAT_TOLERANCE {
+        differences.push(CopyDifference::Older(lag));
     }
-    let has = &frame.roster.entries()[place].tokens;
-    if let Some(tokens) = tokens.filter(|tokens| *tokens != has) {
-        found.push(Difference::Tokens { has: has.len(), newest: tokens.len() });
+    let own_tokens = &frame.roster.entries()[index].tokens;
+    if let Some(tokens) = tokens.filter(|tokens| *tokens != own_tokens) {
+        differences.push(CopyDifference::Tokens { has: own_tokens.len(), newest: tokens.len() });
     }
-    found
+    differences
 }
 
-impl fmt::Display for Difference {
+impl fmt::Display for CopyDifference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unknown => f.write_str("missing from its ring"),
             Self::State { shows, newest } => write!(f, "{shows}, while the newest copy shows {newest}"),
-            Self::Older(by) => write!(f, "a heartbeat {} older", duration::format(*by)),
+            Self::Older(lag) => write!(f, "a heartbeat {} older", duration::format(*lag)),
             Self::Tokens { has, newest } => {
                 write!(f, "different tokens ({has}; the newest copy has {newest})")
             }
@@ -151,57 +151,60 @@ impl fmt::Display for Difference {
     }
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_cluster_compare::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::cluster::endpoints::ring;
 
-    fn frame(entries: &[(&str, &str, i64)]) -> Frame {
+    fn frame(entries: &[(&str, &str, i64)]) -> RingFrame {
         let shard = |(id, state, heartbeat): &(&str, &str, i64)| {
             format!(r#"{{"id":"{id}","state":"{state}","timestamp":{heartbeat},"tokens":[{}]}}"#, id.len())
         };
         let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
         let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
-        Frame::new(WallTime::from_unix_secs(1000), &page, None)
+        RingFrame::new(WallTime::from_unix_secs(1000), &page, None)
     }
 
-    fn one(sources: &[usize], id: &str, difference: Difference) -> Disagreement {
+    fn disagreement(sources: &[usize], id: &str, difference: CopyDifference) -> Disagreement {
         Disagreement { sources: sources.to_vec(), id: id.into(), difference }
     }
 
     #[test]
-    fn copies_that_differ_by_news_under_way_agree() {
+    fn copies_that_differ_only_by_gossip_delay_agree() {
         let (a, b) = (frame(&[("x", "ACTIVE", 990)]), frame(&[("x", "ACTIVE", 1000)]));
         assert_eq!(disagreements(&[Some(&a), Some(&b)]), []);
         assert_eq!(disagreements(&[]), []);
     }
 
     #[test]
-    fn copies_with_the_same_older_news_are_named_together() {
+    fn copies_with_the_same_difference_are_grouped() {
         let newest = frame(&[("gone", "ACTIVE", 1000), ("x", "LEAVING", 1000), ("y", "ACTIVE", 1000)]);
         let old = frame(&[("x", "ACTIVE", 955), ("y", "ACTIVE", 995)]);
         assert_eq!(
             disagreements(&[Some(&old), None, Some(&newest), Some(&old.clone())]),
             [
-                one(&[0, 3], "gone", Difference::Unknown),
-                one(
+                disagreement(&[0, 3], "gone", CopyDifference::Unknown),
+                disagreement(
                     &[0, 3],
                     "x",
-                    Difference::State { shows: ShownState::ACTIVE, newest: ShownState::LEAVING }
+                    CopyDifference::State { shows: DisplayedState::ACTIVE, newest: DisplayedState::LEAVING }
                 ),
-                one(&[0, 3], "x", Difference::Older(Duration::from_secs(45))),
+                disagreement(&[0, 3], "x", CopyDifference::Older(Duration::from_secs(45))),
             ]
         );
     }
 
     #[test]
-    fn other_tokens_are_a_disagreement() {
+    fn different_tokens_are_a_disagreement() {
         let a = frame(&[("x", "ACTIVE", 1000)]);
-        let mut page = a.page();
+        let mut page = a.to_page();
         page.desc.ingesters.get_mut("x").unwrap().tokens = vec![7, 8].into();
         page.desc.ingesters.get_mut("x").unwrap().timestamp = 1001;
-        let b = Frame::new(WallTime::from_unix_secs(1000), &page, None);
-        let other = Difference::Tokens { has: 1, newest: 2 };
-        assert_eq!(disagreements(&[Some(&a), Some(&b)]), [one(&[0], "x", other)]);
+        let b = RingFrame::new(WallTime::from_unix_secs(1000), &page, None);
+        let difference = CopyDifference::Tokens { has: 1, newest: 2 };
+        assert_eq!(disagreements(&[Some(&a), Some(&b)]), [disagreement(&[0], "x", difference)]);
     }
 }

@@ -1,4 +1,5 @@
-//! A real cluster: finds and reads its pages, keeps their history, and explains why a request failed and what to do.
+//! Access to a real cluster: finds and parses its status pages, keeps their history, and explains why a
+//! request failed and what to do.
 
 pub mod access;
 pub mod compare;

@@ -1,5 +1,5 @@
-//! Reads what people paste or drop on the live page: pages, responses saved with their headers, and the bookmarklet's
-//! output, which has several pages of one process.
+//! Parses the text that users paste or drop into My cluster: single pages, responses saved with their
+//! headers, and the bookmarklet's output, which has several pages of one process.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::endpoints::memberlist::MemberlistPage;
 use super::endpoints::metrics::MetricsPage;
 use super::endpoints::partition_ring::Partition;
-use super::endpoints::response::Saved;
+use super::endpoints::response::SavedResponse;
 use super::endpoints::ring::{PageError, RingPage};
 use super::endpoints::{memberlist, metrics, partition_ring, ring};
 use super::pod_list::ListedPod;
@@ -20,63 +20,63 @@ use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::dskit::lifecycle::RingKind;
 
-/// Pages of one process.
+/// The status pages of one process.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Pages {
-    /// The origin they came from, if known: `http://10.0.0.1:3100`.
+pub struct ProcessPages {
+    /// The origin that the pages came from, if known: `http://10.0.0.1:3100`.
     pub origin: Option<String>,
-    /// The browser's clock when they were copied, if known.
+    /// The browser's clock when the pages were copied, if known.
     pub at: Option<WallTime>,
-    /// The ring of the ingesters.
+    /// The ingester ring.
     pub ring: Option<RingPage>,
-    /// Rings that keep no streams.
+    /// The rings of other components, which store no streams.
     pub others: Vec<OtherRing>,
     /// The partitions of a Loki with Kafka.
     pub partitions: Option<Vec<Partition>>,
     pub memberlist: Option<MemberlistPage>,
-    /// Whether it says that it doesn't use memberlist.
+    /// Whether the process reports that it doesn't use memberlist.
     pub has_no_memberlist: bool,
     pub metrics: Option<MetricsPage>,
-    /// Instances that it keeps showing as UNHEALTHY and back soon after a heartbeat, and the seconds since that. Only watched
-    /// processes tell.
+    /// Instances that this process repeatedly shows as UNHEALTHY and then healthy again soon after a
+    /// heartbeat, with the seconds since that heartbeat. Only known for watched processes.
     pub wavering: BTreeMap<Arc<str>, i64>,
-    /// What Kubernetes or Docker says of its pod, if the process itself has shown nothing.
+    /// The pod's status from Kubernetes or Docker, if the process itself has returned no page.
     pub pod: Option<ListedPod>,
 }
 
-impl Pages {
-    /// Adds the ring page of an address.
-    pub fn take(&mut self, address: &str, page: RingPage) {
-        match ring_kind::of(address, &page) {
+impl ProcessPages {
+    /// Adds a ring page that was fetched from `address`, as the ingester ring or as another ring.
+    pub fn add_ring(&mut self, address: &str, page: RingPage) {
+        match ring_kind::detect(address, &page) {
             Some(RingKind::Ingester) => self.ring = Some(page),
             kind => self.others.push(OtherRing { kind, page }),
         }
     }
 
-    /// Reads the rings as that of the ingesters, or as others, because the reader says so.
-    pub fn insist(&mut self, is_of_ingesters: bool) {
-        match is_of_ingesters {
+    /// Applies the user's choice of whether a ring is the ingester ring.
+    pub fn override_ring_kind(&mut self, is_ingester_ring: bool) {
+        match is_ingester_ring {
             true if self.ring.is_none() => self.ring = self.others.pop().map(|other| other.page),
             true => {}
             false => self.others.extend(self.ring.take().map(|page| OtherRing { kind: None, page })),
         }
     }
 
-    /// Reads the rings as they would look at another time.
-    pub fn read_at(&mut self, now: WallTime, heartbeat_timeout: Duration) {
+    /// Re-evaluates the rings as they would look at `now`.
+    pub fn evaluate_at(&mut self, now: WallTime, heartbeat_timeout: Duration) {
         let others = self.others.iter_mut().map(|other| &mut other.page);
-        self.ring.iter_mut().chain(others).for_each(|page| page.read_at(now, heartbeat_timeout));
+        self.ring.iter_mut().chain(others).for_each(|page| page.evaluate_at(now, heartbeat_timeout));
     }
 
-    /// Whether the process has shown no page at all.
+    /// Whether the process has returned no page at all.
     pub fn is_empty(&self) -> bool {
         let has_ring = self.ring.is_some() || !self.others.is_empty() || self.partitions.is_some();
-        let has_list = self.memberlist.is_some() || self.has_no_memberlist;
-        !has_ring && !has_list && self.metrics.is_none()
+        let has_memberlist_page = self.memberlist.is_some() || self.has_no_memberlist;
+        !has_ring && !has_memberlist_page && self.metrics.is_none()
     }
 }
 
-/// What the bookmarklet copies.
+/// The JSON that the bookmarklet copies to the clipboard.
 #[derive(Debug, Serialize, Deserialize)]
 struct Capture {
     /// Version of the bookmarklet's format.
@@ -95,39 +95,39 @@ struct CapturedPage {
     body: String,
 }
 
-/// Reads a text. If nothing fits, the error is that of a ring page.
-pub fn parse(text: &str) -> Result<Pages, PageError> {
+/// Parses pasted text. If no format matches, the error is the ring page parser's.
+pub fn parse(text: &str) -> Result<ProcessPages, PageError> {
     let text = &*redact(text);
-    if let Some(capture) = capture(text) {
-        return of_capture(capture);
+    if let Some(capture) = parse_capture(text) {
+        return pages_from_capture(capture);
     }
-    let saved = Saved::read(text);
+    let saved = SavedResponse::parse(text);
     if let Some(memberlist) = memberlist::parse(saved.body) {
-        return Ok(Pages { memberlist: Some(memberlist), ..Pages::default() });
+        return Ok(ProcessPages { memberlist: Some(memberlist), ..ProcessPages::default() });
     }
     if memberlist::is_unused(saved.body) {
-        return Ok(Pages { has_no_memberlist: true, ..Pages::default() });
+        return Ok(ProcessPages { has_no_memberlist: true, ..ProcessPages::default() });
     }
-    if let Some(partitions) = partition_ring::read(saved.body) {
-        return Ok(Pages { partitions: Some(partitions?), ..Pages::default() });
+    if let Some(partitions) = partition_ring::try_parse(saved.body) {
+        return Ok(ProcessPages { partitions: Some(partitions?), ..ProcessPages::default() });
     }
     match ring::parse(text) {
         Ok(ring) => {
             let path = saved.request.and_then(|request| request.split_whitespace().nth(1));
-            // The value of a key does not tell its time, its head does.
+            // The value of a KV key has no timestamp, so the response's Date header is used.
             let at = if ring.now.is_none() { saved.date() } else { None };
-            let mut pages = Pages { at, ..Pages::default() };
-            pages.take(path.unwrap_or_default(), ring);
+            let mut pages = ProcessPages { at, ..ProcessPages::default() };
+            pages.add_ring(path.unwrap_or_default(), ring);
             Ok(pages)
         }
         Err(error) => match metrics::parse(saved.body) {
-            Some(metrics) => Ok(Pages { metrics: Some(metrics), ..Pages::default() }),
+            Some(metrics) => Ok(ProcessPages { metrics: Some(metrics), ..ProcessPages::default() }),
             None => Err(error),
         },
     }
 }
 
-fn capture(text: &str) -> Option<Capture> {
+fn parse_capture(text: &str) -> Option<Capture> {
     // A quick check, so that large rings are not parsed twice.
     let start: String = text.chars().take(400).collect();
     if !start.contains("\"ringside_capture\"") {
@@ -136,11 +136,11 @@ fn capture(text: &str) -> Option<Capture> {
     serde_json::from_str(text.trim()).ok()
 }
 
-fn of_capture(capture: Capture) -> Result<Pages, PageError> {
-    let mut pages = Pages {
+fn pages_from_capture(capture: Capture) -> Result<ProcessPages, PageError> {
+    let mut pages = ProcessPages {
         origin: Some(redact(&capture.origin).into_owned()).filter(|origin| !origin.is_empty()),
         at: WallTime::parse_rfc3339(&capture.at).ok(),
-        ..Pages::default()
+        ..ProcessPages::default()
     };
     let mut error = None;
     for page in capture.pages {
@@ -155,15 +155,15 @@ fn of_capture(capture: Capture) -> Result<Pages, PageError> {
             pages.has_no_memberlist = memberlist::is_unused(&page.body);
         } else if name.ends_with("/metrics") {
             pages.metrics = metrics::parse(&page.body);
-        } else if let Some(partitions) = partition_ring::read(&page.body) {
+        } else if let Some(partitions) = partition_ring::try_parse(&page.body) {
             match partitions {
                 Ok(partitions) => pages.partitions = Some(partitions),
-                Err(why) => error = Some(why),
+                Err(page_error) => error = Some(page_error),
             }
         } else {
             match ring::parse(&page.body) {
-                Ok(ring) => pages.take(&page.path, ring),
-                Err(why) => error = Some(why),
+                Ok(ring) => pages.add_ring(&page.path, ring),
+                Err(page_error) => error = Some(page_error),
             }
         }
     }
@@ -184,6 +184,9 @@ try{await navigator.clipboard.writeText(t)}catch(e){const a=document.createEleme
 document.body.append(a);a.select();document.execCommand('copy');a.remove()}\
 alert('Copied '+Math.ceil(t.length/1024)+' kB: paste it into Ringside.')})()";
 
+#[doc(hidden)]
+pub use crate::compat::in_cluster_pasted::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -194,7 +197,7 @@ mod tests {
 
     const PARTITIONS: &str = r#"{"partitions":[{"id":0,"state":2,"owner_ids":["a-0"]}]}"#;
 
-    fn captured(pages: &[(&str, u16, &str)]) -> String {
+    fn capture_json(pages: &[(&str, u16, &str)]) -> String {
         let pages = pages.iter().map(|&(path, status, body)| CapturedPage {
             path: path.into(),
             status,
@@ -210,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_alone_is_what_it_is() {
+    fn each_kind_of_page_is_recognized() {
         assert!(parse(RING).unwrap().ring.is_some());
         assert!(parse(MEMBERS).unwrap().memberlist.is_some());
         assert!(parse("loki_distributor_replication_factor 3\n").unwrap().metrics.is_some());
@@ -220,27 +223,28 @@ mod tests {
     }
 
     #[test]
-    fn what_the_bookmarklet_copies_is_several_pages_of_one_process() {
-        let pages = parse(&captured(&[("/ring", 200, RING), ("/memberlist", 200, MEMBERS)])).unwrap();
+    fn a_capture_has_several_pages_of_one_process() {
+        let pages = parse(&capture_json(&[("/ring", 200, RING), ("/memberlist", 200, MEMBERS)])).unwrap();
         assert_eq!(pages.origin.as_deref(), Some("http://10.0.0.1:3100"));
         assert!(pages.ring.is_some() && pages.memberlist.is_some() && pages.at.is_some());
-        let pages = parse(&captured(&[("/partition-ring", 200, PARTITIONS), ("/memberlist", 200, MEMBERS)]));
+        let pages =
+            parse(&capture_json(&[("/partition-ring", 200, PARTITIONS), ("/memberlist", 200, MEMBERS)]));
         assert!(pages.unwrap().partitions.is_some());
     }
 
     #[test]
-    fn a_ring_of_others_is_not_taken_for_that_of_the_ingesters() {
-        let pages = parse(&captured(&[("/compactor/ring", 200, RING)])).unwrap();
+    fn other_rings_are_not_mistaken_for_the_ingester_ring() {
+        let pages = parse(&capture_json(&[("/compactor/ring", 200, RING)])).unwrap();
         assert_eq!((pages.ring, pages.others[0].kind), (None, Some(RingKind::Compactor)));
         let saved = format!("### request\nGET /ruler/ring HTTP/1.1\n### response\nHTTP/1.1 200 OK\n\n{RING}");
         assert_eq!(parse(&saved).unwrap().others[0].kind, Some(RingKind::Ruler));
     }
 
     #[test]
-    fn a_process_without_a_ring_still_has_members_and_one_without_either_says_why() {
-        let pages = parse(&captured(&[("/ring", 404, ""), ("/memberlist", 200, MEMBERS)])).unwrap();
+    fn a_capture_needs_a_ring_or_a_memberlist_page() {
+        let pages = parse(&capture_json(&[("/ring", 404, ""), ("/memberlist", 200, MEMBERS)])).unwrap();
         assert!(pages.ring.is_none() && pages.memberlist.is_some());
-        let error = parse(&captured(&[("/ring", 404, ""), ("/memberlist", 0, "")])).unwrap_err();
+        let error = parse(&capture_json(&[("/ring", 404, ""), ("/memberlist", 0, "")])).unwrap_err();
         assert_eq!(error, PageError::Status { status: "404 for /ring".into() });
     }
 

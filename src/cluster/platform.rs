@@ -1,14 +1,14 @@
-//! Where the processes of a cluster run, and the program that shows them. Texts have their commands for kubectl and the namespace
-//! `loki`; for any other place they are rewritten here.
+//! The platform that a cluster's processes run on, and the CLI that manages them. Commands in advice texts
+//! are written for kubectl and the namespace `loki`; this module rewrites them for other platforms.
 
 use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};
 
-/// The program that lists pods or containers, and shows their logs.
+/// The CLI that lists pods or containers, and shows their logs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Tool {
+pub enum PlatformCli {
     #[default]
     Kubectl,
     Oc,
@@ -16,8 +16,8 @@ pub enum Tool {
     Podman,
 }
 
-impl Tool {
-    /// What one types to start it.
+impl PlatformCli {
+    /// The name of the executable.
     pub const fn command(self) -> &'static str {
         match self {
             Self::Kubectl => "kubectl",
@@ -27,8 +27,8 @@ impl Tool {
         }
     }
 
-    /// The system that its answers come from, as texts name it.
-    pub const fn source(self) -> &'static str {
+    /// The name of the platform, as used in messages.
+    pub const fn platform_name(self) -> &'static str {
         match self {
             Self::Kubectl => "Kubernetes",
             Self::Oc => "OpenShift",
@@ -39,25 +39,25 @@ impl Tool {
 
     const ALL: [Self; 4] = [Self::Kubectl, Self::Oc, Self::Docker, Self::Podman];
 
-    /// The tool with this [source](Self::source).
-    pub fn of_source(source: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|tool| tool.source() == source)
+    /// The inverse of `platform_name`.
+    pub fn from_platform_name(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|tool| tool.platform_name() == name)
     }
 }
 
-/// A place, as far as it is known.
+/// Where a cluster runs, as far as that is known.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Place {
-    pub tool: Option<Tool>,
+pub struct Platform {
+    pub tool: Option<PlatformCli>,
     pub namespace: Option<String>,
-    /// Where processes take HTTP requests, if they aren't Loki's.
+    /// The HTTP port of the processes, if they aren't Loki's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
 }
 
-/// Commands for pods, and what does the same for containers without Kubernetes. The order matters.
-const FOR_CONTAINERS: [(&str, &str); 18] = [
+/// Fragments of kubectl commands, and their Docker equivalents. The replacements are applied in order.
+const KUBECTL_TO_DOCKER: [(&str, &str); 18] = [
     ("Ask all pods ", "Ask all containers "),
     (
         "ns=loki; for pod in $(kubectl -n $ns get pods -o name)",
@@ -84,8 +84,8 @@ const FOR_CONTAINERS: [(&str, &str); 18] = [
     (" | grep -A 2 Limits", " --format '{{.HostConfig.Memory}}'"),
 ];
 
-impl Place {
-    /// The same, and where it is unknown, what the other says.
+impl Platform {
+    /// Fills the unknown fields from `other`.
     #[must_use]
     pub fn or(self, other: &Self) -> Self {
         Self {
@@ -95,21 +95,23 @@ impl Place {
         }
     }
 
-    /// A text whose commands work here.
-    pub fn fit(&self, text: &str) -> String {
-        /// How commands name the port of any process.
-        const PORTS: [&str; 3] = ["localhost:3100", "LOKI:3100", ":3100/proxy"];
+    /// Rewrites the commands in `text` so that they work on this platform.
+    pub fn localize_commands(&self, text: &str) -> String {
+        /// The forms in which commands mention Loki's default port.
+        const PORT_PATTERNS: [&str; 3] = ["localhost:3100", "LOKI:3100", ":3100/proxy"];
 
-        let text = self.fit_tool(text);
+        let text = self.localize_cli(text);
         let Some(port) = self.port else { return text };
-        PORTS.iter().fold(text, |text, usual| text.replace(usual, &usual.replace("3100", &port.to_string())))
+        PORT_PATTERNS
+            .iter()
+            .fold(text, |text, pattern| text.replace(pattern, &pattern.replace("3100", &port.to_string())))
     }
 
-    fn fit_tool(&self, text: &str) -> String {
+    fn localize_cli(&self, text: &str) -> String {
         let tool = self.tool.unwrap_or_default();
-        if matches!(tool, Tool::Docker | Tool::Podman) {
-            return FOR_CONTAINERS.iter().fold(text.to_owned(), |text, (pods, containers)| {
-                text.replace(pods, &containers.replace("docker", tool.command()))
+        if matches!(tool, PlatformCli::Docker | PlatformCli::Podman) {
+            return KUBECTL_TO_DOCKER.iter().fold(text.to_owned(), |text, (from, to)| {
+                text.replace(from, &to.replace("docker", tool.command()))
             });
         }
         let mut text = text.to_owned();
@@ -119,15 +121,15 @@ impl Place {
             }
         }
         match tool {
-            Tool::Oc => text.replace("kubectl ", "oc "),
+            PlatformCli::Oc => text.replace("kubectl ", "oc "),
             _ => text,
         }
     }
 
-    /// What a command says that was copied together with its output.
-    pub fn of_command(line: &str) -> Option<Self> {
-        let mut words = line.split_whitespace().skip_while(|word| tool_named(word).is_none());
-        let tool = tool_named(words.next()?)?;
+    /// Infers the platform from a command line that was copied together with its output.
+    pub fn from_command(line: &str) -> Option<Self> {
+        let mut words = line.split_whitespace().skip_while(|word| cli_from_word(word).is_none());
+        let tool = cli_from_word(words.next()?)?;
         let mut words = words.peekable();
         let is_command = |word: &&str| {
             word.starts_with('-') || ["compose", "container", "describe", "get", "logs", "ps"].contains(word)
@@ -144,10 +146,12 @@ impl Place {
         Some(Self { tool: Some(tool), namespace: namespace.map(str::to_owned), port: None })
     }
 
-    /// The namespace in the name of a service of the cluster itself, such as `loki-memberlist.monitoring.svc`.
-    pub fn namespace_in(text: &str) -> Option<&str> {
-        /// Parts of the names that such services have. Others, such as object stores, may be anywhere.
-        const OWN: [&str; 10] = [
+    /// Finds the namespace in the DNS name of one of the cluster's own services, such as
+    /// `loki-memberlist.monitoring.svc`.
+    pub fn find_namespace(text: &str) -> Option<&str> {
+        /// Substrings that identify the cluster's own services. Other services, such as object stores, may be
+        /// in any namespace.
+        const OWN_SERVICE_HINTS: [&str; 10] = [
             "loki",
             "memberlist",
             "gossip",
@@ -159,25 +163,26 @@ impl Place {
             "ruler",
             "index-gateway",
         ];
-        text.match_indices(".svc").find_map(|(at, mark)| {
-            let is_part = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
+        text.match_indices(".svc").find_map(|(offset, suffix)| {
+            let is_name_char = |c: char| c.is_ascii_alphanumeric() || "-._".contains(c);
             let is_end =
-                !text[at + mark.len()..].starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-');
-            let name = text[..at].rsplit(|c: char| !is_part(c)).next().filter(|_| is_end)?;
+                !text[offset + suffix.len()..].starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-');
+            let name = text[..offset].rsplit(|c: char| !is_name_char(c)).next().filter(|_| is_end)?;
             let (service, namespace) = name.rsplit_once('.')?;
-            (OWN.iter().any(|own| service.contains(own)) && is_namespace(namespace)).then_some(namespace)
+            (OWN_SERVICE_HINTS.iter().any(|hint| service.contains(hint)) && is_namespace(namespace))
+                .then_some(namespace)
         })
     }
 }
 
-/// The program that a word of a command line starts, also with its path.
-fn tool_named(word: &str) -> Option<Tool> {
+/// The CLI that a word of a command line starts. The word may include a path.
+fn cli_from_word(word: &str) -> Option<PlatformCli> {
     let name = word.rsplit('/').next().unwrap_or_default();
-    let known = Tool::ALL.into_iter().find(|tool| tool.command() == name);
-    known.or_else(|| (name == "k").then_some(Tool::Kubectl))
+    let known = PlatformCli::ALL.into_iter().find(|tool| tool.command() == name);
+    known.or_else(|| (name == "k").then_some(PlatformCli::Kubectl))
 }
 
-/// Whether Kubernetes allows it as a name, so that it does no harm in a shell.
+/// Whether `name` is a valid Kubernetes namespace, and therefore safe to use in a shell command.
 pub fn is_namespace(name: &str) -> bool {
     !name.is_empty()
         && name.len() <= 63
@@ -185,8 +190,8 @@ pub fn is_namespace(name: &str) -> bool {
         && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
 }
 
-/// Whether Kubernetes allows it as the name of a pod, so that it does no harm in a shell.
-pub fn is_pod(name: &str) -> bool {
+/// Whether `name` looks like a valid pod name, and is therefore safe to use in a shell command.
+pub fn is_pod_name(name: &str) -> bool {
     !name.is_empty()
         && !name.starts_with('-')
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_'))
@@ -208,7 +213,7 @@ pub(crate) fn unmark_commands(text: &str) -> Cow<'_, str> {
 
 /// A name from the input for use in a command, or the placeholder if a shell would interpret it.
 pub(crate) fn name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
-    if is_pod(name) { name } else { placeholder }
+    if is_pod_name(name) { name } else { placeholder }
 }
 
 /// A host, with or without its port, for use in a command, or the placeholder if a shell would interpret it.
@@ -222,46 +227,47 @@ pub(crate) fn address_or<'a>(address: &'a str, placeholder: &'a str) -> &'a str 
 mod tests {
     use super::*;
 
-    fn at(tool: Tool, namespace: &str) -> Place {
+    fn platform(tool: PlatformCli, namespace: &str) -> Platform {
         let namespace = Some(namespace.to_owned()).filter(|name| !name.is_empty());
-        Place { tool: Some(tool), namespace, port: None }
+        Platform { tool: Some(tool), namespace, port: None }
     }
 
     #[test]
-    fn commands_are_written_for_the_place() {
+    fn commands_are_rewritten_for_the_platform() {
         let text =
             "`kubectl -n loki logs -p loki-0`: why? ns=loki; kubectl get --raw /api/v1/namespaces/loki/pods/";
         let monitoring = "`oc -n monitoring logs -p loki-0`: why? ns=monitoring; oc get --raw /api/v1/namespaces/monitoring/pods/";
-        assert_eq!(at(Tool::Oc, "monitoring").fit(text), monitoring);
-        assert_eq!(Place::default().fit(text), text);
-        assert_eq!(at(Tool::Kubectl, "a;b").fit(text), text);
+        assert_eq!(platform(PlatformCli::Oc, "monitoring").localize_commands(text), monitoring);
+        assert_eq!(Platform::default().localize_commands(text), text);
+        assert_eq!(platform(PlatformCli::Kubectl, "a;b").localize_commands(text), text);
         assert_eq!(
-            at(Tool::Podman, "").fit("kubectl -n loki logs loki-0 --previous --tail=50"),
+            platform(PlatformCli::Podman, "")
+                .localize_commands("kubectl -n loki logs loki-0 --previous --tail=50"),
             "podman logs loki-0 --tail=50"
         );
-        let mimir = Place { port: Some(8080), ..Place::default() };
+        let mimir = Platform { port: Some(8080), ..Platform::default() };
         assert_eq!(
-            mimir.fit("curl localhost:3100/config, not 10.0.0.1:3100"),
+            mimir.localize_commands("curl localhost:3100/config, not 10.0.0.1:3100"),
             "curl localhost:8080/config, not 10.0.0.1:3100"
         );
     }
 
     #[test]
-    fn a_copied_command_says_where_it_looked() {
-        for (line, place) in [
-            ("$ kubectl -n monitoring get pods", Some(at(Tool::Kubectl, "monitoring"))),
-            ("me@host:~$ oc get pods --namespace=obs -o wide", Some(at(Tool::Oc, "obs"))),
-            ("$ sudo /usr/bin/podman ps -a", Some(at(Tool::Podman, ""))),
-            ("kubectl get pods -n '$(x)'", Some(at(Tool::Kubectl, ""))),
+    fn the_platform_is_inferred_from_a_copied_command() {
+        for (line, expected) in [
+            ("$ kubectl -n monitoring get pods", Some(platform(PlatformCli::Kubectl, "monitoring"))),
+            ("me@host:~$ oc get pods --namespace=obs -o wide", Some(platform(PlatformCli::Oc, "obs"))),
+            ("$ sudo /usr/bin/podman ps -a", Some(platform(PlatformCli::Podman, ""))),
+            ("kubectl get pods -n '$(x)'", Some(platform(PlatformCli::Kubectl, ""))),
             ("docker is not running", None),
             ("", None),
         ] {
-            assert_eq!(Place::of_command(line), place, "{line}");
+            assert_eq!(Platform::from_command(line), expected, "{line}");
         }
     }
 
     #[test]
-    fn only_services_of_the_cluster_itself_tell_its_namespace() {
+    fn only_the_clusters_own_services_reveal_its_namespace() {
         for (text, namespace) in [
             ("lookup loki-memberlist.monitoring.svc.cluster.local on 10.96.0.10:53", Some("monitoring")),
             ("http://loki-0.loki-headless.obs.svc:3100/", Some("obs")),
@@ -269,7 +275,7 @@ mod tests {
             ("minio.storage.svc.cluster.local", None),
             ("loki.service", None),
         ] {
-            assert_eq!(Place::namespace_in(text), namespace, "{text}");
+            assert_eq!(Platform::find_namespace(text), namespace, "{text}");
         }
     }
 }

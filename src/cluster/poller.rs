@@ -1,7 +1,7 @@
-//! Decides when to request an address again; a state machine without a clock.
+//! Decides when to poll an address again. It is a state machine without a clock of its own.
 //!
-//! Only one request runs at a time. After a failure the next one waits longer each time, with jitter. A hidden page
-//! sends no requests.
+//! Only one request runs at a time. After a failure, polling backs off, with jitter. No requests are sent
+//! while the browser tab is hidden.
 
 use std::time::Duration;
 
@@ -9,122 +9,121 @@ use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::backoff::Backoff;
 
-/// The shortest interval that a reader may choose.
+/// The shortest interval that a user may choose.
 pub const MIN_INTERVAL: Duration = Duration::from_secs(1);
-/// The longest interval a reader can choose.
+/// The longest interval that a user may choose.
 pub const MAX_INTERVAL: Duration = Duration::from_secs(300);
 
-/// What to do now.
+/// What the caller of a `Poller` should do next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Action {
-    /// Send a request, then call [`Poller::answered`] or [`Poller::failed`].
+pub enum PollAction {
+    /// Send a request, then call `Poller::on_success` or `Poller::on_failure`.
     Fetch,
     /// Wait until this instant.
     Wait(Instant),
-    /// Wait for a change: a request is running, or polling is paused.
+    /// Nothing to do until the state changes: a request is in flight, or polling is paused.
     Rest,
 }
 
-/// The schedule of one address.
+/// The polling schedule of one address.
 #[derive(Debug, Clone)]
 pub struct Poller {
     interval: Duration,
     backoff: Option<Backoff>,
     prng: Prng,
-    due: Instant,
-    under_way: bool,
-    /// Paused by the reader.
+    next_due: Instant,
+    in_flight: bool,
+    /// Paused by the user.
     paused: bool,
-    /// The page is hidden.
+    /// The browser tab is hidden.
     hidden: bool,
     failures: u32,
 }
 
 impl Poller {
-    /// Starts at once, then repeats every `interval`, which is limited to the allowed range. `seed` makes readers
-    /// differ.
+    /// Polls immediately, then every `interval`, which is clamped to the allowed range. `seed` varies the
+    /// jitter between clients.
     pub fn new(interval: Duration, seed: u64) -> Self {
         Self {
             interval: interval.clamp(MIN_INTERVAL, MAX_INTERVAL),
             backoff: None,
             prng: Prng::stream(seed, "poller", 0),
-            due: Instant::START,
-            under_way: false,
+            next_due: Instant::START,
+            in_flight: false,
             paused: false,
             hidden: false,
             failures: 0,
         }
     }
 
-    /// What to do at `now`. After [`Action::Fetch`] a request counts as running.
-    pub fn next(&mut self, now: Instant) -> Action {
-        if self.under_way || self.paused || self.hidden {
-            return Action::Rest;
+    /// What to do at `now`. After `PollAction::Fetch`, a request counts as in flight.
+    pub fn next_action(&mut self, now: Instant) -> PollAction {
+        if self.in_flight || self.paused || self.hidden {
+            return PollAction::Rest;
         }
-        if now < self.due {
-            return Action::Wait(self.due);
+        if now < self.next_due {
+            return PollAction::Wait(self.next_due);
         }
-        self.under_way = true;
+        self.in_flight = true;
         // Counted from the start of the request, so that slow responses do not stretch the interval.
-        self.due = now + self.interval;
-        Action::Fetch
+        self.next_due = now + self.interval;
+        PollAction::Fetch
     }
 
-    /// The request returned a page.
-    pub fn answered(&mut self) {
-        self.under_way = false;
+    /// Records that the request returned a page.
+    pub fn on_success(&mut self) {
+        self.in_flight = false;
         self.failures = 0;
         self.backoff = None;
     }
 
-    /// The request failed at `now`. The next one waits up to five minutes.
-    pub fn failed(&mut self, now: Instant) {
-        self.under_way = false;
+    /// Records that the request failed at `now`. The next one is delayed by up to five minutes.
+    pub fn on_failure(&mut self, now: Instant) {
+        self.in_flight = false;
         self.failures += 1;
         let interval = self.interval;
         let backoff = self.backoff.get_or_insert_with(|| Backoff::new(interval, MAX_INTERVAL));
-        self.due = now + backoff.next_delay(&mut self.prng);
+        self.next_due = now + backoff.next_delay(&mut self.prng);
     }
 
-    /// The request was abandoned, for example by leaving the page, and does not count.
-    pub fn aborted(&mut self, now: Instant) {
-        self.under_way = false;
-        self.due = now;
+    /// Records that the request was aborted, for example by navigating away. This doesn't count as a failure.
+    pub fn on_abort(&mut self, now: Instant) {
+        self.in_flight = false;
+        self.next_due = now;
     }
 
-    /// The reader wants a page now, even if paused. A running request is enough.
-    pub fn refresh(&mut self, now: Instant) -> Action {
-        if self.under_way {
-            return Action::Rest;
+    /// Requests a page immediately, even if polling is paused, unless a request is already in flight.
+    pub fn refresh(&mut self, now: Instant) -> PollAction {
+        if self.in_flight {
+            return PollAction::Rest;
         }
-        self.under_way = true;
-        self.due = now + self.interval;
-        Action::Fetch
+        self.in_flight = true;
+        self.next_due = now + self.interval;
+        PollAction::Fetch
     }
 
-    /// Sets another interval within the allowed range, counted from `now`.
+    /// Changes the interval, clamped to the allowed range. The next request is due at most one new interval
+    /// after `now`.
     pub fn set_interval(&mut self, interval: Duration, now: Instant) {
         self.interval = interval.clamp(MIN_INTERVAL, MAX_INTERVAL);
         self.backoff = None;
-        self.due = self.due.min(now + self.interval);
+        self.next_due = self.next_due.min(now + self.interval);
     }
 
-    /// Pauses or resumes.
     pub fn set_paused(&mut self, paused: bool) {
         self.paused = paused;
     }
 
-    /// The page was hidden or shown.
+    /// Records whether the browser tab is hidden.
     pub fn set_hidden(&mut self, hidden: bool) {
         self.hidden = hidden;
     }
 
-    /// Whether a request is running.
-    pub fn is_under_way(&self) -> bool {
-        self.under_way
+    pub fn is_in_flight(&self) -> bool {
+        self.in_flight
     }
 
-    /// Whether the reader paused it.
+    /// Whether the user has paused polling.
     pub fn is_paused(&self) -> bool {
         self.paused
     }
@@ -139,8 +138,8 @@ impl Poller {
     }
 
     /// The time of the next request, if nothing changes.
-    pub fn due(&self) -> Instant {
-        self.due
+    pub fn next_due(&self) -> Instant {
+        self.next_due
     }
 }
 
@@ -148,6 +147,9 @@ impl Poller {
 pub fn is_stale(age: Duration, interval: Duration) -> bool {
     age > (interval * 3).max(Duration::from_secs(10))
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_cluster_poller::*;
 
 #[cfg(test)]
 mod tests {
@@ -157,96 +159,96 @@ mod tests {
         Instant::from_nanos(seconds * 1_000_000_000)
     }
 
-    fn every_five() -> Poller {
+    fn five_second_poller() -> Poller {
         Poller::new(Duration::from_secs(5), 7)
     }
 
     #[test]
-    fn one_request_is_under_way_at_a_time() {
-        let mut poller = every_five();
-        assert_eq!(poller.next(at(0)), Action::Fetch);
-        assert_eq!(poller.next(at(9)), Action::Rest);
-        assert_eq!(poller.refresh(at(9)), Action::Rest);
-        poller.answered();
-        assert_eq!(poller.next(at(9)), Action::Fetch, "it was due while the answer took its time");
+    fn only_one_request_is_in_flight_at_a_time() {
+        let mut poller = five_second_poller();
+        assert_eq!(poller.next_action(at(0)), PollAction::Fetch);
+        assert_eq!(poller.next_action(at(9)), PollAction::Rest);
+        assert_eq!(poller.refresh(at(9)), PollAction::Rest);
+        poller.on_success();
+        assert_eq!(poller.next_action(at(9)), PollAction::Fetch, "it was due while the answer took its time");
     }
 
     #[test]
     fn an_interval_counts_from_the_beginning_of_a_request() {
-        let mut poller = every_five();
-        poller.next(at(0));
-        poller.answered();
-        assert_eq!(poller.next(at(3)), Action::Wait(at(5)));
-        assert_eq!(poller.next(at(5)), Action::Fetch);
+        let mut poller = five_second_poller();
+        poller.next_action(at(0));
+        poller.on_success();
+        assert_eq!(poller.next_action(at(3)), PollAction::Wait(at(5)));
+        assert_eq!(poller.next_action(at(5)), PollAction::Fetch);
     }
 
     #[test]
     fn after_failures_it_waits_longer_each_time_up_to_five_minutes_and_recovers_at_once() {
-        let mut poller = every_five();
+        let mut poller = five_second_poller();
         let (mut now, mut waits) = (at(0), Vec::new());
         for _ in 0..12 {
-            assert_eq!(poller.next(now), Action::Fetch);
-            poller.failed(now);
-            let Action::Wait(due) = poller.next(now) else { panic!("it waits") };
+            assert_eq!(poller.next_action(now), PollAction::Fetch);
+            poller.on_failure(now);
+            let PollAction::Wait(due) = poller.next_action(now) else { panic!("it waits") };
             waits.push(due.since(now).as_secs());
             now = due;
         }
         assert!((5..10).contains(&waits[0]) && (10..20).contains(&waits[1]), "{waits:?}");
         assert!(waits[8..].iter().all(|wait| (160..=300).contains(wait)), "{waits:?}");
         assert_eq!(poller.failures(), 12);
-        poller.next(now);
-        poller.answered();
-        assert_eq!((poller.failures(), poller.due()), (0, now + Duration::from_secs(5)));
+        poller.next_action(now);
+        poller.on_success();
+        assert_eq!((poller.failures(), poller.next_due()), (0, now + Duration::from_secs(5)));
     }
 
     #[test]
-    fn readers_with_other_seeds_do_not_come_back_in_step() {
+    fn different_seeds_retry_at_different_times() {
         let due = |seed| {
             let mut poller = Poller::new(Duration::from_secs(5), seed);
-            poller.next(at(0));
-            poller.failed(at(0));
-            poller.due()
+            poller.next_action(at(0));
+            poller.on_failure(at(0));
+            poller.next_due()
         };
         assert_ne!(due(1), due(2));
     }
 
     #[test]
-    fn while_the_page_is_hidden_or_paused_only_the_reader_sends_requests() {
-        let mut poller = every_five();
+    fn while_hidden_or_paused_only_a_refresh_sends_a_request() {
+        let mut poller = five_second_poller();
         poller.set_hidden(true);
-        assert_eq!(poller.next(at(0)), Action::Rest);
+        assert_eq!(poller.next_action(at(0)), PollAction::Rest);
         poller.set_hidden(false);
         poller.set_paused(true);
-        assert_eq!(poller.next(at(0)), Action::Rest);
-        assert_eq!(poller.refresh(at(1)), Action::Fetch);
-        poller.answered();
-        assert_eq!(poller.next(at(60)), Action::Rest);
+        assert_eq!(poller.next_action(at(0)), PollAction::Rest);
+        assert_eq!(poller.refresh(at(1)), PollAction::Fetch);
+        poller.on_success();
+        assert_eq!(poller.next_action(at(60)), PollAction::Rest);
         poller.set_paused(false);
-        assert_eq!(poller.next(at(60)), Action::Fetch);
+        assert_eq!(poller.next_action(at(60)), PollAction::Fetch);
     }
 
     #[test]
-    fn a_request_that_was_given_up_is_made_again_at_once() {
-        let mut poller = every_five();
-        poller.next(at(0));
-        poller.aborted(at(1));
-        assert_eq!((poller.next(at(1)), poller.failures()), (Action::Fetch, 0));
+    fn an_aborted_request_is_retried_immediately() {
+        let mut poller = five_second_poller();
+        poller.next_action(at(0));
+        poller.on_abort(at(1));
+        assert_eq!((poller.next_action(at(1)), poller.failures()), (PollAction::Fetch, 0));
     }
 
     #[test]
-    fn intervals_are_brought_within_their_bounds() {
+    fn intervals_are_clamped() {
         assert_eq!(Poller::new(Duration::ZERO, 0).interval(), MIN_INTERVAL);
-        let mut poller = every_five();
-        poller.next(at(0));
-        poller.answered();
+        let mut poller = five_second_poller();
+        poller.next_action(at(0));
+        poller.on_success();
         poller.set_interval(Duration::from_secs(9_999), at(1));
-        assert_eq!((poller.interval(), poller.due()), (MAX_INTERVAL, at(5)));
+        assert_eq!((poller.interval(), poller.next_due()), (MAX_INTERVAL, at(5)));
         poller.set_interval(Duration::from_secs(1), at(2));
-        assert_eq!(poller.due(), at(3));
+        assert_eq!(poller.next_due(), at(3));
     }
 
     #[test]
-    fn what_is_three_intervals_old_is_stale() {
+    fn a_page_older_than_three_intervals_is_stale() {
         let secs = Duration::from_secs;
         assert!(!is_stale(secs(15), secs(5)) && is_stale(secs(16), secs(5)));
         assert!(!is_stale(secs(9), secs(1)), "a slow answer is not stale yet");

@@ -1,8 +1,9 @@
-//! A watched cluster as a file, to look at later or elsewhere.
+//! The file format for saving a watched cluster, to look at later or elsewhere.
 //!
-//! `{"ringside_recording": 1, "sources": [{"name", "address", "rosters": [[…]], "frames": […], "misses": […], "partitions":
-//! […]}]}`. A frame refers to its roster, and for each entry has a letter for the state and an age in seconds for the
-//! heartbeat. Partitions are those of the last page, as it has them. Request headers are never included.
+//! `{"ringside_recording": 1, "sources": [{"name", "address", "rosters": [[…]], "frames": […], "misses": […],
+//! "partitions": […]}]}`. A frame refers to its roster, and for each entry has a letter for the state and an
+//! age in seconds for the heartbeat. The partitions are those of the last page, in that page's format.
+//! Request headers are never included.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,26 +11,24 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::endpoints::partition_ring::Partition;
-use super::history::{Entry, Frame, History, Miss, Roster};
+use super::history::{FailedPoll, RingFrame, Roster, RosterEntry, SourceHistory};
 use crate::base::json;
 use crate::base::redact::redact;
 use crate::base::time::WallTime;
-use crate::dskit::ring::{ShownState, Tokens};
+use crate::dskit::ring::{DisplayedState, Tokens};
 
-/// Size limit in bytes.
 pub const MAX_RECORDING_BYTES: usize = 128 << 20;
 const VERSION: u64 = 1;
-const MOST_SOURCES: usize = 64;
+const MAX_SOURCES: usize = 64;
 
 /// One source of a recording.
 #[derive(Debug, Clone, Default)]
-pub struct Recorded {
-    /// Its name.
+pub struct RecordedSource {
     pub name: String,
-    /// Its address; empty for pasted pages.
+    /// Empty for pasted pages.
     pub address: String,
-    pub history: History,
-    /// The partitions that it has shown, with Kafka.
+    pub history: SourceHistory,
+    /// The partitions that the source last reported, with Kafka.
     pub partitions: Option<Vec<Partition>>,
 }
 
@@ -47,7 +46,7 @@ pub enum RecordingError {
         "the recording has version {0}, but this page reads version {VERSION}: update Ringside to open it"
     )]
     Version(u64),
-    /// An inconsistency.
+    /// A frame is inconsistent. `source_place` is the index of its source, and `what` describes the problem.
     #[error("sources[{source_place}].frames[{frame}]: {what}")]
     Frame {
         source_place: usize,
@@ -56,12 +55,12 @@ pub enum RecordingError {
         what: String,
     },
     /// More sources than can be displayed.
-    #[error("the recording has {0} sources; the limit is {MOST_SOURCES}")]
+    #[error("the recording has {0} sources; the limit is {MAX_SOURCES}")]
     Sources(usize),
 }
 
 #[derive(Serialize, Deserialize)]
-struct File {
+struct RecordingFile {
     ringside_recording: u64,
     sources: Vec<SourceFile>,
 }
@@ -110,7 +109,7 @@ struct FrameFile {
 #[derive(Serialize, Deserialize)]
 struct MissFile {
     at: String,
-    /// Missing if it was so once.
+    /// Omitted if the request failed only once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     until: Option<String>,
     why: Arc<str>,
@@ -120,52 +119,52 @@ fn is_zero(number: &i64) -> bool {
     *number == 0
 }
 
-const LETTERS: [(char, ShownState); 6] = [
-    ('A', ShownState::ACTIVE),
-    ('L', ShownState::LEAVING),
-    ('P', ShownState::PENDING),
-    ('J', ShownState::JOINING),
-    ('X', ShownState::LEFT),
-    ('U', ShownState::Unhealthy),
+const STATE_LETTERS: [(char, DisplayedState); 6] = [
+    ('A', DisplayedState::ACTIVE),
+    ('L', DisplayedState::LEAVING),
+    ('P', DisplayedState::PENDING),
+    ('J', DisplayedState::JOINING),
+    ('X', DisplayedState::LEFT),
+    ('U', DisplayedState::Unhealthy),
 ];
 
-/// The content of a file: for each source its name, its address and its history.
-pub fn write(sources: &[(&str, &str, &History)]) -> String {
+/// Serializes a recording from each source's name, address and history.
+pub fn to_json(sources: &[(&str, &str, &SourceHistory)]) -> String {
     let sources = sources.iter().map(|(name, address, history)| ((*name, *address, *history), None));
-    write_all(sources)
+    to_json_with_partitions(sources)
 }
 
-/// The same with the partitions that each source has shown.
-pub fn write_all<'s>(
-    sources: impl IntoIterator<Item = ((&'s str, &'s str, &'s History), Option<&'s [Partition]>)>,
+/// Serializes a recording that also has the partitions of each source.
+pub fn to_json_with_partitions<'s>(
+    sources: impl IntoIterator<Item = ((&'s str, &'s str, &'s SourceHistory), Option<&'s [Partition]>)>,
 ) -> String {
     let sources = sources.into_iter().map(|((name, address, history), partitions)| SourceFile {
         partitions: partitions.map(<[_]>::to_vec),
         ..source_file(name, address, history)
     });
-    let file = File { ringside_recording: VERSION, sources: sources.collect() };
+    let file = RecordingFile { ringside_recording: VERSION, sources: sources.collect() };
     serde_json::to_string(&file).unwrap_or_default()
 }
 
 /// Whether a text looks like a recording, valid or not.
-pub fn is_one(text: &str) -> bool {
+pub fn looks_like_recording(text: &str) -> bool {
     text.trim_start_matches('\u{feff}').trim_start().starts_with("{\"ringside_recording\"")
 }
 
-/// Reads a file. See [`History::record`] for `gap`.
-pub fn read(text: &str, gap: Duration) -> Result<Vec<Recorded>, RecordingError> {
+/// Parses a recording. See [`History::record`] for `gap`.
+pub fn parse(text: &str, gap: Duration) -> Result<Vec<RecordedSource>, RecordingError> {
     if text.len() > MAX_RECORDING_BYTES {
         return Err(RecordingError::TooLarge(text.len()));
     }
-    let file: File = json::read(text.trim_start_matches('\u{feff}'))
+    let file: RecordingFile = json::parse(text.trim_start_matches('\u{feff}'))
         .map_err(|error| RecordingError::Shape(format!("{}: {}", error.path, error.source)))?;
     if file.ringside_recording != VERSION {
         return Err(RecordingError::Version(file.ringside_recording));
     }
-    if file.sources.len() > MOST_SOURCES {
+    if file.sources.len() > MAX_SOURCES {
         return Err(RecordingError::Sources(file.sources.len()));
     }
-    file.sources.into_iter().enumerate().map(|(place, source)| recorded(place, source, gap)).collect()
+    file.sources.into_iter().enumerate().map(|(index, source)| parse_source(index, source, gap)).collect()
 }
 
 /// Removes passwords from a source's name and address. Older recordings may contain them.
@@ -178,7 +177,7 @@ fn without_password(name: &str, address: &str) -> (String, String) {
     (name, clean.into_owned())
 }
 
-fn source_file(name: &str, address: &str, history: &History) -> SourceFile {
+fn source_file(name: &str, address: &str, history: &SourceHistory) -> SourceFile {
     let (name, address) = without_password(name, address);
     let mut rosters: Vec<&Arc<Roster>> = Vec::new();
     let mut frames = Vec::new();
@@ -191,24 +190,27 @@ fn source_file(name: &str, address: &str, history: &History) -> SourceFile {
                 rosters.len() - 1
             }
         };
-        let second = frame.at.unix_secs();
-        let places = 0..frame.roster.entries().len();
-        let letter = |place| {
-            LETTERS.iter().find(|(_, state)| *state == frame.state(place)).map_or('A', |(letter, _)| *letter)
+        let frame_secs = frame.at.unix_secs();
+        let indices = 0..frame.roster.entries().len();
+        let letter = |index| {
+            STATE_LETTERS
+                .iter()
+                .find(|(_, state)| *state == frame.state(index))
+                .map_or('A', |(letter, _)| *letter)
         };
-        let age = |place| match frame.heartbeat(place) {
+        let age = |index| match frame.heartbeat(index) {
             0 => None,
-            heartbeat => Some(second.saturating_sub(heartbeat)),
+            heartbeat => Some(frame_secs.saturating_sub(heartbeat)),
         };
         frames.push(FrameFile {
             at: frame.at.to_rfc3339(),
             now: frame.server_now.map(WallTime::to_rfc3339),
             roster,
-            states: places.clone().map(letter).collect(),
-            ages: places.map(age).collect(),
+            states: indices.clone().map(letter).collect(),
+            ages: indices.map(age).collect(),
         });
     }
-    let entry = |entry: &Entry| EntryFile {
+    let entry = |entry: &RosterEntry| EntryFile {
         id: Arc::clone(&entry.id),
         address: Arc::clone(&entry.addr),
         zone: Arc::clone(&entry.zone),
@@ -223,7 +225,7 @@ fn source_file(name: &str, address: &str, history: &History) -> SourceFile {
         rosters: rosters.into_iter().map(|roster| roster.entries().iter().map(entry).collect()).collect(),
         frames,
         misses: history
-            .misses()
+            .failures()
             .map(|miss| MissFile {
                 at: miss.at.to_rfc3339(),
                 until: (miss.until > miss.at).then(|| miss.until.to_rfc3339()),
@@ -234,50 +236,56 @@ fn source_file(name: &str, address: &str, history: &History) -> SourceFile {
     }
 }
 
-fn recorded(place: usize, source: SourceFile, gap: Duration) -> Result<Recorded, RecordingError> {
-    let rosters = Vec::from_iter(source.rosters.into_iter().map(roster));
-    let mut frames: Vec<Frame> = Vec::with_capacity(source.frames.len());
-    for (number, frame) in source.frames.into_iter().enumerate() {
-        let wrong = |what: String| RecordingError::Frame { source_place: place, frame: number, what };
-        let time = |text: &str| WallTime::parse_rfc3339(text).map_err(|error| wrong(error.to_string()));
-        let at = time(&frame.at)?;
+fn parse_source(
+    source_index: usize,
+    source: SourceFile,
+    gap: Duration,
+) -> Result<RecordedSource, RecordingError> {
+    let rosters = Vec::from_iter(source.rosters.into_iter().map(build_roster));
+    let mut frames: Vec<RingFrame> = Vec::with_capacity(source.frames.len());
+    for (frame_index, frame) in source.frames.into_iter().enumerate() {
+        let invalid =
+            |what: String| RecordingError::Frame { source_place: source_index, frame: frame_index, what };
+        let parse_time =
+            |text: &str| WallTime::parse_rfc3339(text).map_err(|error| invalid(error.to_string()));
+        let at = parse_time(&frame.at)?;
         if frames.last().is_some_and(|last| last.at > at) {
-            return Err(wrong(format!("at {} is earlier than the frame before it", frame.at)));
+            return Err(invalid(format!("at {} is earlier than the frame before it", frame.at)));
         }
-        let now = frame.now.as_deref().map(time).transpose()?;
+        let now = frame.now.as_deref().map(parse_time).transpose()?;
         let roster = rosters
             .get(frame.roster)
-            .ok_or_else(|| wrong(format!("roster {} of {} does not exist", frame.roster, rosters.len())))?;
+            .ok_or_else(|| invalid(format!("roster {} of {} does not exist", frame.roster, rosters.len())))?;
         let roster =
-            roster.as_ref().map_err(|id| wrong(format!("instance {id:?} is in its roster twice")))?;
+            roster.as_ref().map_err(|id| invalid(format!("instance {id:?} is in its roster twice")))?;
         let states = frame.states.chars().map(|letter| {
-            let known = LETTERS.iter().find(|(known, _)| *known == letter);
-            known.map(|(_, state)| *state).ok_or_else(|| wrong(format!("{letter:?} is not a state")))
+            let entry = STATE_LETTERS.iter().find(|(entry, _)| *entry == letter);
+            entry.map(|(_, state)| *state).ok_or_else(|| invalid(format!("{letter:?} is not a state")))
         });
-        let second = at.unix_secs();
-        let heartbeat = |age: &Option<i64>| age.map_or(0, |age| second.saturating_sub(age));
+        let frame_secs = at.unix_secs();
+        let heartbeat = |age: &Option<i64>| age.map_or(0, |age| frame_secs.saturating_sub(age));
         let heartbeats = frame.ages.iter().map(heartbeat).collect();
         let states = states.collect::<Result<Vec<_>, _>>()?;
         let counts = (states.len(), frame.ages.len(), roster.entries().len());
-        let frame = Frame::of_parts(at, now, Arc::clone(roster), states, heartbeats);
+        let frame = RingFrame::from_parts(at, now, Arc::clone(roster), states, heartbeats);
         frames.push(frame.ok_or_else(|| {
-            wrong(format!("{} states and {} ages for {} instances", counts.0, counts.1, counts.2))
+            invalid(format!("{} states and {} ages for {} instances", counts.0, counts.1, counts.2))
         })?);
     }
     let miss = |miss: MissFile| {
         let at = WallTime::parse_rfc3339(&miss.at).ok()?;
         let until = miss.until.and_then(|until| WallTime::parse_rfc3339(&until).ok()).unwrap_or(at);
-        Some(Miss { at, until, why: miss.why })
+        Some(FailedPoll { at, until, why: miss.why })
     };
     let misses = source.misses.into_iter().filter_map(miss).collect();
     let (name, address) = without_password(&source.name, &source.address);
-    let history = History::from_frames(frames, misses, gap);
-    Ok(Recorded { name, address, history, partitions: source.partitions })
+    let history = SourceHistory::from_frames(frames, misses, gap);
+    Ok(RecordedSource { name, address, history, partitions: source.partitions })
 }
 
-/// The roster, or the duplicate ID.
-fn roster(entries: Vec<EntryFile>) -> Result<Arc<Roster>, Arc<str>> {
-    let mut entries = Vec::from_iter(entries.into_iter().map(|entry| Entry {
+/// Builds a roster. The error is the first duplicate ID.
+fn build_roster(entries: Vec<EntryFile>) -> Result<Arc<Roster>, Arc<str>> {
+    let mut entries = Vec::from_iter(entries.into_iter().map(|entry| RosterEntry {
         id: entry.id,
         addr: entry.address,
         zone: entry.zone,
@@ -293,6 +301,9 @@ fn roster(entries: Vec<EntryFile>) -> Result<Arc<Roster>, Arc<str>> {
     }
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_cluster_recording::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -300,8 +311,8 @@ mod tests {
 
     const GAP: Duration = Duration::from_secs(30);
 
-    fn watched() -> History {
-        let mut history = History::default();
+    fn sample_history() -> SourceHistory {
+        let mut history = SourceHistory::default();
         for (second, state) in [(1000, "ACTIVE"), (1005, "LEAVING"), (1010, "UNHEALTHY")] {
             let text = format!(
                 r#"{{"shards":[{{"id":"a","state":"ACTIVE","timestamp":{second},"tokens":[3,1,2],"zone":"z"}},
@@ -309,47 +320,47 @@ mod tests {
             );
             history.record(WallTime::from_unix_secs(second + 1), &ring::parse(&text).unwrap(), GAP);
         }
-        history.miss(WallTime::from_unix_secs(1020), "no answer");
-        history.miss(WallTime::from_unix_secs(1025), "no answer");
+        history.record_failure(WallTime::from_unix_secs(1020), "no answer");
+        history.record_failure(WallTime::from_unix_secs(1025), "no answer");
         history
     }
 
     #[test]
-    fn what_is_written_is_read_again_to_the_last_heartbeat() {
-        let history = watched();
-        let text = write(&[("pod", "http://pod:3100/ring", &history)]);
-        assert!(is_one(&text));
-        let read = &read(&text, GAP).unwrap()[0];
-        assert_eq!((&*read.name, &*read.address), ("pod", "http://pod:3100/ring"));
-        assert!(read.history.frames().eq(history.frames()));
-        assert!(read.history.changes().eq(history.changes()));
-        assert!(read.history.misses().eq(history.misses()));
+    fn a_recording_round_trips_exactly() {
+        let history = sample_history();
+        let text = to_json(&[("pod", "http://pod:3100/ring", &history)]);
+        assert!(looks_like_recording(&text));
+        let parsed = &parse(&text, GAP).unwrap()[0];
+        assert_eq!((&*parsed.name, &*parsed.address), ("pod", "http://pod:3100/ring"));
+        assert!(parsed.history.frames().eq(history.frames()));
+        assert!(parsed.history.changes().eq(history.changes()));
+        assert!(parsed.history.failures().eq(history.failures()));
         assert_eq!(text.matches("\"tokens\"").count(), 2, "a roster that stays is written once");
     }
 
     #[test]
     fn partitions_are_kept_and_older_files_have_none() {
         let partitions = partition_ring::parse(r#"{"partitions":[{"id":3,"state":2,"owner_ids":["a-3"]}]}"#);
-        let history = watched();
-        let text = write_all([(("pod", "", &history), partitions.as_deref())]);
-        assert_eq!(read(&text, GAP).unwrap()[0].partitions, partitions);
-        assert_eq!(read(&write(&[("pod", "", &history)]), GAP).unwrap()[0].partitions, None);
+        let history = sample_history();
+        let text = to_json_with_partitions([(("pod", "", &history), partitions.as_deref())]);
+        assert_eq!(parse(&text, GAP).unwrap()[0].partitions, partitions);
+        assert_eq!(parse(&to_json(&[("pod", "", &history)]), GAP).unwrap()[0].partitions, None);
     }
 
     #[test]
     fn a_password_in_an_address_is_neither_written_nor_read() {
         let (name, address) = ("bob:s3cret@pod", "http://bob:s3cret@pod/ring");
-        let text = write(&[(name, address, &watched())]);
+        let text = to_json(&[(name, address, &sample_history())]);
         assert!(!text.contains("s3cret"), "{text}");
         let old = text.replace("http://pod/ring", address).replace("\"pod\"", &format!("\"{name}\""));
-        let read = &read(&old, GAP).unwrap()[0];
-        assert_eq!((&*read.name, &*read.address), ("pod", "http://pod/ring"));
+        let parsed = &parse(&old, GAP).unwrap()[0];
+        assert_eq!((&*parsed.name, &*parsed.address), ("pod", "http://pod/ring"));
     }
 
     #[test]
-    fn what_does_not_fit_together_is_refused_with_its_place() {
-        let text = write(&[("pod", "", &watched())]);
-        for (what, with, says) in [
+    fn inconsistent_recordings_are_rejected_with_a_path() {
+        let text = to_json(&[("pod", "", &sample_history())]);
+        for (original, replacement, expected) in [
             (
                 "\"states\":\"AL\"",
                 "\"states\":\"A\"",
@@ -361,10 +372,11 @@ mod tests {
             ("1970-01-01T00:16:46Z", "1970-01-01T00:16:00Z", "is earlier than the frame before it"),
             ("\"ringside_recording\":1", "\"ringside_recording\":9", "version 9"),
         ] {
-            let broken = text.replacen(what, with, if what.contains("roster\"") { 1 } else { 9 });
-            assert_ne!(broken, text, "{what}");
-            let error = read(&broken, GAP).unwrap_err().to_string();
-            assert!(error.contains(says), "{error}");
+            let broken =
+                text.replacen(original, replacement, if original.contains("roster\"") { 1 } else { 9 });
+            assert_ne!(broken, text, "{original}");
+            let error = parse(&broken, GAP).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
         }
         for text in [
             "",
@@ -373,7 +385,7 @@ mod tests {
             "[]",
             "{\"ringside_recording\":1,\"sources\":[{\"frames\":3}]}",
         ] {
-            assert!(matches!(read(text, GAP), Err(RecordingError::Shape(_))), "{text}");
+            assert!(matches!(parse(text, GAP), Err(RecordingError::Shape(_))), "{text}");
         }
     }
 }

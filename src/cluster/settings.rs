@@ -9,9 +9,9 @@ use crate::base::{query, text};
 use crate::dskit::ring::RingConfig;
 use crate::dskit::settings::get;
 
-/// The input fields as typed. Defaults are Loki's.
+/// The form fields as the user typed them. The defaults are Loki's.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Settings {
+pub struct RingSettings {
     /// `common.replication_factor`.
     pub replication_factor: String,
     /// `zone_awareness_enabled`.
@@ -20,7 +20,7 @@ pub struct Settings {
     pub heartbeat_timeout: String,
     /// The time to evaluate at, in RFC 3339; empty for the time in the data.
     pub now: String,
-    /// Whether one healthy instance is enough in this ring; `None` for what the page itself gives away.
+    /// Whether one healthy instance is enough in this ring; `None` to infer it from the page.
     pub ignore_unhealthy: Option<bool>,
     /// The tenant to trace.
     pub tenant: String,
@@ -32,7 +32,7 @@ pub struct Settings {
     pub sample: String,
 }
 
-impl Default for Settings {
+impl Default for RingSettings {
     fn default() -> Self {
         Self {
             replication_factor: const { get("common.replication_factor").default }.to_owned(),
@@ -51,19 +51,19 @@ impl Default for Settings {
 /// Errors in the input fields.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SettingsError {
-    /// What is wrong with the replication factor, if anything.
+    /// The error in the replication factor, if any.
     pub replication_factor: Option<String>,
-    /// What is wrong with the heartbeat timeout, if anything.
+    /// The error in the heartbeat timeout, if any.
     pub heartbeat_timeout: Option<String>,
-    /// What is wrong with the clock, if anything.
+    /// The error in the time, if any.
     pub now: Option<String>,
 }
 
 const MAX_REPLICATION_FACTOR: usize = 1000;
 
-impl Settings {
+impl RingSettings {
     /// The ring's configuration, the time if one is given, and errors. Invalid values are replaced by their defaults.
-    pub fn config(&self) -> (RingConfig, Option<WallTime>, SettingsError) {
+    pub fn to_config(&self) -> (RingConfig, Option<WallTime>, SettingsError) {
         let default = RingConfig::default();
         let factor = match self.replication_factor.trim().parse::<usize>() {
             Ok(factor @ 1..=MAX_REPLICATION_FACTOR) => Ok(factor),
@@ -74,23 +74,25 @@ impl Settings {
             "" => Ok(None),
             text => WallTime::parse_rfc3339(text).map(Some).map_err(|error| error.to_string()),
         };
-        let config = self.with(
+        let config = self.ring_config(
             *factor.as_ref().unwrap_or(&default.replication_factor),
             *timeout.as_ref().unwrap_or(&default.heartbeat_timeout),
         );
         let clock = now.as_ref().ok().copied().flatten();
-        let instead = duration::format(default.heartbeat_timeout);
+        let default_timeout = duration::format(default.heartbeat_timeout);
         let error = SettingsError {
             replication_factor: factor
                 .err()
-                .map(|why| ignored(&self.replication_factor, default.replication_factor, &why)),
-            heartbeat_timeout: timeout.err().map(|why| ignored(&self.heartbeat_timeout, instead, &why)),
-            now: now.err().map(|why| ignored(&self.now, "the time in the data", &why)),
+                .map(|reason| ignored_message(&self.replication_factor, default.replication_factor, &reason)),
+            heartbeat_timeout: timeout
+                .err()
+                .map(|reason| ignored_message(&self.heartbeat_timeout, default_timeout, &reason)),
+            now: now.err().map(|reason| ignored_message(&self.now, "the time in the data", &reason)),
         };
         (config, clock, error)
     }
 
-    fn with(&self, replication_factor: usize, heartbeat_timeout: Duration) -> RingConfig {
+    fn ring_config(&self, replication_factor: usize, heartbeat_timeout: Duration) -> RingConfig {
         RingConfig {
             replication_factor,
             zone_awareness_enabled: self.zone_awareness,
@@ -99,13 +101,13 @@ impl Settings {
         }
     }
 
-    /// Whether the stream to trace is the reader's. At first, an example stands in the fields.
-    pub fn has_own_stream(&self) -> bool {
-        let unset = Self::default();
-        (&self.tenant, &self.labels) != (&unset.tenant, &unset.labels)
+    /// Whether the user has changed the stream to trace from the initial example.
+    pub fn has_custom_stream(&self) -> bool {
+        let default = Self::default();
+        (&self.tenant, &self.labels) != (&default.tenant, &default.labels)
     }
 
-    /// The query of the link; only has values that differ from the defaults.
+    /// The query string for the link, with only the values that differ from the defaults.
     pub fn to_query(&self) -> String {
         let default = Self::default();
         let flag = |on: bool| if on { "1" } else { "0" };
@@ -121,13 +123,13 @@ impl Settings {
             ("service-name", flag(self.service_name), flag(default.service_name)),
         ];
         let differing = fields.into_iter().filter(|(_, value, default)| value != default);
-        query::write(differing.map(|(name, value, _)| (name, value)))
+        query::encode(differing.map(|(name, value, _)| (name, value)))
     }
 
-    /// Reads the query of a link. Skips unknown names and broken escapes.
+    /// Parses the query string of a link. Skips unknown names and broken escapes.
     pub fn from_query(query: &str) -> Self {
         let mut settings = Self::default();
-        for (name, value) in query::read(query) {
+        for (name, value) in query::decode(query) {
             let Some(value) = value else { continue };
             match name {
                 "sample" => settings.sample = value,
@@ -146,9 +148,12 @@ impl Settings {
     }
 }
 
-fn ignored(typed: &str, instead: impl Display, why: &str) -> String {
-    format!("\u{201c}{}\u{201d} ignored, using {instead}: {why}", text::cut(typed, 24))
+fn ignored_message(input: &str, fallback: impl Display, reason: &str) -> String {
+    format!("\u{201c}{}\u{201d} ignored, using {fallback}: {reason}", text::ellipsize(input, 24))
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_cluster_settings::*;
 
 #[cfg(test)]
 mod tests {
@@ -156,7 +161,7 @@ mod tests {
 
     #[test]
     fn a_link_reproduces_every_setting() {
-        let settings = Settings {
+        let settings = RingSettings {
             replication_factor: "5".to_owned(),
             zone_awareness: true,
             heartbeat_timeout: "2m30s".to_owned(),
@@ -169,26 +174,26 @@ mod tests {
         };
         let query = settings.to_query();
         assert!(query.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'"'), "{query}");
-        assert_eq!(Settings::from_query(&query), settings);
-        assert_eq!(Settings::default().to_query(), "");
-        assert_eq!(Settings::from_query(""), Settings::default());
+        assert_eq!(RingSettings::from_query(&query), settings);
+        assert_eq!(RingSettings::default().to_query(), "");
+        assert_eq!(RingSettings::from_query(""), RingSettings::default());
     }
 
     #[test]
     fn a_broken_link_leaves_the_defaults() {
-        let settings = Settings::from_query("rf&x=1&=&timeout=%zz&now=%e4&zones=1&&tenant=a%2");
-        assert_eq!(settings, Settings { zone_awareness: true, ..Settings::default() });
+        let settings = RingSettings::from_query("rf&x=1&=&timeout=%zz&now=%e4&zones=1&&tenant=a%2");
+        assert_eq!(settings, RingSettings { zone_awareness: true, ..RingSettings::default() });
     }
 
     #[test]
-    fn every_bad_input_is_told_by_itself_and_the_default_stands_in_for_it() {
-        let settings = Settings {
+    fn each_invalid_field_is_reported_and_falls_back_to_its_default() {
+        let settings = RingSettings {
             replication_factor: "0".to_owned(),
             heartbeat_timeout: "1".to_owned(),
             now: "noon".to_owned(),
-            ..Settings::default()
+            ..RingSettings::default()
         };
-        let (config, now, error) = settings.config();
+        let (config, now, error) = settings.to_config();
         assert_eq!((config, now), (RingConfig::default(), None));
         assert!(
             error.replication_factor.as_ref().unwrap().starts_with("\u{201c}0\u{201d} ignored, using 3: ")
@@ -202,6 +207,6 @@ mod tests {
     #[test]
     fn the_defaults_are_lokis() {
         let expected = (RingConfig::default(), None, SettingsError::default());
-        assert_eq!(Settings::default().config(), expected);
+        assert_eq!(RingSettings::default().to_config(), expected);
     }
 }

@@ -1,4 +1,4 @@
-//! The sources a reader is watching, usually pods of one cluster, each with its own copy of the ring.
+//! The sources that a user is watching, usually pods of one cluster, each with its own copy of the ring.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,9 +8,9 @@ use super::endpoints::memberlist::MemberlistPage;
 use super::endpoints::metrics::MetricsPage;
 use super::endpoints::partition_ring::Partition;
 use super::endpoints::ready::Readiness;
-use super::history::{Frame, History};
+use super::history::{RingFrame, SourceHistory};
 use super::pod_list::ListedPod;
-use super::recording::Recorded;
+use super::recording::RecordedSource;
 use super::ring_kind;
 use crate::base::time::WallTime;
 use crate::dskit::lifecycle::RingKind;
@@ -25,29 +25,28 @@ pub enum SourceKind {
     Recorded,
 }
 
-/// A process, or whatever answers at an address.
+/// A source of status pages: a process, or whatever answers at an address.
 #[derive(Debug, Clone)]
 pub struct Source {
     pub name: Arc<str>,
-    /// Its address; empty for pasted pages.
+    /// Empty for pasted pages.
     pub address: Arc<str>,
-    /// Where its pages come from.
     pub kind: SourceKind,
-    /// Its copies of the ring.
-    pub history: History,
-    /// Its members, if requested.
+    /// The source's copies of the ring over time.
+    pub history: SourceHistory,
+    /// The source's `/memberlist` page, if it was requested.
     pub memberlist: Option<MemberlistPage>,
-    /// Its metrics, if requested.
+    /// The source's `/metrics` page, if it was requested.
     pub metrics: Option<MetricsPage>,
-    /// Whether it says that it doesn't use memberlist.
+    /// Whether the source reports that it doesn't use memberlist.
     pub has_no_memberlist: bool,
-    /// The partitions that it has shown, with Kafka.
+    /// The partitions that the source last reported, with Kafka.
     pub partitions: Option<Vec<Partition>>,
-    /// Its saved answer to the question whether it is ready.
+    /// The source's saved response to `/ready`.
     pub readiness: Option<Readiness>,
-    /// What was saved instead of a page; empty if it returned nothing.
+    /// The error that was saved instead of a page; empty if the source returned nothing.
     pub refusal: Option<Arc<str>>,
-    /// What Kubernetes says of its pod, if there is neither a page nor a refusal.
+    /// The pod's status from Kubernetes, if there is neither a page nor an error.
     pub pod: Option<ListedPod>,
 }
 
@@ -58,7 +57,7 @@ impl Source {
             name: name.into(),
             address: address.into(),
             kind,
-            history: History::default(),
+            history: SourceHistory::default(),
             memberlist: None,
             has_no_memberlist: false,
             metrics: None,
@@ -69,13 +68,14 @@ impl Source {
         }
     }
 
-    /// Takes what the process returned instead of a page.
-    pub fn refuse(&mut self, why: &str) {
-        (self.refusal, self.pod) = (Some(why.into()), None);
+    /// Records the error that the process returned instead of a page.
+    pub fn set_error(&mut self, reason: &str) {
+        (self.refusal, self.pod) = (Some(reason.into()), None);
     }
 
-    /// Takes what Kubernetes says of its pod. That the pod runs says less than anything else, but it replaces an older state.
-    pub fn list(&mut self, pod: ListedPod) {
+    /// Records the pod's status from Kubernetes. A running pod is less informative than any page or error, so
+    /// that status only replaces an older pod status.
+    pub fn set_pod_status(&mut self, pod: ListedPod) {
         if pod.is_down.is_some() {
             (self.refusal, self.pod) = (None, Some(pod));
         } else if self.refusal.is_none() {
@@ -85,111 +85,117 @@ impl Source {
         }
     }
 
-    /// Forgets why there was no page, as there is one now.
-    pub fn answer(&mut self) {
+    /// Clears the reason why there was no page, once a page has arrived.
+    pub fn clear_error(&mut self) {
         (self.refusal, self.pod) = (None, None);
     }
 
-    /// Why there is no page, in a sentence, and whether the process may be down.
-    pub fn obstacle(&self) -> Option<(bool, String)> {
+    /// Whether the process may be down, and a sentence that says why there is no page.
+    pub fn missing_page_reason(&self) -> Option<(bool, String)> {
         match (self.refusal.as_deref(), &self.pod) {
             (Some(""), _) => Some((true, "It returned nothing.".to_owned())),
-            (Some(why), _) => Some((is_silence(why), format!("It returned no ring: {why}"))),
-            (None, Some(ListedPod { is_down: Some(why), .. })) => {
-                Some((true, format!("Its pod isn\u{2019}t running: {why}.")))
+            (Some(reason), _) => Some((may_be_down(reason), format!("It returned no ring: {reason}"))),
+            (None, Some(ListedPod { is_down: Some(reason), .. })) => {
+                Some((true, format!("Its pod isn\u{2019}t running: {reason}.")))
             }
             _ => None,
         }
     }
 
-    /// Whether it shows another ring than that of the ingesters.
+    /// Whether the source shows a ring other than the ingester ring.
     pub fn has_other_ring(&self) -> bool {
-        ring_kind::at(&self.address).is_some_and(|ring| ring != RingKind::Ingester)
+        ring_kind::from_address(&self.address).is_some_and(|ring| ring != RingKind::Ingester)
     }
 
-    /// What to call it: an address says less than the instance that answers there.
-    pub fn called(&self, frame: Option<&Frame>) -> Arc<str> {
+    /// The name to display. If the source is only named after its address, the ID of the instance at that
+    /// address is used.
+    pub fn display_name(&self, frame: Option<&RingFrame>) -> Arc<str> {
         let frame = frame.filter(|_| self.address.contains(&*self.name));
-        let id = frame.and_then(|frame| Some(&frame.roster.entries()[self.own_place(frame)?].id));
+        let id = frame.and_then(|frame| Some(&frame.roster.entries()[self.own_index(frame)?].id));
         Arc::clone(id.unwrap_or(&self.name))
     }
 
-    /// Position in `frame` of the instance that belongs to this source: with the same name, with a name that this one
-    /// starts with (`loki-1.json`), or with the same host.
-    pub fn own_place(&self, frame: &Frame) -> Option<usize> {
+    /// The index in `frame` of this source's own instance: the one with the same name, with an ID that the
+    /// source's name starts with (`loki-1.json`), or with the same host.
+    pub fn own_index(&self, frame: &RingFrame) -> Option<usize> {
         let entries = frame.roster.entries();
-        let begins = |id: &str| {
+        let is_name_prefix = |id: &str| {
             let rest = self.name.strip_prefix(id);
             rest.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric() || c == '-'))
         };
-        let named = (0..entries.len()).filter(|&place| begins(&entries[place].id));
-        named.max_by_key(|&place| entries[place].id.len()).or_else(|| {
+        let candidates = (0..entries.len()).filter(|&index| is_name_prefix(&entries[index].id));
+        candidates.max_by_key(|&index| entries[index].id.len()).or_else(|| {
             let host = host_of(&self.address);
             entries.iter().position(|entry| !host.is_empty() && host == host_of(&entry.addr))
         })
     }
 }
 
-impl From<Recorded> for Source {
-    fn from(Recorded { name, address, history, partitions }: Recorded) -> Self {
+impl From<RecordedSource> for Source {
+    fn from(RecordedSource { name, address, history, partitions }: RecordedSource) -> Self {
         Self { history, partitions, ..Self::new(&name, &address, SourceKind::Recorded) }
     }
 }
 
-/// Whether a process may be down that returned this instead of a page. One that refuses a request, or has no such page, is running.
-pub fn is_silence(why: &str) -> bool {
-    let status = why.split(' ').next().and_then(|word| word.parse::<u16>().ok());
+/// Whether a process that returned this error instead of a page may be down. A 4xx status comes from a
+/// running process.
+pub fn may_be_down(reason: &str) -> bool {
+    let status = reason.split(' ').next().and_then(|word| word.parse::<u16>().ok());
     !status.is_some_and(|status| (400..500).contains(&status))
 }
 
 /// The first and the last instant with data from any source.
-pub fn extent(sources: &[&Source]) -> Option<(WallTime, WallTime)> {
+pub fn time_range(sources: &[&Source]) -> Option<(WallTime, WallTime)> {
     let first = sources.iter().filter_map(|source| Some(source.history.frames().next()?.at)).min()?;
     let last = sources.iter().filter_map(|source| Some(source.history.latest()?.at)).max()?;
     Some((first, last))
 }
 
 /// The frames of all sources at an instant; `None` for sources without data by then.
-pub fn frames_at<'s>(sources: &[&'s Source], at: WallTime) -> Vec<Option<&'s Frame>> {
-    sources.iter().map(|source| source.history.at(at).filter(|frame| frame.at <= at)).collect()
+pub fn frames_at<'s>(sources: &[&'s Source], at: WallTime) -> Vec<Option<&'s RingFrame>> {
+    sources.iter().map(|source| source.history.frame_at(at).filter(|frame| frame.at <= at)).collect()
 }
 
 /// How long a heartbeat may be missing before its return counts as a change: half the heartbeat timeout.
-pub fn gap_for(heartbeat_timeout: Duration) -> Duration {
+pub fn heartbeat_gap(heartbeat_timeout: Duration) -> Duration {
     (heartbeat_timeout / 2).max(Duration::from_secs(2))
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_cluster_watch::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::cluster::endpoints::ring;
 
-    fn frame(entries: &[(&str, &str)]) -> Frame {
+    fn frame(entries: &[(&str, &str)]) -> RingFrame {
         let shard = |(id, address): &(&str, &str)| {
             format!(r#"{{"id":"{id}","state":"ACTIVE","address":"{address}"}}"#)
         };
         let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
         let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
-        Frame::new(WallTime::from_unix_secs(1000), &page, None)
+        RingFrame::new(WallTime::from_unix_secs(1000), &page, None)
     }
 
     #[test]
     fn a_running_pod_never_hides_its_pages_and_replaces_what_was_listed_before() {
-        let pod = |why: Option<&str>| ListedPod { is_down: why.map(str::to_owned), ..ListedPod::default() };
-        let (runs, killed) = (pod(None), pod(Some("OOMKilled")));
+        let pod =
+            |reason: Option<&str>| ListedPod { is_down: reason.map(str::to_owned), ..ListedPod::default() };
+        let (running, killed) = (pod(None), pod(Some("OOMKilled")));
         let mut source = Source::new("loki-1", "", SourceKind::Given);
-        for listed in [&runs, &killed, &runs] {
-            source.list(listed.clone());
+        for listed in [&running, &killed, &running] {
+            source.set_pod_status(listed.clone());
             assert_eq!(source.pod.as_ref(), Some(listed));
-            assert_eq!(source.obstacle().is_some(), listed.is_down.is_some());
+            assert_eq!(source.missing_page_reason().is_some(), listed.is_down.is_some());
         }
-        source.refuse("timed out");
-        source.list(runs.clone());
+        source.set_error("timed out");
+        source.set_pod_status(running.clone());
         assert_eq!((source.refusal.as_deref(), &source.pod), (Some("timed out"), &None));
-        let mut shown = Source { readiness: Some(Readiness::Ready), refusal: None, ..source };
-        shown.list(runs);
-        assert_eq!(shown.pod, None);
-        assert_eq!(["403 Forbidden", "timed out", ""].map(is_silence), [false, true, true]);
+        let mut with_page = Source { readiness: Some(Readiness::Ready), refusal: None, ..source };
+        with_page.set_pod_status(running);
+        assert_eq!(with_page.pod, None);
+        assert_eq!(["403 Forbidden", "timed out", ""].map(may_be_down), [false, true, true]);
     }
 
     #[test]
@@ -199,15 +205,15 @@ mod tests {
             ("loki-10", "10.0.0.10:9095"),
             ("loki-2", "[fd00::2]:9095"),
         ]);
-        let own = |name: &str, address: &str| {
-            let place = Source::new(name, address, SourceKind::Polled).own_place(&frame)?;
-            Some(frame.roster.entries()[place].id.to_string())
+        let own_id = |name: &str, address: &str| {
+            let index = Source::new(name, address, SourceKind::Polled).own_index(&frame)?;
+            Some(frame.roster.entries()[index].id.to_string())
         };
-        assert_eq!(own("loki-10.ring.json", ""), Some("loki-10".into()));
-        assert_eq!(own("loki-1", "http://10.0.0.10:3100/ring"), Some("loki-1".into()));
-        assert_eq!(own("write pod", "http://10.0.0.10:3100/ring"), Some("loki-10".into()));
-        assert_eq!(own("x", "http://[fd00::2]:3100/ring"), Some("loki-2".into()));
-        assert_eq!(own("gateway", "http://gateway/ring"), None);
-        assert_eq!(own("loki-11", ""), None);
+        assert_eq!(own_id("loki-10.ring.json", ""), Some("loki-10".into()));
+        assert_eq!(own_id("loki-1", "http://10.0.0.10:3100/ring"), Some("loki-1".into()));
+        assert_eq!(own_id("write pod", "http://10.0.0.10:3100/ring"), Some("loki-10".into()));
+        assert_eq!(own_id("x", "http://[fd00::2]:3100/ring"), Some("loki-2".into()));
+        assert_eq!(own_id("gateway", "http://gateway/ring"), None);
+        assert_eq!(own_id("loki-11", ""), None);
     }
 }

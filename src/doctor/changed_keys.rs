@@ -1,127 +1,127 @@
-//! Keys that releases of Loki brought or removed, from the tags v2.0 to v3.7. Loki refuses a whole configuration for one key
-//! that it does not have. They are in `changed_keys.json`, which can be extended without Rust; docs/extending.md explains
-//! its fields. Those of memberlist are in the table of settings.
+//! Config keys that Loki releases added or removed, from v2.0 to v3.7. Loki rejects a whole config for a
+//! single unknown key. The keys are in `changed_keys.json`, so that they can be extended without touching
+//! Rust; docs/extending.md explains the fields. Memberlist's keys are in the table of settings instead.
 
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-const EMBEDDED: &str = include_str!("changed_keys.json");
+const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct File {
-    removed: Vec<Changed>,
-    brought: Vec<Changed>,
+struct KeyChangeTable {
+    removed: Vec<KeyChange>,
+    brought: Vec<KeyChange>,
 }
 
-/// A key that some releases have, and others have not.
+/// A key that only some releases have.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Changed {
+pub(super) struct KeyChange {
     key: String,
-    /// The sections that have it; none for a section at the top.
+    /// The sections that contain the key. Empty for a top-level key.
     #[serde(default, rename = "in")]
     sections: Vec<String>,
-    /// How the type begins that has it, as in "not found in type ingester.Config"; empty if the key is telling enough.
+    /// A prefix of the Go type that contains the key, as in "not found in type ingester.Config". Empty if the
+    /// key alone is unambiguous.
     #[serde(default, rename = "type")]
     of: String,
-    /// The release that brought or removed it.
+    /// The release that added or removed the key.
     pub(super) release: String,
-    /// What there is instead.
+    /// What to use instead.
     #[serde(default)]
     pub(super) instead: String,
 }
 
-impl Changed {
-    /// Its release to compare with others: 3.10 comes after 3.9.
-    pub(super) fn order(&self) -> Vec<Option<u32>> {
+impl KeyChange {
+    /// The release as numbers, so that 3.10 sorts after 3.9.
+    pub(super) fn release_order(&self) -> Vec<Option<u32>> {
         self.release.split('.').map(|number| number.parse().ok()).collect()
     }
 
-    /// Its paths in the configuration, such as `ingester.max_transfer_retries`.
+    /// The key's full paths, such as `ingester.max_transfer_retries`.
     pub(super) fn paths(&self) -> impl Iterator<Item = String> {
         let top = self.sections.is_empty().then(|| self.key.clone());
         self.sections.iter().map(|section| format!("{section}.{}", self.key)).chain(top)
     }
 }
 
-static FILE: LazyLock<File> = LazyLock::new(|| serde_json::from_str(EMBEDDED).unwrap_or_default());
+static KEY_CHANGES: LazyLock<KeyChangeTable> =
+    LazyLock::new(|| serde_json::from_str(CHANGED_KEYS_JSON).unwrap_or_default());
 
-fn first<'c>(table: &'c [Changed], key: &str, of: &str) -> Option<&'c Changed> {
-    table.iter().find(|changed| changed.key == key && of.starts_with(&changed.of))
+fn find_change<'c>(table: &'c [KeyChange], key: &str, type_name: &str) -> Option<&'c KeyChange> {
+    table.iter().find(|change| change.key == key && type_name.starts_with(&change.of))
 }
 
-/// All keys that some release removed.
-pub(super) fn all_removed() -> impl Iterator<Item = &'static Changed> {
-    FILE.removed.iter()
+pub(super) fn all_removed() -> impl Iterator<Item = &'static KeyChange> {
+    KEY_CHANGES.removed.iter()
 }
 
-/// All keys that some release brought.
-pub(super) fn all_brought() -> impl Iterator<Item = &'static Changed> {
-    FILE.brought.iter()
+pub(super) fn all_added() -> impl Iterator<Item = &'static KeyChange> {
+    KEY_CHANGES.brought.iter()
 }
 
-/// The release that removed a key which a type no longer has.
-pub(super) fn removed(key: &str, of: &str) -> Option<&'static Changed> {
-    first(&FILE.removed, key, of)
+/// Finds the release that removed `key` from a Go type.
+pub(super) fn find_removed(key: &str, type_name: &str) -> Option<&'static KeyChange> {
+    find_change(&KEY_CHANGES.removed, key, type_name)
 }
 
-/// The release that brought a key which a type does not have yet.
-pub(super) fn brought(key: &str, of: &str) -> Option<&'static Changed> {
-    first(&FILE.brought, key, of)
+/// Finds the release that added `key` to a Go type.
+pub(super) fn find_added(key: &str, type_name: &str) -> Option<&'static KeyChange> {
+    find_change(&KEY_CHANGES.brought, key, type_name)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// What is wrong with the entries of a table, each by its key.
-    fn faults(table: &[Changed]) -> Vec<String> {
-        let mut faults = Vec::new();
-        for changed in table {
-            let Changed { key, of, release, .. } = changed;
+    /// Describes each invalid entry of a table.
+    fn validate(table: &[KeyChange]) -> Vec<String> {
+        let mut errors = Vec::new();
+        for change in table {
+            let KeyChange { key, of: type_name, release, .. } = change;
             if key.trim().is_empty() {
-                faults.push(format!("an entry of {release} has no key"));
+                errors.push(format!("an entry of {release} has no key"));
             }
-            if !matches!(changed.order()[..], [Some(_), Some(_)]) {
-                faults.push(format!("{key}: the release {release:?} is not one such as 3.0"));
+            if !matches!(change.release_order()[..], [Some(_), Some(_)]) {
+                errors.push(format!("{key}: the release {release:?} is not one such as 3.0"));
             }
-            if first(table, key, of).is_some_and(|first| !std::ptr::eq(first, changed)) {
-                faults.push(format!("{key}: never reached, as an entry before has the same key"));
+            if find_change(table, key, type_name).is_some_and(|first| !std::ptr::eq(first, change)) {
+                errors.push(format!("{key}: never reached, as an entry before has the same key"));
             }
         }
-        faults
+        errors
     }
 
     #[test]
-    fn the_built_in_changes_of_keys_are_sound() {
-        let File { removed, brought } = serde_json::from_str(EMBEDDED).unwrap();
-        assert_eq!([faults(&removed), faults(&brought)].concat(), [""; 0]);
+    fn built_in_key_changes_are_valid() {
+        let KeyChangeTable { removed, brought } = serde_json::from_str(CHANGED_KEYS_JSON).unwrap();
+        assert_eq!([validate(&removed), validate(&brought)].concat(), [""; 0]);
     }
 
     #[test]
-    fn an_entry_with_a_fault_is_named_with_what_is_wrong() {
+    fn invalid_entries_are_reported() {
         let json = r#"[
             {"key": "ui", "release": "3.10"}, {"key": "ui", "type": "main.", "release": "3.5"},
             {"key": " ", "release": "3.1"}, {"key": "common", "release": "v2.4"}
         ]"#;
-        let table = serde_json::from_str::<Vec<Changed>>(json).unwrap();
-        assert!(table[0].order() > table[1].order(), "3.10 comes after 3.5");
+        let table = serde_json::from_str::<Vec<KeyChange>>(json).unwrap();
+        assert!(table[0].release_order() > table[1].release_order(), "3.10 comes after 3.5");
         let expected = [
             "ui: never reached, as an entry before has the same key",
             "an entry of 3.1 has no key",
             "common: the release \"v2.4\" is not one such as 3.0",
         ];
-        assert_eq!(faults(&table), expected);
+        assert_eq!(validate(&table), expected);
     }
 
     #[test]
-    fn a_key_is_known_by_its_type_where_its_name_says_little() {
-        assert_eq!(removed("shared_store", "boltdb.IndexCfg").unwrap().release, "3.0");
-        assert_eq!(removed("enabled", "aggregation.Config").unwrap().release, "3.3");
-        assert_eq!(removed("enabled", "ruler.Config"), None);
-        assert_eq!(brought("ruler", "main.Config").unwrap().release, "2.0");
-        assert_eq!(brought("ruler", "loki.ConfigWrapper"), None);
+    fn ambiguous_keys_are_matched_by_their_type() {
+        assert_eq!(find_removed("shared_store", "boltdb.IndexCfg").unwrap().release, "3.0");
+        assert_eq!(find_removed("enabled", "aggregation.Config").unwrap().release, "3.3");
+        assert_eq!(find_removed("enabled", "ruler.Config"), None);
+        assert_eq!(find_added("ruler", "main.Config").unwrap().release, "2.0");
+        assert_eq!(find_added("ruler", "loki.ConfigWrapper"), None);
     }
 }

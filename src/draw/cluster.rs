@@ -1,69 +1,69 @@
-//! Shared by the pictures of a cluster: names, conditions and counts.
+//! Helpers shared by the cluster diagrams: node labels, status words and counts.
 
 use std::sync::Arc;
 
-use crate::base::text::{count, cut, plural, short_names};
+use crate::base::text::{ellipsize, format_count, plural, short_names};
 use crate::draw::snapshot::{Node, ProcessState, Snapshot};
-use crate::dskit::ring::ShownState;
+use crate::dskit::ring::DisplayedState;
 
 /// Longer names are truncated.
-const LONGEST_NAME: usize = 18;
+const MAX_NAME_CHARS: usize = 18;
 
-/// The names of all nodes as shown in pictures. Only recomputed when the nodes change.
+/// The names of all nodes as shown in diagrams. Only recomputed when the nodes change.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Names {
-    whole: Vec<Arc<str>>,
+pub(super) struct NodeLabels {
+    full: Vec<Arc<str>>,
     short: Vec<String>,
 }
 
-impl Names {
+impl NodeLabels {
     /// Updates to the snapshot's names. Returns whether they changed.
     pub(super) fn refresh(&mut self, snapshot: &Snapshot) -> bool {
-        let same = self.whole.len() == snapshot.nodes.len()
-            && self.whole.iter().zip(&snapshot.nodes).all(|(one, node)| *one == node.name);
-        if same {
+        let is_unchanged = self.full.len() == snapshot.nodes.len()
+            && self.full.iter().zip(&snapshot.nodes).all(|(name, node)| *name == node.name);
+        if is_unchanged {
             return false;
         }
-        self.whole = snapshot.nodes.iter().map(|node| node.name.clone()).collect();
-        let names: Vec<&str> = self.whole.iter().map(|name| &**name).collect();
-        let fit = names.iter().all(|name| name.chars().count() <= 10);
-        let names = if fit { names } else { short_names(&names) };
-        self.short = names.into_iter().map(|name| cut(name, LONGEST_NAME)).collect();
+        self.full = snapshot.nodes.iter().map(|node| node.name.clone()).collect();
+        let names: Vec<&str> = self.full.iter().map(|name| &**name).collect();
+        let all_fit = names.iter().all(|name| name.chars().count() <= 10);
+        let names = if all_fit { names } else { short_names(&names) };
+        self.short = names.into_iter().map(|name| ellipsize(name, MAX_NAME_CHARS)).collect();
         true
     }
 
     /// A node's name, shortened to the part that differs from the others.
-    pub(super) fn of(&self, node: u32) -> &str {
+    pub(super) fn get(&self, node: u32) -> &str {
         self.short.get(node as usize).map_or("", String::as_str)
     }
 
-    /// Length of the longest name in letters.
-    pub(super) fn longest(&self) -> usize {
+    /// Length of the longest label, in characters.
+    pub(super) fn max_len(&self) -> usize {
         self.short.iter().map(|name| name.chars().count()).max().unwrap_or(0)
     }
 }
 
-/// A node's condition in a word: its process state if it is not up, otherwise its state in the ring.
-pub(super) fn condition(node: &Node) -> &'static str {
+/// A node's status in one word: its process state if it is not up, otherwise its state in the ring.
+pub(super) fn node_status(node: &Node) -> &'static str {
     match node.process {
-        ProcessState::Up => node.instance.map_or(ProcessState::Up.name(), ShownState::name),
+        ProcessState::Up => node.instance.map_or(ProcessState::Up.name(), DisplayedState::name),
         process => process.name(),
     }
 }
 
-/// `5 nodes: 4 ACTIVE, 1 down`.
-pub fn nodes_text(snapshot: &Snapshot) -> String {
+/// Counts the nodes by status: `5 nodes: 4 ACTIVE, 1 down`.
+pub fn summarize_nodes(snapshot: &Snapshot) -> String {
     let mut counts: Vec<(&str, u64)> = Vec::new();
     for node in &snapshot.nodes {
-        let word = condition(node);
-        match counts.iter_mut().find(|(other, _)| *other == word) {
+        let status = node_status(node);
+        match counts.iter_mut().find(|(other, _)| *other == status) {
             Some((_, number)) => *number += 1,
-            None => counts.push((word, 1)),
+            None => counts.push((status, 1)),
         }
     }
     counts.sort_by_key(|&(_, number)| std::cmp::Reverse(number));
     let parts: Vec<String> =
-        counts.iter().map(|(word, number)| format!("{} {word}", count(*number))).collect();
-    let all = plural(snapshot.nodes.len() as u64, "node");
-    if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
+        counts.iter().map(|(status, number)| format!("{} {status}", format_count(*number))).collect();
+    let total = plural(snapshot.nodes.len() as u64, "node");
+    if parts.is_empty() { total } else { format!("{total}: {}", parts.join(", ")) }
 }

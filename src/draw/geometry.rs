@@ -16,12 +16,10 @@ pub struct Point {
 }
 
 impl Point {
-    /// The point at these coordinates.
     pub const fn new(x: f64, y: f64) -> Self {
         Self { x, y }
     }
 
-    /// The distance between two points.
     pub fn distance(self, other: Self) -> f64 {
         let (dx, dy) = (self.x - other.x, self.y - other.y);
         (dx * dx + dy * dy).sqrt()
@@ -36,13 +34,12 @@ pub struct Size {
 }
 
 impl Size {
-    /// The middle of the canvas.
-    pub fn middle(self) -> Point {
+    pub fn center(self) -> Point {
         Point::new(self.width / 2.0, self.height / 2.0)
     }
 
     /// Whether a point is on the canvas or at most `margin` away from it.
-    pub fn holds(self, point: Point, margin: f64) -> bool {
+    pub fn contains(self, point: Point, margin: f64) -> bool {
         point.x >= -margin
             && point.y >= -margin
             && point.x <= self.width + margin
@@ -50,58 +47,61 @@ impl Size {
     }
 }
 
-/// The angle of a place on the ring, in keys from 0.
+/// The angle of a key's position on the ring.
 pub fn angle_of(key: f64) -> f64 {
     key / KEYS * TAU
 }
 
-/// The place on the ring at an angle, in keys, at least 0 and below 2³².
+/// The key at an angle, in `0..2³²`.
 pub fn key_at(angle: f64) -> f64 {
     let key = angle.rem_euclid(TAU) / TAU * KEYS;
     if key < KEYS { key } else { 0.0 }
 }
 
-/// A part of the ring, clockwise.
+/// A clockwise range of keys.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Span {
-    /// Its first key. May be below 0 or above 2³² for parts across the top.
+pub struct KeySpan {
+    /// The first key. May be below 0 or above 2³² if the span wraps around key 0.
     pub from: f64,
-    /// How many keys, at most 2³².
+    /// Number of keys, at most 2³².
     pub len: f64,
 }
 
-impl Span {
+impl KeySpan {
     /// The whole ring.
     pub const ALL: Self = Self { from: 0.0, len: KEYS };
 
-    /// Whether it is the whole ring.
+    /// Whether the span covers the whole ring.
     pub fn is_all(self) -> bool {
         self.len >= KEYS
     }
 
-    /// Its end, counted like `from`.
-    pub fn to(self) -> f64 {
+    /// The end of the span. Like `from`, it may lie outside `0..2³²`.
+    pub fn end(self) -> f64 {
         self.from + self.len
     }
 
-    /// The parts of another stretch that lie in it, counted like `from`.
-    pub fn parts(self, from: f64, len: f64) -> impl Iterator<Item = (f64, f64)> {
+    /// The parts of the range `from..from + len` that lie within this span, as `(start, end)` in this span's
+    /// coordinates.
+    pub fn clip(self, from: f64, len: f64) -> impl Iterator<Item = (f64, f64)> {
         let turns = if self.is_all() { 0..=0 } else { -1..=1 };
         turns.filter_map(move |turn| {
             if self.is_all() {
                 return Some((from, from + len));
             }
             let from = from + f64::from(turn) * KEYS;
-            let (start, end) = (from.max(self.from), (from + len).min(self.to()));
+            let (start, end) = (from.max(self.from), (from + len).min(self.end()));
             (start < end).then_some((start, end))
         })
     }
 
-    /// Whether a key lies in it.
-    pub fn holds(self, key: f64) -> bool {
+    pub fn contains(self, key: f64) -> bool {
         (key - self.from).rem_euclid(KEYS) <= self.len
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_draw_geometry::*;
 
 #[cfg(test)]
 mod tests {
@@ -116,19 +116,19 @@ mod tests {
     }
 
     #[test]
-    fn a_stretch_is_cut_to_what_is_seen_even_across_the_top() {
-        let seen = Span { from: -10.0, len: 30.0 };
-        let parts = |from, len| Vec::from_iter(seen.parts(from, len));
+    fn a_range_is_clipped_to_a_span_that_wraps_around() {
+        let visible = KeySpan { from: -10.0, len: 30.0 };
+        let parts = |from, len| Vec::from_iter(visible.clip(from, len));
         assert_eq!(parts(KEYS - 20.0, 25.0), [(-10.0, 5.0)]);
         assert_eq!(parts(15.0, KEYS - 20.0), [(-10.0, -5.0), (15.0, 20.0)]);
         assert_eq!(parts(40.0, 5.0), []);
-        assert_eq!(Vec::from_iter(Span::ALL.parts(KEYS - 5.0, 10.0)), [(KEYS - 5.0, KEYS + 5.0)]);
+        assert_eq!(Vec::from_iter(KeySpan::ALL.clip(KEYS - 5.0, 10.0)), [(KEYS - 5.0, KEYS + 5.0)]);
     }
 
     #[test]
-    fn a_span_across_the_top_holds_keys_on_both_sides() {
-        let span = Span { from: -10.0, len: 20.0 };
-        assert!(span.holds(0.0) && span.holds(KEYS - 5.0) && span.holds(10.0));
-        assert!(!span.holds(11.0) && !span.holds(KEYS - 11.0));
+    fn a_wrapping_span_contains_keys_on_both_sides_of_zero() {
+        let span = KeySpan { from: -10.0, len: 20.0 };
+        assert!(span.contains(0.0) && span.contains(KEYS - 5.0) && span.contains(10.0));
+        assert!(!span.contains(11.0) && !span.contains(KEYS - 11.0));
     }
 }

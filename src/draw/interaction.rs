@@ -1,34 +1,34 @@
-//! What the reader is pointing at in the pictures of a cluster.
+//! Selection, hover and drag state, shared by the cluster diagrams.
 
 use super::geometry::Point;
 use crate::base::time::Instant;
 
-/// What is selected and under the pointer, and how to show it.
+/// What is selected, hovered and dragged, and whether to animate.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Interaction {
     pub node: Option<u32>,
-    /// What is under the pointer, in any of the pictures.
+    /// What is under the pointer, in any of the diagrams.
     pub hover: Option<Hover>,
     pub message: Option<u64>,
     /// A line being dragged from a node to the pointer.
     pub drag: Option<(u32, Point)>,
-    /// A line being dragged through the picture, to cut the network.
+    /// A line being dragged across the diagram, to cut the network.
     pub cut: Option<(Point, Point)>,
-    /// Without motion: messages are counted instead of shown in flight.
+    /// If set, messages are counted instead of animated.
     pub reduced_motion: bool,
 }
 
-/// What is under the pointer. All pictures highlight it.
+/// The element under the pointer. All diagrams highlight it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Hover {
     Node(u32),
-    /// A message, by its number.
+    /// A message, by its ID.
     Message(u64),
     Link {
         from: u32,
         to: u32,
     },
-    /// A zone, by its number.
+    /// A zone, by its index.
     Zone(u16),
     /// A belief of one node about another.
     Cell(BeliefCell),
@@ -41,7 +41,7 @@ pub enum Hover {
     },
 }
 
-/// A cell, given by two node numbers.
+/// A cell of the belief matrix, identified by two node indices.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BeliefCell {
     /// The observer; `None` for the row with the true state.
@@ -51,7 +51,7 @@ pub struct BeliefCell {
 }
 
 impl Interaction {
-    /// The node under the pointer, in any of the pictures.
+    /// The node under the pointer, in any of the diagrams.
     pub fn hovered_node(&self) -> Option<u32> {
         match self.hover? {
             Hover::Node(node) | Hover::Lane { node, .. } => Some(node),
@@ -61,12 +61,12 @@ impl Interaction {
     }
 
     /// Whether a node is selected or under the pointer.
-    pub fn points_at(&self, node: u32) -> bool {
+    pub fn highlights_node(&self, node: u32) -> bool {
         self.node == Some(node) || self.hovered_node() == Some(node)
     }
 
     /// Whether a message is selected or under the pointer.
-    pub fn points_at_message(&self, id: u64) -> bool {
+    pub fn highlights_message(&self, id: u64) -> bool {
         self.message == Some(id) || self.hover == Some(Hover::Message(id))
     }
 }

@@ -1,5 +1,5 @@
-//! Pictures as plain shapes: a snapshot of a cluster becomes a scene that any canvas can draw. Nothing here uses the
-//! browser.
+//! Diagrams as plain shapes: a snapshot of a cluster becomes a scene that any canvas can draw. Nothing here
+//! uses the browser.
 
 pub mod beliefs;
 pub mod camera;
@@ -19,9 +19,9 @@ mod tests;
 mod text_width;
 pub mod timeline;
 
-pub use cluster::nodes_text;
+pub use cluster::summarize_nodes;
 pub use interaction::{BeliefCell, Hover, Interaction};
-pub use real::ring::{Focus, Picture, Target, TokenArc};
+pub use real::ring::{RealRingDiagram, RealRingFocus, RealRingTarget, TokenArc};
 
 #[doc(hidden)]
 pub use crate::compat::in_draw::*;

@@ -1,8 +1,10 @@
-//! Colours by role. `style/tokens.css` defines them as custom properties, and this table connects the two.
+//! Colours by role. `style/tokens.css` defines them as CSS custom properties, and this module maps roles to
+//! those.
 
 use crate::sim::MessageKind;
 
-/// Number of colours for owners. Further owners repeat them, as owners are identified by name, never by colour alone.
+/// Number of colours for token owners. Further owners reuse them, as owners are identified by name, never by
+/// colour alone.
 pub const OWNER_HUES: u8 = 8;
 
 /// The meaning of a shape, which decides its colour.
@@ -16,22 +18,22 @@ pub enum Role {
     InkSoft,
     /// Hairlines.
     Line,
-    /// Outlines that must be seen.
+    /// Outlines that must be clearly visible.
     LineStrong,
     /// Marks the selection.
     Accent,
     Good,
     /// A temporary state, or one to watch.
     Warn,
-    /// Something that fails.
+    /// A failure.
     Bad,
-    /// The page, for pictures without a frame.
+    /// The web page's background, for diagrams without a border.
     Ground,
-    /// Things in the background.
+    /// De-emphasized shapes.
     Mute,
-    /// Messages on their way.
+    /// Messages in flight.
     Traffic,
-    /// A number on a disc of an owner's pure hue.
+    /// Text on a shape that is filled with an owner's colour.
     OnOwner {
         /// Below [`OWNER_HUES`].
         hue: u8,
@@ -43,12 +45,13 @@ pub enum Role {
     },
 }
 
-/// A colour of an [`Image`](super::scene::Image): roles laid over each other, from the surface up, each with its opacity.
+/// A colour of an [`Image`](super::scene::Image): two roles, each with an opacity, blended in order over the
+/// surface colour.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Tint(pub [(Role, f64); 2]);
 
-/// Custom properties for the roles before [`Role::OnOwner`], in their order.
-pub const PROPERTIES: [&str; 12] = [
+/// CSS custom properties for the roles before [`Role::OnOwner`], in declaration order.
+pub const CSS_PROPERTIES: [&str; 12] = [
     "--surface",
     "--ink",
     "--ink-soft",
@@ -62,11 +65,10 @@ pub const PROPERTIES: [&str; 12] = [
     "--mute",
     "--traffic",
 ];
-/// How many roles there are.
-pub const ROLE_COUNT: usize = PROPERTIES.len() + OWNER_HUES as usize * 2;
+pub const ROLE_COUNT: usize = CSS_PROPERTIES.len() + OWNER_HUES as usize * 2;
 
 impl Role {
-    /// A place in a table of [`ROLE_COUNT`] colours.
+    /// The index in a table of [`ROLE_COUNT`] colours.
     pub const fn index(self) -> usize {
         match self {
             Self::Surface => 0,
@@ -81,48 +83,48 @@ impl Role {
             Self::Ground => 9,
             Self::Mute => 10,
             Self::Traffic => 11,
-            Self::OnOwner { hue } => PROPERTIES.len() + hue as usize,
-            Self::Owner { hue } => PROPERTIES.len() + (OWNER_HUES + hue) as usize,
+            Self::OnOwner { hue } => CSS_PROPERTIES.len() + hue as usize,
+            Self::Owner { hue } => CSS_PROPERTIES.len() + (OWNER_HUES + hue) as usize,
         }
     }
 }
 
 impl Role {
-    /// The colour with this number; there are [`OWNER_HUES`], then they repeat.
-    pub const fn owner(number: u32) -> Self {
-        Self::Owner { hue: (number % OWNER_HUES as u32) as u8 }
+    /// The owner colour for `index`. The colours repeat after [`OWNER_HUES`].
+    pub const fn owner(index: u32) -> Self {
+        Self::Owner { hue: (index % OWNER_HUES as u32) as u8 }
     }
 
-    /// The colour of letters on a disc or a band of this colour.
-    pub const fn of_letters(self) -> Self {
+    /// The colour for text on a disc or a band of this colour.
+    pub const fn text_role(self) -> Self {
         match self {
             Self::Owner { hue } => Self::OnOwner { hue },
             _ => Self::Ink,
         }
     }
 
-    /// The custom property that has this colour.
-    pub fn property(self) -> String {
+    /// The CSS custom property that defines this colour.
+    pub fn css_property(self) -> String {
         match self {
             Self::OnOwner { hue } => on_owner_property(hue),
             Self::Owner { hue } => owner_property(hue),
-            role => PROPERTIES[role.index()].to_owned(),
+            role => CSS_PROPERTIES[role.index()].to_owned(),
         }
     }
 }
 
-/// The property that holds an owner's hue.
+/// The CSS custom property for an owner's hue.
 pub fn owner_property(hue: u8) -> String {
     format!("--owner-{}", hue + 1)
 }
 
-/// The property that holds the colour of numbers on that hue.
+/// The CSS custom property for text on an owner's hue.
 pub fn on_owner_property(hue: u8) -> String {
     format!("--on-owner-{}", hue + 1)
 }
 
 /// The colour of a kind of message.
-pub const fn role_of(kind: MessageKind) -> Role {
+pub const fn message_role(kind: MessageKind) -> Role {
     let hue = match kind {
         MessageKind::Ping | MessageKind::Ack => 0,
         MessageKind::IndirectPing => 7,
@@ -133,66 +135,67 @@ pub const fn role_of(kind: MessageKind) -> Role {
     Role::Owner { hue }
 }
 
-/// The colour of every role, from the values of the properties. Invalid values become grey.
-pub fn colours(property: impl Fn(&str) -> String) -> Vec<String> {
+/// Builds the colour table, indexed by role, from the values of the CSS properties. Invalid values become
+/// grey.
+pub fn colour_table(property_value: impl Fn(&str) -> String) -> Vec<String> {
     let mut table = vec![String::new(); ROLE_COUNT];
-    let read = |name: &str| Rgb::parse(&property(name)).unwrap_or(Rgb([128; 3]));
-    for (colour, name) in table.iter_mut().zip(PROPERTIES) {
+    let read = |name: &str| Rgb::parse(&property_value(name)).unwrap_or(Rgb([128; 3]));
+    for (colour, name) in table.iter_mut().zip(CSS_PROPERTIES) {
         *colour = read(name).to_css();
     }
     for role in (0..OWNER_HUES).flat_map(|hue| [Role::OnOwner { hue }, Role::Owner { hue }]) {
-        table[role.index()] = read(&role.property()).to_css();
+        table[role.index()] = read(&role.css_property()).to_css();
     }
     table
 }
 
-/// The colours of a theme, read from the page's own style sheet: for pictures without a page.
-pub fn of_theme(dark: bool) -> Vec<String> {
+/// The colour table of a theme, taken from the bundled style sheet, for rendering outside a browser.
+pub fn theme_colours(dark: bool) -> Vec<String> {
     let css = include_str!("../../style/tokens.css");
     let (light, rest) = css.split_once("[data-theme=\"dark\"]").unwrap_or((css, css));
     let block = if dark { rest } else { light };
-    colours(|name| {
+    colour_table(|name| {
         let value = block.split_once(&format!("{name}:")).and_then(|(_, after)| after.split(';').next());
         value.unwrap_or_default().to_owned()
     })
 }
 
-/// The colours of an image's tints, as pixels of red, green, blue and full opacity.
-pub fn pixels(tints: &[Tint], colours: &[String]) -> Vec<[u8; 4]> {
+/// Resolves an image's tints to opaque RGBA pixels.
+pub fn tints_to_rgba(tints: &[Tint], colours: &[String]) -> Vec<[u8; 4]> {
     let colour =
         |role: Role| colours.get(role.index()).and_then(|text| Rgb::parse(text)).unwrap_or(Rgb([128; 3]));
     let blend = |tint: &Tint| {
-        let Rgb([red, green, blue]) = tint.0.iter().fold(colour(Role::Surface), |under, &(role, opacity)| {
-            under.mixed(colour(role), (opacity.clamp(0.0, 1.0) * 100.0) as u32)
+        let Rgb([red, green, blue]) = tint.0.iter().fold(colour(Role::Surface), |base, &(role, opacity)| {
+            base.mix(colour(role), (opacity.clamp(0.0, 1.0) * 100.0) as u32)
         });
         [red, green, blue, 255]
     };
     tints.iter().map(blend).collect()
 }
 
-/// A colour of eight bits a channel.
+/// A colour with 8 bits per channel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rgb(pub [u8; 3]);
 
 impl Rgb {
-    /// Reads `#rrggbb`.
+    /// Parses `#rrggbb`.
     pub fn parse(text: &str) -> Option<Self> {
         let digits = text.trim().strip_prefix('#').filter(|digits| digits.len() == 6)?;
         let value = u32::from_str_radix(digits, 16).ok()?;
         Some(Self([(value >> 16) as u8, (value >> 8) as u8, value as u8]))
     }
 
-    /// Writes `#rrggbb`.
+    /// Formats as `#rrggbb`.
     pub fn to_css(self) -> String {
         let Self([red, green, blue]) = self;
         format!("#{red:02x}{green:02x}{blue:02x}")
     }
 
-    /// This colour with `percent` of another in it.
-    pub fn mixed(self, other: Self, percent: u32) -> Self {
+    /// Blends `percent` of `other` into this colour.
+    pub fn mix(self, other: Self, percent: u32) -> Self {
         let mut mixed = [0; 3];
-        for (to, (a, b)) in mixed.iter_mut().zip(self.0.into_iter().zip(other.0)) {
-            *to = ((u32::from(a) * (100 - percent) + u32::from(b) * percent) / 100) as u8;
+        for (channel, (a, b)) in mixed.iter_mut().zip(self.0.into_iter().zip(other.0)) {
+            *channel = ((u32::from(a) * (100 - percent) + u32::from(b) * percent) / 100) as u8;
         }
         Self(mixed)
     }
@@ -216,11 +219,14 @@ impl Rgb {
     }
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_draw_palette::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// A theme's properties, read from the style sheet that the page uses.
+    /// Looks up a theme's properties in the web UI's style sheet.
     fn theme(dark: bool) -> impl Fn(&str) -> Rgb {
         let css = include_str!("../../style/tokens.css");
         let (light, rest) = css.split_once("[data-theme=\"dark\"]").unwrap();
@@ -235,13 +241,13 @@ mod tests {
     fn text_has_a_contrast_of_four_and_a_half_in_both_themes() {
         for dark in [false, true] {
             let colour = theme(dark);
-            for ground in ["--ground", "--surface", "--sunken"] {
+            for background in ["--ground", "--surface", "--sunken"] {
                 for text in ["--ink", "--ink-soft", "--accent", "--good", "--warn", "--bad"] {
-                    let contrast = colour(text).contrast(colour(ground));
-                    assert!(contrast >= 4.5, "{text} on {ground}, dark {dark}: {contrast:.2}");
+                    let contrast = colour(text).contrast(colour(background));
+                    assert!(contrast >= 4.5, "{text} on {background}, dark {dark}: {contrast:.2}");
                 }
             }
-            for (text, ground) in [
+            for (text, background) in [
                 ("--good", "--good-soft"),
                 ("--warn", "--warn-soft"),
                 ("--bad", "--bad-soft"),
@@ -250,8 +256,8 @@ mod tests {
                 ("--accent", "--accent-soft"),
                 ("--accent-ink", "--accent"),
             ] {
-                let contrast = colour(text).contrast(colour(ground));
-                assert!(contrast >= 4.5, "{text} on {ground}, dark {dark}: {contrast:.2}");
+                let contrast = colour(text).contrast(colour(background));
+                assert!(contrast >= 4.5, "{text} on {background}, dark {dark}: {contrast:.2}");
             }
         }
     }
@@ -264,7 +270,7 @@ mod tests {
                 let contrast = colour(shape).contrast(colour("--surface"));
                 assert!(contrast >= 2.9, "{shape}, dark {dark}: {contrast:.2}");
             }
-            // Owners are told by the number on their disc, which has to be read on every hue.
+            // Owners are identified by the number on their disc, which must be legible on every hue.
             for hue in 0..OWNER_HUES {
                 let contrast = colour(&on_owner_property(hue)).contrast(colour(&owner_property(hue)));
                 assert!(contrast >= 4.0, "owner {}, dark {dark}: {contrast:.2}", hue + 1);
@@ -273,7 +279,7 @@ mod tests {
     }
 
     /// The colour as a dichromat sees it (Viénot, Brettel and Mollon 1999, and an analogue for blue blindness).
-    fn simulated(colour: Rgb, kind: usize) -> [f64; 3] {
+    fn simulate_dichromacy(colour: Rgb, kind: usize) -> [f64; 3] {
         let [r, g, b] = colour.linear();
         match kind {
             0 => [r, g, b],
@@ -302,13 +308,13 @@ mod tests {
             for kind in 0..4 {
                 for a in 0..OWNER_HUES {
                     for b in 0..a {
-                        let [one, two] =
-                            [a, b].map(|hue| oklab(simulated(colour(&owner_property(hue)), kind)));
-                        let squares: f64 = one.iter().zip(two).map(|(x, y)| (x - y) * (x - y)).sum();
-                        let apart = squares.sqrt();
+                        let [first, second] =
+                            [a, b].map(|hue| oklab(simulate_dichromacy(colour(&owner_property(hue)), kind)));
+                        let squares: f64 = first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum();
+                        let distance = squares.sqrt();
                         assert!(
-                            apart >= 0.11,
-                            "owners {} and {}, dark {dark}, kind {kind}: {apart:.3}",
+                            distance >= 0.11,
+                            "owners {} and {}, dark {dark}, kind {kind}: {distance:.3}",
                             a + 1,
                             b + 1
                         );
@@ -319,9 +325,9 @@ mod tests {
     }
 
     #[test]
-    fn the_table_has_a_place_of_its_own_for_every_role() {
+    fn every_role_has_its_own_table_entry() {
         let css = theme(false);
-        let table = colours(|name| css(name).to_css());
+        let table = colour_table(|name| css(name).to_css());
         assert_eq!(table.len(), ROLE_COUNT);
         assert!(table.iter().all(|colour| Rgb::parse(colour).is_some()));
         let last = Role::Owner { hue: 7 };
@@ -330,12 +336,16 @@ mod tests {
     }
 
     #[test]
-    fn a_tint_is_laid_over_the_surface_from_the_first_role_to_the_last() {
+    fn a_tint_blends_its_roles_over_the_surface_in_order() {
         let css = theme(true);
-        let table = colours(|name| css(name).to_css());
+        let table = colour_table(|name| css(name).to_css());
         let tint = Tint([(Role::Good, 0.5), (Role::Ink, 0.2)]);
-        let Rgb([r, g, b]) = css("--surface").mixed(css("--good"), 50).mixed(css("--ink"), 20);
-        assert_eq!(pixels(&[tint, Tint([(Role::Bad, 1.0); 2])], &table)[0], [r, g, b, 255]);
-        assert_eq!(pixels(&[tint], &[]), [[128, 128, 128, 255]], "colours that are not there are grey");
+        let Rgb([r, g, b]) = css("--surface").mix(css("--good"), 50).mix(css("--ink"), 20);
+        assert_eq!(tints_to_rgba(&[tint, Tint([(Role::Bad, 1.0); 2])], &table)[0], [r, g, b, 255]);
+        assert_eq!(
+            tints_to_rgba(&[tint], &[]),
+            [[128, 128, 128, 255]],
+            "colours that are not there are grey"
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! A picture as plain shapes in painting order, grouped by colour and style so that each group takes one call. A
-//! scene is refilled for every frame and keeps its memory.
+//! A diagram as plain shapes in painting order, grouped by colour and style so that each group takes one draw
+//! call. A scene is refilled for every animation frame and reuses its allocations.
 
 use super::geometry::Point;
 use super::palette::{Role, Tint};
@@ -20,11 +20,10 @@ pub enum Style {
 #[derive(Debug, Clone)]
 pub struct Layer {
     pub role: Role,
-    /// How it is drawn.
     pub style: Style,
     /// From 0 to 1.
     pub opacity: f64,
-    /// The corners of all lines and outlines.
+    /// The vertices of all lines and outlines.
     pub points: Vec<Point>,
     /// Where in `points` each line or outline begins.
     pub starts: Vec<u32>,
@@ -32,16 +31,16 @@ pub struct Layer {
     pub discs: Vec<(Point, f64)>,
 }
 
-/// An image inside the picture, in screen pixels. It is below all layers and hides the background.
+/// A bitmap inside the scene, in screen pixels. It is below all layers and hides the background.
 #[derive(Debug, Clone, Default)]
 pub struct Image {
-    /// Its upper left corner, rounded to a pixel of the screen.
+    /// The upper left corner, rounded to a screen pixel.
     pub at: Point,
-    /// How many pixels of the screen it is wide.
+    /// The width in screen pixels.
     pub columns: usize,
-    /// Its colours, at most 256. Pixels refer to them by index.
+    /// The palette, with at most 256 entries.
     pub tints: Vec<Tint>,
-    /// Its pixels, row by row.
+    /// The pixels as indices into `tints`, row by row.
     pub texels: Vec<u8>,
 }
 
@@ -63,29 +62,29 @@ pub struct Label {
     pub role: Role,
     /// Horizontal position relative to the point.
     pub anchor: Anchor,
-    /// Its height in pixels.
+    /// The font size in pixels.
     pub size: f64,
     /// Bold.
     pub strong: bool,
     /// A monospaced font, for Loki's own texts.
     pub mono: bool,
-    /// Has a soft background, for texts that cross shapes.
+    /// Whether the text has a soft background, to stay legible over shapes.
     pub halo: bool,
-    /// Runs from bottom to top, for the names of columns.
+    /// Whether the text runs from bottom to top, as column names do.
     pub upwards: bool,
-    range: (u32, u32),
+    text_range: (u32, u32),
 }
 
-/// A picture as plain shapes, ready for any canvas.
+/// A diagram as plain shapes, ready for any canvas.
 #[derive(Debug, Clone)]
 pub struct Scene {
-    /// Screen pixels per pixel of the picture; only [`Image`]s need it.
+    /// Screen pixels per CSS pixel; only [`Image`]s need it.
     pub pixel_ratio: f64,
-    /// The background of the picture.
+    /// The background colour.
     pub ground: Role,
     image: Image,
     layers: Vec<Layer>,
-    used: usize,
+    used_layers: usize,
     labels: Vec<Label>,
     text: String,
 }
@@ -97,7 +96,7 @@ impl Default for Scene {
             ground: Role::Surface,
             image: Image::default(),
             layers: Vec::new(),
-            used: 0,
+            used_layers: 0,
             labels: Vec::new(),
             text: String::new(),
         }
@@ -105,10 +104,10 @@ impl Default for Scene {
 }
 
 impl Scene {
-    /// Empties the scene but keeps its memory.
+    /// Empties the scene but keeps its allocations.
     pub fn clear(&mut self) {
         self.ground = Role::Surface;
-        self.used = 0;
+        self.used_layers = 0;
         self.image.columns = 0;
         self.image.texels.clear();
         self.image.tints.clear();
@@ -118,11 +117,11 @@ impl Scene {
 
     /// A new layer above all others.
     pub fn layer(&mut self, role: Role, style: Style) -> &mut Layer {
-        if self.used == self.layers.len() {
+        if self.used_layers == self.layers.len() {
             self.layers.push(Layer::empty());
         }
-        let layer = &mut self.layers[self.used];
-        self.used += 1;
+        let layer = &mut self.layers[self.used_layers];
+        self.used_layers += 1;
         layer.points.clear();
         layer.starts.clear();
         layer.discs.clear();
@@ -130,8 +129,8 @@ impl Scene {
         layer
     }
 
-    /// Adds an image of this many screen pixels, filled with its first tint. A scene can have one.
-    pub fn image(&mut self, at: Point, columns: usize, rows: usize) -> &mut Image {
+    /// Sets the scene's only image, `columns` by `rows` screen pixels, filled with tint 0.
+    pub fn new_image(&mut self, at: Point, columns: usize, rows: usize) -> &mut Image {
         (self.image.at, self.image.columns) = (at, columns);
         self.image.texels.clear();
         self.image.texels.resize(columns * rows, 0);
@@ -139,23 +138,22 @@ impl Scene {
         &mut self.image
     }
 
-    /// The image, if there is one.
-    pub fn shown_image(&self) -> Option<&Image> {
+    pub fn current_image(&self) -> Option<&Image> {
         (self.image.columns > 0 && !self.image.texels.is_empty()).then_some(&self.image)
     }
 
     /// Creates a layer for each role, in this order. Returns the index of the first, for [`Self::layer_at`].
-    pub fn layers_for(&mut self, roles: impl Iterator<Item = Role>, style: Style) -> usize {
-        let first = self.used;
+    pub fn add_layers(&mut self, roles: impl Iterator<Item = Role>, style: Style) -> usize {
+        let first = self.used_layers;
         for role in roles {
             self.layer(role, style);
         }
         first
     }
 
-    /// The layer at an index from [`Self::layers_for`].
-    pub fn layer_at(&mut self, place: usize) -> &mut Layer {
-        &mut self.layers[place]
+    /// The layer at an index from `add_layers`.
+    pub fn layer_at(&mut self, index: usize) -> &mut Layer {
+        &mut self.layers[index]
     }
 
     pub fn label(
@@ -178,7 +176,7 @@ impl Scene {
             mono: false,
             halo: false,
             upwards: false,
-            range,
+            text_range: range,
         });
         let last = self.labels.len() - 1;
         &mut self.labels[last]
@@ -186,12 +184,14 @@ impl Scene {
 
     /// The layers, lowest first.
     pub fn layers(&self) -> impl Iterator<Item = &Layer> {
-        self.layers[..self.used].iter().filter(|layer| !layer.is_empty())
+        self.layers[..self.used_layers].iter().filter(|layer| !layer.is_empty())
     }
 
     /// The texts, which are above all layers.
     pub fn labels(&self) -> impl Iterator<Item = (&Label, &str)> {
-        self.labels.iter().map(|label| (label, &self.text[label.range.0 as usize..label.range.1 as usize]))
+        self.labels
+            .iter()
+            .map(|label| (label, &self.text[label.text_range.0 as usize..label.text_range.1 as usize]))
     }
 }
 
@@ -207,51 +207,53 @@ impl Layer {
         }
     }
 
-    /// Whether nothing is to be drawn.
     pub fn is_empty(&self) -> bool {
         self.points.is_empty() && self.discs.is_empty()
     }
 
-    /// Makes it translucent.
-    pub fn faint(&mut self, opacity: f64) -> &mut Self {
+    pub fn with_opacity(&mut self, opacity: f64) -> &mut Self {
         self.opacity = opacity;
         self
     }
 
     /// Starts a line or an outline.
-    pub fn start(&mut self, point: Point) {
+    pub fn move_to(&mut self, point: Point) {
         self.starts.push(self.points.len() as u32);
         self.points.push(point);
     }
 
-    /// Continues to a point.
-    pub fn to(&mut self, point: Point) {
+    /// Extends the current line to `point`.
+    pub fn line_to(&mut self, point: Point) {
         self.points.push(point);
     }
 
-    /// Draws a straight line.
     pub fn line(&mut self, from: Point, to: Point) {
-        self.start(from);
-        self.to(to);
+        self.move_to(from);
+        self.line_to(to);
     }
 
-    /// Draws a cross with arms that go so far along both axes.
+    /// Draws a diagonal cross that extends `arm` from its centre along both axes.
     pub fn cross(&mut self, Point { x, y }: Point, arm: f64) {
         self.line(Point::new(x - arm, y - arm), Point::new(x + arm, y + arm));
         self.line(Point::new(x - arm, y + arm), Point::new(x + arm, y - arm));
     }
 
-    /// Fills an upright rectangle with parallel lines so far apart, rising or falling.
-    pub fn hatch(&mut self, from: Point, to: Point, apart: f64, falls: bool) {
+    /// Fills an axis-aligned rectangle with diagonal lines, `spacing` apart.
+    pub fn hatch(&mut self, from: Point, to: Point, spacing: f64, is_descending: bool) {
         let height = to.y - from.y;
-        let strokes = ((to.x - from.x + height) / apart) as u32;
+        let strokes = ((to.x - from.x + height) / spacing) as u32;
         for stroke in 1..=strokes {
-            // Cut off at both ends of the rectangle.
-            let foot = from.x + f64::from(stroke) * apart;
-            let (before, beyond) = ((from.x - (foot - height)).max(0.0), (foot - to.x).max(0.0));
-            let (low, high) = (to.y - before, from.y + beyond);
-            let (start, end) = if falls { (from.y + to.y - low, from.y + to.y - high) } else { (low, high) };
-            self.line(Point::new(foot - height + before, start), Point::new(foot - beyond, end));
+            // Clip the line at the left and right edges of the rectangle.
+            let end_x = from.x + f64::from(stroke) * spacing;
+            let (left_overhang, right_overhang) =
+                ((from.x - (end_x - height)).max(0.0), (end_x - to.x).max(0.0));
+            let (low, high) = (to.y - left_overhang, from.y + right_overhang);
+            let (start, end) =
+                if is_descending { (from.y + to.y - low, from.y + to.y - high) } else { (low, high) };
+            self.line(
+                Point::new(end_x - height + left_overhang, start),
+                Point::new(end_x - right_overhang, end),
+            );
         }
     }
 
@@ -262,7 +264,7 @@ impl Layer {
         self.points.extend(points.first());
     }
 
-    /// Draws an upright rectangle.
+    /// Draws an axis-aligned rectangle with its upper left corner at `at`.
     pub fn rect(&mut self, at: Point, width: f64, height: f64) {
         let Point { x, y } = at;
         let (right, bottom) = (x + width, y + height);
@@ -299,15 +301,15 @@ mod tests {
     }
 
     #[test]
-    fn an_image_is_gone_with_its_frame() {
+    fn clearing_the_scene_removes_its_image() {
         let mut scene = Scene::default();
-        assert!(scene.shown_image().is_none());
-        let image = scene.image(Point::default(), 3, 2);
+        assert!(scene.current_image().is_none());
+        let image = scene.new_image(Point::default(), 3, 2);
         image.tints.push(Tint([(Role::Good, 1.0), (Role::Ink, 0.5)]));
         image.texels[5] = 1;
-        assert_eq!(scene.shown_image().unwrap().texels, [0, 0, 0, 0, 0, 1]);
+        assert_eq!(scene.current_image().unwrap().texels, [0, 0, 0, 0, 0, 1]);
         scene.clear();
-        assert!(scene.shown_image().is_none());
-        assert_eq!(scene.image(Point::default(), 1, 1).texels, [0], "nothing of the last one is left");
+        assert!(scene.current_image().is_none());
+        assert_eq!(scene.new_image(Point::default(), 1, 1).texels, [0], "nothing of the last one is left");
     }
 }

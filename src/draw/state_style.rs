@@ -1,37 +1,37 @@
 //! How the state of an instance is shown: each has its own shape and colour.
 
-use crate::dskit::ring::ShownState;
+use crate::dskit::ring::DisplayedState;
 
-/// A rank by which the worst comes first: UNHEALTHY, the states that pass, ACTIVE.
-pub const fn worst_first(state: ShownState) -> u8 {
+/// A sort key that puts the worst state first: UNHEALTHY, then the transitional states, then ACTIVE.
+pub const fn severity_rank(state: DisplayedState) -> u8 {
     match state {
-        ShownState::Unhealthy => 0,
-        ShownState::LEAVING => 1,
-        ShownState::PENDING => 2,
-        ShownState::JOINING => 3,
-        ShownState::LEFT => 4,
-        ShownState::ACTIVE => 5,
+        DisplayedState::Unhealthy => 0,
+        DisplayedState::LEAVING => 1,
+        DisplayedState::PENDING => 2,
+        DisplayedState::JOINING => 3,
+        DisplayedState::LEFT => 4,
+        DisplayedState::ACTIVE => 5,
     }
 }
 
-/// The character that represents a state in text, with the same shape as its mark.
-pub const fn sign(state: ShownState) -> &'static str {
+/// The character that represents a state in text. It has the same shape as the state's marker in diagrams.
+pub const fn state_symbol(state: DisplayedState) -> &'static str {
     match state {
-        ShownState::Unhealthy => "\u{2715}",
-        ShownState::ACTIVE => "\u{25cf}",
-        ShownState::LEAVING => "\u{25bc}",
-        ShownState::PENDING => "\u{25cb}",
-        ShownState::JOINING => "\u{25b3}",
-        ShownState::LEFT => "\u{2012}",
+        DisplayedState::Unhealthy => "\u{2715}",
+        DisplayedState::ACTIVE => "\u{25cf}",
+        DisplayedState::LEAVING => "\u{25bc}",
+        DisplayedState::PENDING => "\u{25cb}",
+        DisplayedState::JOINING => "\u{25b3}",
+        DisplayedState::LEFT => "\u{2012}",
     }
 }
 
-/// The colour class of a state's word in the style sheet.
-pub const fn tone(state: ShownState) -> &'static str {
+/// The CSS class that colours a state's name.
+pub const fn state_css_class(state: DisplayedState) -> &'static str {
     match state {
-        ShownState::Unhealthy => "bad",
-        ShownState::ACTIVE => "good",
-        ShownState::Stated(_) => "warn",
+        DisplayedState::Unhealthy => "bad",
+        DisplayedState::ACTIVE => "good",
+        DisplayedState::Stated(_) => "warn",
     }
 }
 
@@ -40,9 +40,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_two_states_share_a_sign() {
-        for (i, a) in ShownState::ALL.iter().enumerate() {
-            assert!(ShownState::ALL[..i].iter().all(|b| sign(*a) != sign(*b) && a.name() != b.name()));
+    fn no_two_states_share_a_symbol() {
+        for (i, a) in DisplayedState::ALL.iter().enumerate() {
+            assert!(
+                DisplayedState::ALL[..i]
+                    .iter()
+                    .all(|b| state_symbol(*a) != state_symbol(*b) && a.name() != b.name())
+            );
         }
     }
 }

@@ -1,38 +1,37 @@
-//! The instances as a sortable, filterable table; also the text alternative of the picture.
+//! The instances of a ring as a sortable, filterable table, which is also the diagram's text alternative.
 
 use std::cmp::Ordering;
 use std::time::Duration;
 
-use super::state_style::worst_first;
-use crate::dskit::ring::ShownState;
+use super::state_style::severity_rank;
+use crate::dskit::ring::DisplayedState;
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct Row {
-    /// Its index in the ring.
+pub struct InstanceRow {
+    /// The instance's index in the ring.
     pub index: u32,
     pub id: String,
-    /// Its zone, may be empty.
+    /// May be empty.
     pub zone: String,
     /// `host:port`.
     pub address: String,
-    /// Its state, as the ring page shows it.
-    pub state: ShownState,
-    /// Age of its heartbeat; `None` if it is in the future.
+    /// The state as `/ring` shows it.
+    pub state: DisplayedState,
+    /// `None` if the heartbeat is in the future.
     pub heartbeat_age: Option<Duration>,
     pub tokens: usize,
-    /// Its share of its zone, in percent.
+    /// The share of its zone's keys that the instance owns, in percent.
     pub percent: f64,
     /// An equal share of the zone, in percent.
     pub expected_percent: f64,
     /// Excluded from shuffle shards.
     pub read_only: bool,
-    /// Registration in Unix seconds; 0 if unknown.
+    /// The registration time in Unix seconds; 0 if unknown.
     pub registered: i64,
 }
 
-/// A column of the table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Column {
+pub enum InstanceColumn {
     /// The ID. Digits are compared as numbers.
     Instance,
     Zone,
@@ -44,12 +43,11 @@ pub enum Column {
     Ownership,
     /// Deviation from an equal share.
     Expected,
-    /// Whether it is read-only.
     ReadOnly,
     Registered,
 }
 
-impl Column {
+impl InstanceColumn {
     /// All columns, from left to right.
     pub const ALL: [Self; 10] = [
         Self::Instance,
@@ -79,7 +77,7 @@ impl Column {
         }
     }
 
-    /// A name for the column that is stable in the page.
+    /// A stable identifier for the column in the web UI.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Instance => "instance",
@@ -95,17 +93,17 @@ impl Column {
         }
     }
 
-    /// Whether its cells are numbers, aligned to the right.
-    pub const fn is_number(self) -> bool {
+    /// Whether the column's cells are numbers, which are right-aligned.
+    pub const fn is_numeric(self) -> bool {
         matches!(self, Self::Heartbeat | Self::Tokens | Self::Ownership | Self::Expected)
     }
 
-    fn compare(self, a: &Row, b: &Row) -> Ordering {
+    fn compare(self, a: &InstanceRow, b: &InstanceRow) -> Ordering {
         match self {
-            Self::Instance => natural(&a.id, &b.id),
-            Self::Zone => natural(&a.zone, &b.zone),
-            Self::Address => natural(&a.address, &b.address),
-            Self::State => worst_first(a.state).cmp(&worst_first(b.state)),
+            Self::Instance => natural_cmp(&a.id, &b.id),
+            Self::Zone => natural_cmp(&a.zone, &b.zone),
+            Self::Address => natural_cmp(&a.address, &b.address),
+            Self::State => severity_rank(a.state).cmp(&severity_rank(b.state)),
             Self::Heartbeat => a.heartbeat_age.cmp(&b.heartbeat_age),
             Self::Tokens => a.tokens.cmp(&b.tokens),
             Self::Ownership => a.percent.total_cmp(&b.percent),
@@ -116,8 +114,8 @@ impl Column {
     }
 }
 
-impl Row {
-    /// How much more than an equal share it owns, in percent of that share.
+impl InstanceRow {
+    /// How much more than an equal share the instance owns, in percent of that share.
     pub fn deviation(&self) -> f64 {
         if self.expected_percent > 0.0 { (self.percent / self.expected_percent - 1.0) * 100.0 } else { 0.0 }
     }
@@ -129,50 +127,49 @@ impl Row {
     }
 }
 
-/// The sort order of a table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Order {
+pub struct SortOrder {
     /// The column; `None` is the initial order, problems first.
-    pub column: Option<Column>,
+    pub column: Option<InstanceColumn>,
     pub descending: bool,
 }
 
-impl Order {
+impl SortOrder {
     /// Problems first: UNHEALTHY, then everything that is not ACTIVE, then the rest.
     pub const PROBLEMS_FIRST: Self = Self { column: None, descending: false };
 
     /// The order after a click on a column's heading. A second click reverses it.
-    pub fn clicked(self, column: Column) -> Self {
+    pub fn after_click(self, column: InstanceColumn) -> Self {
         Self { column: Some(column), descending: self.column == Some(column) && !self.descending }
     }
 }
 
 /// Indices of the `rows` that contain every word of `filter`, sorted; ties are sorted by name.
-pub fn arrange(rows: &[Row], filter: &str, order: Order) -> Vec<u32> {
+pub fn filter_and_sort(rows: &[InstanceRow], filter: &str, order: SortOrder) -> Vec<u32> {
     let filter = filter.to_lowercase();
     let words: Vec<&str> = filter.split_whitespace().collect();
-    let mut places: Vec<u32> = (0..rows.len() as u32)
-        .filter(|&place| words.iter().all(|word| rows[place as usize].matches(word)))
+    let mut indices: Vec<u32> = (0..rows.len() as u32)
+        .filter(|&index| words.iter().all(|word| rows[index as usize].matches(word)))
         .collect();
-    places.sort_by(|&a, &b| {
+    indices.sort_by(|&a, &b| {
         let (a, b) = (&rows[a as usize], &rows[b as usize]);
-        let compared = order.column.unwrap_or(Column::State).compare(a, b);
-        let compared = if order.descending { compared.reverse() } else { compared };
-        compared.then_with(|| natural(&a.id, &b.id))
+        let ordering = order.column.unwrap_or(InstanceColumn::State).compare(a, b);
+        let ordering = if order.descending { ordering.reverse() } else { ordering };
+        ordering.then_with(|| natural_cmp(&a.id, &b.id))
     });
-    places
+    indices
 }
 
 /// Compares so that `loki-2` comes before `loki-10`.
-pub fn natural(a: &str, b: &str) -> Ordering {
+pub fn natural_cmp(a: &str, b: &str) -> Ordering {
     let (mut a_rest, mut b_rest) = (a, b);
     loop {
-        let (a_number, b_number) = (leading_digits(a_rest), leading_digits(b_rest));
-        if a_number > 0 && b_number > 0 {
+        let (a_digits, b_digits) = (leading_digits(a_rest), leading_digits(b_rest));
+        if a_digits > 0 && b_digits > 0 {
             let [x, y] =
-                [&a_rest[..a_number], &b_rest[..b_number]].map(|digits| digits.trim_start_matches('0'));
+                [&a_rest[..a_digits], &b_rest[..b_digits]].map(|digits| digits.trim_start_matches('0'));
             match x.len().cmp(&y.len()).then_with(|| x.cmp(y)) {
-                Ordering::Equal => (a_rest, b_rest) = (&a_rest[a_number..], &b_rest[b_number..]),
+                Ordering::Equal => (a_rest, b_rest) = (&a_rest[a_digits..], &b_rest[b_digits..]),
                 unequal => return unequal,
             }
             continue;
@@ -193,31 +190,34 @@ fn leading_digits(text: &str) -> usize {
 
 /// Which rows of a long table to render, so that scrolling stays fast.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Window {
-    /// The first row to make.
+pub struct RowWindow {
+    /// The index of the first row to render.
     pub first: usize,
-    /// One beyond the last.
+    /// Exclusive.
     pub end: usize,
 }
 
-impl Window {
-    /// The rows visible at a scroll position, given in rows of `row_height` pixels, with some to spare.
-    pub fn at(total: usize, scroll_top: f64, height: f64, row_height: f64) -> Self {
-        const SPARE: usize = 6;
+impl RowWindow {
+    /// The rows that are visible at a scroll position, plus a few extra on each side. Lengths are in pixels.
+    pub fn for_scroll(total: usize, scroll_top: f64, height: f64, row_height: f64) -> Self {
+        const OVERSCAN: usize = 6;
         let first = (scroll_top.max(0.0) / row_height) as usize;
-        let shown = (height.max(0.0) / row_height).ceil() as usize + 1;
+        let visible = (height.max(0.0) / row_height).ceil() as usize + 1;
         // Moves in steps, so that small scrolls change nothing.
-        let first = first.saturating_sub(SPARE) & !3;
-        Self { first: first.min(total), end: (first + shown + 2 * SPARE + 4).min(total) }
+        let first = first.saturating_sub(OVERSCAN) & !3;
+        Self { first: first.min(total), end: (first + visible + 2 * OVERSCAN + 4).min(total) }
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_draw_table::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn row(index: u32, id: &str, percent: f64, state: ShownState) -> Row {
-        Row {
+    fn row(index: u32, id: &str, percent: f64, state: DisplayedState) -> InstanceRow {
+        InstanceRow {
             index,
             id: id.to_owned(),
             zone: format!("zone-{}", index % 2),
@@ -232,71 +232,77 @@ mod tests {
         }
     }
 
-    fn rows() -> Vec<Row> {
+    fn rows() -> Vec<InstanceRow> {
         vec![
-            row(0, "loki-1", 30.0, ShownState::ACTIVE),
-            row(1, "loki-10", 40.0, ShownState::Unhealthy),
-            row(2, "loki-2", 30.0, ShownState::ACTIVE),
+            row(0, "loki-1", 30.0, DisplayedState::ACTIVE),
+            row(1, "loki-10", 40.0, DisplayedState::Unhealthy),
+            row(2, "loki-2", 30.0, DisplayedState::ACTIVE),
         ]
     }
 
-    fn sorted(filter: &str, column: Column, descending: bool) -> Vec<u32> {
-        arrange(&rows(), filter, Order { column: Some(column), descending })
+    fn sorted(filter: &str, column: InstanceColumn, descending: bool) -> Vec<u32> {
+        filter_and_sort(&rows(), filter, SortOrder { column: Some(column), descending })
     }
 
     #[test]
-    fn names_sort_as_people_count() {
-        assert_eq!(sorted("", Column::Instance, false), [0, 2, 1]);
-        assert_eq!(natural("a-01", "a-1"), Ordering::Less);
-        assert_eq!(natural("a-99999999999999999999999", "a-100000000000000000000000"), Ordering::Less);
-        assert_eq!(natural("zone-a-2", "zone-b-1"), Ordering::Less);
+    fn names_sort_in_natural_order() {
+        assert_eq!(sorted("", InstanceColumn::Instance, false), [0, 2, 1]);
+        assert_eq!(natural_cmp("a-01", "a-1"), Ordering::Less);
+        assert_eq!(natural_cmp("a-99999999999999999999999", "a-100000000000000000000000"), Ordering::Less);
+        assert_eq!(natural_cmp("zone-a-2", "zone-b-1"), Ordering::Less);
     }
 
     #[test]
-    fn equals_go_by_their_names_both_ways() {
-        assert_eq!(sorted("", Column::Ownership, false), [0, 2, 1]);
-        assert_eq!(sorted("", Column::Ownership, true), [1, 0, 2]);
-        assert_eq!(sorted("", Column::State, false), [1, 0, 2], "UNHEALTHY comes first");
+    fn ties_sort_by_name_in_both_directions() {
+        assert_eq!(sorted("", InstanceColumn::Ownership, false), [0, 2, 1]);
+        assert_eq!(sorted("", InstanceColumn::Ownership, true), [1, 0, 2]);
+        assert_eq!(sorted("", InstanceColumn::State, false), [1, 0, 2], "UNHEALTHY comes first");
     }
 
     #[test]
-    fn a_filter_takes_rows_with_all_its_words_in_any_field() {
-        assert_eq!(sorted("unhealthy", Column::Instance, false), [1]);
-        assert_eq!(sorted("LOKI zone-0", Column::Instance, false), [0, 2]);
-        assert_eq!(sorted("read-only", Column::Instance, false), [2]);
-        assert!(sorted("nothing", Column::Instance, false).is_empty());
+    fn a_filter_keeps_rows_that_match_all_its_words() {
+        assert_eq!(sorted("unhealthy", InstanceColumn::Instance, false), [1]);
+        assert_eq!(sorted("LOKI zone-0", InstanceColumn::Instance, false), [0, 2]);
+        assert_eq!(sorted("read-only", InstanceColumn::Instance, false), [2]);
+        assert!(sorted("nothing", InstanceColumn::Instance, false).is_empty());
     }
 
     #[test]
     fn problems_come_first_until_a_heading_is_clicked_and_worst_first_by_the_first_click_on_state() {
         let states = [
-            ShownState::ACTIVE,
-            ShownState::LEFT,
-            ShownState::JOINING,
-            ShownState::Unhealthy,
-            ShownState::LEAVING,
-            ShownState::ACTIVE,
+            DisplayedState::ACTIVE,
+            DisplayedState::LEFT,
+            DisplayedState::JOINING,
+            DisplayedState::Unhealthy,
+            DisplayedState::LEAVING,
+            DisplayedState::ACTIVE,
         ];
-        let rows: Vec<Row> =
+        let rows: Vec<InstanceRow> =
             states.iter().zip(0..).map(|(&state, i)| row(i, &format!("a-{}", 10 - i), 1.0, state)).collect();
         let expected = [3, 4, 2, 1, 5, 0];
-        assert_eq!(arrange(&rows, "", Order::PROBLEMS_FIRST), expected);
-        assert_eq!(arrange(&rows, "", Order::PROBLEMS_FIRST.clicked(Column::State)), expected);
+        assert_eq!(filter_and_sort(&rows, "", SortOrder::PROBLEMS_FIRST), expected);
+        assert_eq!(
+            filter_and_sort(&rows, "", SortOrder::PROBLEMS_FIRST.after_click(InstanceColumn::State)),
+            expected
+        );
     }
 
     #[test]
-    fn a_second_click_turns_the_order_round() {
-        let order = Order::PROBLEMS_FIRST.clicked(Column::Zone);
-        assert_eq!(order, Order { column: Some(Column::Zone), descending: false });
-        assert!(order.clicked(Column::Zone).descending);
-        assert_eq!(order.clicked(Column::Tokens), Order { column: Some(Column::Tokens), descending: false });
+    fn a_second_click_reverses_the_order() {
+        let order = SortOrder::PROBLEMS_FIRST.after_click(InstanceColumn::Zone);
+        assert_eq!(order, SortOrder { column: Some(InstanceColumn::Zone), descending: false });
+        assert!(order.after_click(InstanceColumn::Zone).descending);
+        assert_eq!(
+            order.after_click(InstanceColumn::Tokens),
+            SortOrder { column: Some(InstanceColumn::Tokens), descending: false }
+        );
     }
 
     #[test]
-    fn a_window_holds_what_shows_and_never_more_than_there_is() {
-        let window = Window::at(1000, 4000.0, 400.0, 40.0);
+    fn a_window_covers_the_visible_rows_and_stays_in_bounds() {
+        let window = RowWindow::for_scroll(1000, 4000.0, 400.0, 40.0);
         assert!(window.first <= 100 && window.end >= 111 && window.end - window.first < 40);
-        assert_eq!(Window::at(3, 0.0, 400.0, 40.0), Window { first: 0, end: 3 });
-        assert_eq!(Window::at(0, 900.0, 400.0, 40.0), Window { first: 0, end: 0 });
+        assert_eq!(RowWindow::for_scroll(3, 0.0, 400.0, 40.0), RowWindow { first: 0, end: 3 });
+        assert_eq!(RowWindow::for_scroll(0, 900.0, 400.0, 40.0), RowWindow { first: 0, end: 0 });
     }
 }

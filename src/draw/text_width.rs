@@ -1,32 +1,33 @@
-//! The largest width that a text can have, whatever font the reader's system has: one table for canvas and SVG.
+//! An upper bound for the width of a text in any system font, shared by canvas and SVG.
 //!
-//! Widths are those of DejaVu Sans, the widest of the usual faces, so that what fits here fits everywhere.
+//! The widths are those of DejaVu Sans, the widest of the common fonts, so a text that fits here fits
+//! everywhere.
 
-/// Approximate width of a letter in lists and axes.
-pub(super) const LETTER_WIDTH: f64 = 7.0;
-/// Smaller letters can't be read.
-pub(super) const SMALLEST: f64 = 8.0;
+/// Approximate width of a character in lists and axes.
+pub(super) const CHAR_WIDTH: f64 = 7.0;
+/// Smaller text is illegible.
+pub(super) const MIN_FONT_SIZE: f64 = 8.0;
 
-/// The width of a text of this height, in the same unit.
-pub(super) fn text_width(text: &str, size: f64, strong: bool) -> f64 {
-    let ems: f64 = text.chars().map(em).sum();
-    ems * size * if strong { 1.15 } else { 1.0 }
+/// The width of `text` at font size `size`, in the same unit.
+pub(super) fn text_width(text: &str, size: f64, is_bold: bool) -> f64 {
+    let ems: f64 = text.chars().map(char_width_em).sum();
+    ems * size * if is_bold { 1.15 } else { 1.0 }
 }
 
-/// The size of a strong text within a disc of this radius; `None` if it would be too small.
-pub(super) fn size_in_disc(text: &str, radius: f64) -> Option<f64> {
+/// The font size at which bold `text` fits into a disc of this radius; `None` if it would be too small.
+pub(super) fn font_size_in_disc(text: &str, radius: f64) -> Option<f64> {
     let size = (radius * 0.8).min(radius * 1.7 / text_width(text, 1.0, true)).round();
-    (size >= SMALLEST).then_some(size)
+    (size >= MIN_FONT_SIZE).then_some(size)
 }
 
-fn em(letter: char) -> f64 {
-    match letter {
+fn char_width_em(c: char) -> f64 {
+    match c {
         'i' | 'j' | 'l' | 'I' | 'J' | ' ' | '.' | ',' | '\'' => 0.33,
         ':' | ';' | '/' | '|' | '-' | 'f' | 't' | 'r' | '(' | ')' | '[' | ']' | '!' | '"' => 0.45,
         'm' | 'W' | '%' | '@' | '\u{2026}' => 1.0,
         'w' | 'M' | 'O' | 'Q' | 'D' | 'G' | 'H' | 'N' | 'U' | '=' | '+' | '<' | '>' | '#' | '&' | '~' => 0.86,
         ' '..='~' => 0.7,
-        // Anything else may be a wide sign.
+        // Any other character may be a wide glyph.
         _ => 1.1,
     }
 }
@@ -45,8 +46,8 @@ mod tests {
             ("{app=\"api\"}", 643.8, 714.4),
             ("40 of 100", 478.1, 529.7),
         ] {
-            for (measured, strong) in [(plain, false), (bold, true)] {
-                let width = text_width(text, 100.0, strong);
+            for (measured, is_bold) in [(plain, false), (bold, true)] {
+                let width = text_width(text, 100.0, is_bold);
                 assert!((measured..measured * 1.3).contains(&width), "{text}: {width}, not {measured}");
             }
         }

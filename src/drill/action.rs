@@ -1,31 +1,31 @@
-//! What a reader can do about an incident. In every drill it is the same list, so that the list gives nothing away.
+//! The actions that a user can take in a drill. Every drill offers the same kinds of action, so that the list
+//! doesn't hint at the incident.
 
 use super::Drill;
 use crate::sim::{Command, CommandError, Simulation};
 
-/// One step.
+/// A first response to an incident.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Deed {
+pub enum Action {
     Leave,
-    /// Deletes a pod, which Kubernetes makes again.
+    /// Deletes a pod, which Kubernetes then recreates.
     Restart(String),
-    /// Forgets an instance.
+    /// Removes an instance from the ring.
     Forget {
         id: String,
-        /// On this pod's ring page.
+        /// The pod whose `/ring` endpoint receives the request.
         via: String,
     },
-    /// Ends what is wrong with the network.
+    /// Removes all network faults.
     Heal,
-    /// Gives `memberlist.bind_addr` its default again.
+    /// Resets `memberlist.bind_addr` to its default.
     Configure,
     /// Deletes all pods.
     RestartAll,
 }
 
-impl Deed {
-    /// What it is called.
-    pub fn words(&self) -> String {
+impl Action {
+    pub fn label(&self) -> String {
         match self {
             Self::Leave => "Leave it alone".into(),
             Self::Restart(pod) => format!("Restart {pod}"),
@@ -36,10 +36,11 @@ impl Deed {
         }
     }
 
-    /// Does it in a run. Returns the pods that it deletes; Kubernetes makes them again.
+    /// Applies the action to a simulation. Returns the indices of the deleted pods, which the caller must
+    /// restart as Kubernetes would.
     pub(super) fn apply(&self, simulation: &mut Simulation) -> Result<Vec<u32>, CommandError> {
-        let wanted = |simulation: &Simulation| {
-            let pods = simulation.pods.iter().filter(|pod| !simulation.is_scaled_away(pod));
+        let desired_pods = |simulation: &Simulation| {
+            let pods = simulation.pods.iter().filter(|pod| !simulation.is_scaled_down(pod));
             Vec::from_iter(pods.map(|pod| (pod.index, pod.name.to_string())))
         };
         let restarted = match self {
@@ -53,15 +54,18 @@ impl Deed {
                 simulation.apply(Command::Forget { via, ring: "ingester".into(), id })?;
                 Vec::new()
             }
-            Self::Restart(name) => wanted(simulation).into_iter().filter(|(_, pod)| pod == name).collect(),
-            Self::RestartAll => wanted(simulation),
+            Self::Restart(name) => {
+                desired_pods(simulation).into_iter().filter(|(_, pod)| pod == name).collect()
+            }
+            Self::RestartAll => desired_pods(simulation),
             Self::Configure => {
-                let pods = wanted(simulation);
+                let pods = desired_pods(simulation);
                 for (_, pod) in &pods {
                     let (bind, advertise) = (String::new(), String::new());
                     simulation.apply(Command::Bind { pod: pod.clone(), bind, advertise, taken: false })?;
                 }
-                // A rollout replaces those first that aren't ready, and then there is nothing left to correct.
+                // A rollout replaces the pods that aren't ready first. After that, there is nothing left to
+                // correct.
                 let is_ready = |index: u32| simulation.pods[index as usize].ready;
                 pods.into_iter().filter(|(index, _)| !is_ready(*index)).collect()
             }
@@ -74,8 +78,8 @@ impl Deed {
 }
 
 impl Drill {
-    /// All steps that can be taken, the smaller ones first.
-    pub fn deeds(&mut self) -> Vec<Deed> {
+    /// All available actions, least invasive first.
+    pub fn actions(&mut self) -> Vec<Action> {
         let pods = Vec::from_iter(self.pods().into_iter().map(|pod| pod.name));
         let mut entries: Vec<(String, String, bool)> = Vec::new();
         for index in 0..self.simulation.pods.len() as u32 {
@@ -84,21 +88,24 @@ impl Drill {
             for entry in ring {
                 let is_unhealthy = entry.state == "UNHEALTHY";
                 match entries.iter_mut().find(|(id, ..)| *id == entry.id) {
-                    // The page that has it as UNHEALTHY is where people forget it.
-                    Some(known) if is_unhealthy && !known.2 => *known = (entry.id, via.to_string(), true),
+                    // Prefer a pod that shows the entry as UNHEALTHY, since that is where an operator would
+                    // forget it.
+                    Some(existing) if is_unhealthy && !existing.2 => {
+                        *existing = (entry.id, via.to_string(), true)
+                    }
                     Some(_) => {}
                     None => entries.push((entry.id, via.to_string(), is_unhealthy)),
                 }
             }
         }
         entries.sort();
-        let restarts = pods.into_iter().map(Deed::Restart);
-        let forgets = entries.into_iter().map(|(id, via, _)| Deed::Forget { id, via });
-        [Deed::Leave]
+        let restarts = pods.into_iter().map(Action::Restart);
+        let forgets = entries.into_iter().map(|(id, via, _)| Action::Forget { id, via });
+        [Action::Leave]
             .into_iter()
             .chain(restarts)
             .chain(forgets)
-            .chain([Deed::Heal, Deed::Configure, Deed::RestartAll])
+            .chain([Action::Heal, Action::Configure, Action::RestartAll])
             .collect()
     }
 }

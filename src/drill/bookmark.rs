@@ -1,35 +1,37 @@
-//! Where a reader left the drills to watch one in the simulator, and how it had been answered.
+//! Remembers the current drill and its answer while the user leaves to watch it in the simulator.
 
-use super::review::Call;
+use super::review::Assessment;
 
-/// A place among the drills of a link.
+/// A position in a set of drills. `place` is the index of the current drill.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Bookmark {
     pub place: usize,
-    /// What the reader said, and the number of the step among [`Drill::deeds`](super::Drill::deeds).
-    pub answer: Option<(Call, usize)>,
+    /// The user's assessment, and the index of the chosen action in `Drill::actions`.
+    pub answer: Option<(Assessment, usize)>,
 }
 
 impl Bookmark {
-    /// Reads what [`Self::to_text`] wrote.
+    /// Parses the output of [`Self::to_text`].
     pub fn from_text(text: &str) -> Option<Self> {
         let mut parts = text.split(' ');
-        let place = parts.next()?.parse().ok()?;
+        let index = parts.next()?.parse().ok()?;
         let answer = match parts.next() {
             None => None,
             Some(word) => {
-                let call = Call::ALL.into_iter().find(|call| call.word() == word)?;
-                Some((call, parts.next()?.parse().ok()?))
+                let assessment = Assessment::ALL.into_iter().find(|assessment| assessment.label() == word)?;
+                Some((assessment, parts.next()?.parse().ok()?))
             }
         };
-        Some(Self { place, answer })
+        Some(Self { place: index, answer })
     }
 
-    /// `2`, or `2 Act 5`
+    /// For example, `2` or `2 Act 5`.
     pub fn to_text(self) -> String {
         match self.answer {
             None => self.place.to_string(),
-            Some((call, deed)) => format!("{} {} {deed}", self.place, call.word()),
+            Some((assessment, action_index)) => {
+                format!("{} {} {action_index}", self.place, assessment.label())
+            }
         }
     }
 }
@@ -39,10 +41,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reader_who_comes_back_finds_the_drill_as_it_was_left() {
-        for answer in [None, Some((Call::Wait, 0)), Some((Call::Act, 12))] {
-            let left = Bookmark { place: 3, answer };
-            assert_eq!(Bookmark::from_text(&left.to_text()), Some(left));
+    fn bookmark_round_trips_through_text() {
+        for answer in [None, Some((Assessment::Wait, 0)), Some((Assessment::Act, 12))] {
+            let bookmark = Bookmark { place: 3, answer };
+            assert_eq!(Bookmark::from_text(&bookmark.to_text()), Some(bookmark));
         }
         for text in ["", "x", "2 Sleep 1", "2 Act"] {
             assert_eq!(Bookmark::from_text(text), None, "{text:?}");

@@ -1,5 +1,5 @@
-//! What a person on call can see of a drill: the alert, log lines, the list of pods, ring pages, and which pods reach
-//! each other. Nothing else may give the incident away.
+//! What an on-call engineer can see of a drill: the alert, log lines, the list of pods, `/ring`, and which
+//! pods can reach each other. The user must get no other hints about the incident.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,15 +7,15 @@ use std::time::Duration;
 use super::Drill;
 use crate::base::go::duration;
 use crate::base::logfmt::{Level, LogLine};
-use crate::base::text::short_percent;
-use crate::base::time::{Instant, WallTime, age_text};
+use crate::base::text::format_short_percent;
+use crate::base::time::{Instant, WallTime, format_age};
 use crate::cluster::endpoints::ring;
-use crate::sim::{self, Dial, Exit, JournalEvent, Pod};
+use crate::sim::{self, DialResult, ExitReason, JournalEvent, Pod};
 
-/// Why the reader was woken up.
+/// The alert that paged the user.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Alert {
-    /// Its name in Alertmanager.
+    /// The alert's name in Alertmanager.
     pub name: &'static str,
     pub text: String,
 }
@@ -28,47 +28,47 @@ pub struct PodRow {
     pub is_ready: bool,
     pub status: &'static str,
     pub restarts: usize,
-    /// Since the last restart.
+    /// The time since the last restart.
     pub restarted: Option<Duration>,
     pub age: Duration,
 }
 
-/// A line of a log, or several that differ only in numbers.
+/// A log line, or several that differ only in their numbers.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Line {
-    /// When the last of them was written.
+pub struct LogGroup {
+    /// When the most recent line was written.
     pub at: WallTime,
-    /// Who wrote them.
+    /// The pods that wrote the lines.
     pub pods: Vec<String>,
     pub level: Level,
     pub text: String,
     pub times: usize,
 }
 
-/// An instance on a ring page.
+/// An instance as `/ring` lists it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Entry {
+pub struct RingRow {
     pub id: String,
     pub state: &'static str,
-    /// Since its last heartbeat.
+    /// The time since the instance's last heartbeat.
     pub heard: Duration,
 }
 
-/// What comes of a connection from one pod to the gossip port of each other one.
+/// The results of connecting from one pod to every other pod's gossip port.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Reach {
+pub struct PortCheck {
     pub open: Vec<String>,
     pub refused: Vec<String>,
-    /// No answer comes.
+    /// The pods whose connections time out.
     pub silent: Vec<String>,
 }
 
-/// How far back the errors of the whole cluster go.
-const RECENT: Duration = Duration::from_secs(300);
-/// The most lines of a log that are shown.
-const LINES: usize = 12;
-/// The most warnings and errors of the whole cluster.
-const ERRORS: usize = 9;
+/// How far back the cluster-wide list of errors goes.
+const ERROR_LOOKBACK: Duration = Duration::from_secs(300);
+/// The maximum number of lines shown from one pod's log.
+const MAX_LOG_LINES: usize = 12;
+/// The maximum number of cluster-wide warnings and errors shown.
+const MAX_ERROR_LINES: usize = 9;
 
 impl Drill {
     /// The time on the pods' clocks.
@@ -78,23 +78,29 @@ impl Drill {
     }
 
     pub fn alert(&self) -> Alert {
-        let since = self.simulation.world.ledger.tally.since(self.before);
+        let recent = self.simulation.world.ledger.tally.since(self.window_start_tally);
         let share = |failed: u64, ok: u64| match failed + ok {
-            // Clients never pause.
+            // Clients never pause, so if no request was counted, no pod accepted any.
             0 => 1.0,
-            all => failed as f64 / all as f64,
+            total => failed as f64 / total as f64,
         };
-        let pushes = share(since.pushes_failed, since.pushes_ok);
-        let queries = share(since.queries_failed, since.queries_ok);
-        let part = |share: f64, what: &str| match share {
-            1.0 => format!("All {what} fail"),
-            share => format!("{} of the {what} fail", short_percent((share * 100.0).round().max(1.0))),
+        let pushes = share(recent.pushes_failed, recent.pushes_ok);
+        let queries = share(recent.queries_failed, recent.queries_ok);
+        let describe = |share: f64, requests: &str| match share {
+            1.0 => format!("All {requests} fail"),
+            share => {
+                format!("{} of the {requests} fail", format_short_percent((share * 100.0).round().max(1.0)))
+            }
         };
         let text = match (pushes > 0.0, queries > 0.0) {
             (true, true) if pushes == 1.0 && queries == 1.0 => "All pushes and queries fail".into(),
-            (true, true) => format!("{}, and {}", part(pushes, "pushes"), lower(&part(queries, "queries"))),
-            (true, false) => part(pushes, "pushes"),
-            (false, true) => part(queries, "queries"),
+            (true, true) => format!(
+                "{}, and {}",
+                describe(pushes, "pushes"),
+                lowercase_all(&describe(queries, "queries"))
+            ),
+            (true, false) => describe(pushes, "pushes"),
+            (false, true) => describe(queries, "queries"),
             (false, false) => {
                 let unready = self.pods().into_iter().find(|pod| !pod.is_ready);
                 return match unready {
@@ -102,11 +108,11 @@ impl Drill {
                         Alert { name: "KubePodNotReady", text: format!("{} isn\u{2019}t ready", pod.name) }
                     }
                     None => {
-                        let is_error = |line: &Line| line.level >= Level::Error;
-                        let what = if self.errors().iter().any(is_error) { "errors" } else { "warnings" };
+                        let is_error = |line: &LogGroup| line.level >= Level::Error;
+                        let severity = if self.errors().iter().any(is_error) { "errors" } else { "warnings" };
                         Alert {
                             name: "LokiLogErrors",
-                            text: format!("There are {what} in Loki\u{2019}s log"),
+                            text: format!("There are {severity} in Loki\u{2019}s log"),
                         }
                     }
                 };
@@ -117,43 +123,44 @@ impl Drill {
 
     /// The pods, as Kubernetes lists them.
     pub fn pods(&self) -> Vec<PodRow> {
-        let is_listed = |pod: &&Pod| pod.is_up() || !self.simulation.is_scaled_away(pod);
-        self.simulation.pods.iter().filter(is_listed).map(|pod| self.listed(pod)).collect()
+        let is_listed = |pod: &&Pod| pod.is_up() || !self.simulation.is_scaled_down(pod);
+        self.simulation.pods.iter().filter(is_listed).map(|pod| self.pod_row(pod)).collect()
     }
 
-    fn listed(&self, pod: &Pod) -> PodRow {
+    fn pod_row(&self, pod: &Pod) -> PodRow {
         let now = self.simulation.now();
-        let mut made = None;
+        let mut created_at = None;
         let mut restarts = 0;
         let mut restarted = None;
-        let mut last = None;
+        let mut last_exit = None;
         for entry in self.simulation.world.journal.entries().filter(|entry| entry.pod == Some(pod.index)) {
             match &entry.what {
-                // A container that exits by itself starts again in the same pod. One that was stopped has a new pod.
+                // A container that exits by itself restarts in the same pod. A container that was stopped
+                // gets a new pod.
                 JournalEvent::Exited { reason } => {
-                    last = Some(*reason);
-                    if *reason == Exit::Stopped {
-                        (made, restarts, restarted) = (Some(entry.at), 0, None);
+                    last_exit = Some(*reason);
+                    if *reason == ExitReason::Stopped {
+                        (created_at, restarts, restarted) = (Some(entry.at), 0, None);
                     }
                 }
-                JournalEvent::Started { .. } => match last.take() {
-                    Some(Exit::Killed | Exit::Failed) => {
+                JournalEvent::Started { .. } => match last_exit.take() {
+                    Some(ExitReason::Killed | ExitReason::Failed) => {
                         restarts += 1;
                         restarted = Some(now.since(entry.at));
                     }
-                    _ => made = Some(entry.at),
+                    _ => created_at = Some(entry.at),
                 },
                 _ => {}
             }
         }
         let is_stopping = pod.process.as_ref().is_some_and(|process| process.stop_received);
-        let status = match last {
+        let status = match last_exit {
             _ if is_stopping => "Terminating",
             _ if pod.is_up() => "Running",
-            Some(Exit::Stopped) | None => "ContainerCreating",
+            Some(ExitReason::Stopped) | None => "ContainerCreating",
             Some(_) if restarts > 0 => "CrashLoopBackOff",
-            Some(Exit::Killed) => "OOMKilled",
-            Some(Exit::Failed) => "Error",
+            Some(ExitReason::Killed) => "OOMKilled",
+            Some(ExitReason::Failed) => "Error",
         };
         PodRow {
             index: pod.index,
@@ -162,50 +169,57 @@ impl Drill {
             status,
             restarts,
             restarted,
-            age: made.map_or_else(|| self.age + now.since(Instant::START), |made| now.since(made)),
+            age: created_at
+                .map_or_else(|| self.pod_age + now.since(Instant::START), |created_at| now.since(created_at)),
         }
     }
 
     /// The warnings and errors of all pods.
-    pub fn errors(&self) -> Vec<Line> {
-        self.lines(|_, line| line.level >= Level::Warn, RECENT, ERRORS)
+    pub fn errors(&self) -> Vec<LogGroup> {
+        self.recent_log_groups(|_, line| line.level >= Level::Warn, ERROR_LOOKBACK, MAX_ERROR_LINES)
     }
 
     /// The end of a pod's log.
-    pub fn log_of(&self, pod: u32) -> Vec<Line> {
-        self.lines(|whose, _| whose == pod, Duration::MAX, LINES)
+    pub fn log_tail(&self, pod: u32) -> Vec<LogGroup> {
+        self.recent_log_groups(|writer, _| writer == pod, Duration::MAX, MAX_LOG_LINES)
     }
 
-    /// The newest lines of their kinds, the last one last.
-    fn lines(&self, is_wanted: impl Fn(u32, &LogLine) -> bool, since: Duration, most: usize) -> Vec<Line> {
+    /// Groups similar log lines and returns the newest `limit` groups, oldest first.
+    fn recent_log_groups(
+        &self,
+        include: impl Fn(u32, &LogLine) -> bool,
+        max_age: Duration,
+        limit: usize,
+    ) -> Vec<LogGroup> {
         let now = self.simulation.now();
-        let mut places = BTreeMap::new();
-        let mut found: Vec<Line> = Vec::new();
+        let mut index_by_key = BTreeMap::new();
+        let mut groups: Vec<LogGroup> = Vec::new();
         let recent = self.simulation.world.journal.entries().rev();
-        for entry in recent.take_while(|entry| now.since(entry.at) <= since) {
+        for entry in recent.take_while(|entry| now.since(entry.at) <= max_age) {
             let JournalEvent::Log { line, clock } = &entry.what else { continue };
-            let Some(pod) = entry.pod.filter(|pod| is_wanted(*pod, line)) else { continue };
-            let text = self.as_written(line, entry.at).to_string();
+            let Some(pod) = entry.pod.filter(|pod| include(*pod, line)) else { continue };
+            let text = self.with_pod_age(line, entry.at).to_string();
             let name = &self.simulation.pods[pod as usize].name;
             let words = text.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit()));
-            // One failure takes many modules with it, which would leave no room for the failure itself.
-            let kind = match text.contains("because it depends on module") {
+            // One failure makes many dependent modules fail. Their lines share one group, so that they don't
+            // crowd out the cause.
+            let key = match text.contains("because it depends on module") {
                 true => String::new(),
                 false => Vec::from_iter(words).join(" "),
             };
-            match places.get(&kind) {
-                Some(place) => {
-                    let line: &mut Line = &mut found[*place];
+            match index_by_key.get(&key) {
+                Some(index) => {
+                    let line: &mut LogGroup = &mut groups[*index];
                     line.times += 1;
-                    if !line.pods.iter().any(|known| **known == **name) {
+                    if !line.pods.iter().any(|existing| **existing == **name) {
                         line.pods.push(name.to_string());
                         line.pods.sort();
                     }
                 }
                 None => {
-                    places.insert(kind, found.len());
+                    index_by_key.insert(key, groups.len());
                     let (_, text) = text.split_once(' ').unwrap_or(("", &text));
-                    found.push(Line {
+                    groups.push(LogGroup {
                         at: *clock,
                         pods: vec![name.to_string()],
                         level: line.level,
@@ -215,49 +229,53 @@ impl Drill {
                 }
             }
         }
-        found.truncate(most);
-        found.reverse();
-        found
+        groups.truncate(limit);
+        groups.reverse();
+        groups
     }
 
-    /// A line as a pod of this age wrote it. The run only knows for how long its processes have run at least.
-    fn as_written(&self, line: &LogLine, at: Instant) -> LogLine {
+    /// Adds the pod's age to `running_time` fields. For processes that predate the run, the simulation only
+    /// knows a lower bound.
+    fn with_pod_age(&self, line: &LogLine, at: Instant) -> LogLine {
         let mut line = line.clone();
         let since_start = at.since(Instant::START);
         for (_, value) in line.fields.iter_mut().filter(|(key, _)| *key == "running_time") {
-            if duration::parse(value).is_ok_and(|ran| ran > since_start) {
-                *value = duration::format(self.age + since_start).into();
+            if duration::parse(value).is_ok_and(|running_time| running_time > since_start) {
+                *value = duration::format(self.pod_age + since_start).into();
             }
         }
         line
     }
 
-    /// Tries the network from a pod, if it is running. Logs can't replace that: a pod stops dialling those that it has given up.
-    pub fn reach(&self, from: u32) -> Option<Reach> {
+    /// Tests the connections from a pod; `None` if the pod isn't running. Logs can't replace this test,
+    /// because a pod stops dialling members that it considers dead.
+    pub fn check_ports(&self, from: u32) -> Option<PortCheck> {
         let world = &self.simulation.world;
         self.simulation.pods.get(from as usize).filter(|pod| pod.is_up())?;
-        // A copy, since each connection draws its latency.
-        let (mut network, mut reach) = (world.network.clone(), Reach::default());
+        // Use a copy of the network, because each connection consumes random numbers for its latency.
+        let (mut network, mut result) = (world.network.clone(), PortCheck::default());
         for pod in self.pods().into_iter().filter(|pod| pod.index != from) {
             let host = &world.hosts[pod.index as usize];
             match network.dial(from, pod.index, true, Duration::MAX) {
-                Dial::Open { .. } if host.gossips && !host.dark => reach.open.push(pod.name),
-                Dial::Open { .. } | Dial::Refused(_) if !host.dark => reach.refused.push(pod.name),
-                _ => reach.silent.push(pod.name),
+                DialResult::Open { .. } if host.gossips && !host.dark => result.open.push(pod.name),
+                DialResult::Open { .. } | DialResult::Refused(_) if !host.dark => {
+                    result.refused.push(pod.name)
+                }
+                _ => result.silent.push(pod.name),
             }
         }
-        Some(reach)
+        Some(result)
     }
 
-    /// What `/ring` on a pod lists; an error if the pod doesn't answer.
-    pub fn ring(&mut self, pod: u32) -> Result<Vec<Entry>, String> {
-        let response = sim::page(&mut self.simulation, pod, "/ring");
+    /// The instances that a pod's `/ring` lists; an error if the pod doesn't respond.
+    pub fn ring(&mut self, pod: u32) -> Result<Vec<RingRow>, String> {
+        let response = sim::http_get(&mut self.simulation, pod, "/ring");
         if response.status != 200 {
             return Err("no answer".into());
         }
         let page = ring::parse(&response.body).map_err(|error| error.to_string())?;
         let now = page.now.unwrap_or_else(|| self.time());
-        let entry = |(id, entry): (&std::sync::Arc<str>, &crate::dskit::ring::InstanceDesc)| Entry {
+        let entry = |(id, entry): (&std::sync::Arc<str>, &crate::dskit::ring::InstanceDesc)| RingRow {
             id: id.to_string(),
             state: page.shown_state(id).name(),
             heard: now.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default(),
@@ -277,20 +295,19 @@ pub fn short_age(age: Duration) -> String {
     }
 }
 
-fn lower(text: &str) -> String {
+fn lowercase_all(text: &str) -> String {
     text.replacen("All", "all", 1)
 }
 
-impl Entry {
-    /// Since its last heartbeat, in words.
-    pub fn heard(&self) -> String {
-        format!("{} ago", age_text(self.heard))
+impl RingRow {
+    /// The time since the last heartbeat, as text.
+    pub fn format_last_heartbeat(&self) -> String {
+        format!("{} ago", format_age(self.heard))
     }
 }
 
-impl Line {
-    /// The time of day.
-    pub fn time(&self) -> String {
+impl LogGroup {
+    pub fn time_of_day(&self) -> String {
         self.at.time_of_day()
     }
 }

@@ -1,35 +1,34 @@
-//! Draws an incident: what happens to which cluster, and when the alert comes.
+//! Generates a drill's incident from a seed: the cluster, what happens to it, and when the alert fires.
 
 use std::time::Duration;
 
-use super::incident_builder::Sketch;
+use super::incident_builder::IncidentBuilder;
 use super::incident_kinds;
-use super::link::Level;
+use super::link::Difficulty;
 use crate::base::prng::Prng;
 use crate::sim::{Scenario, Span};
 
-/// An incident.
 #[derive(Debug, Clone)]
-pub(super) struct Incident {
+pub(super) struct DrillIncident {
     pub(super) scenario: Scenario,
-    /// From the start of the run to the alert.
-    pub(super) alert: Duration,
-    /// How old the pods were when the run began.
-    pub(super) age: Duration,
+    /// The time from the start of the run until the alert.
+    pub(super) alert_after: Duration,
+    /// The age of the pods at the start of the run.
+    pub(super) pod_age: Duration,
 }
 
-/// Draws the incident of a seed. Incidents of a level follow each other like cards: none comes again before all others have
-/// been there.
-pub(super) fn draw(level: Level, seed: u64) -> Incident {
-    let mut cards = Vec::from(incident_kinds::of(level));
-    let place = seed.wrapping_sub(1);
-    let count = cards.len() as u64;
-    Prng::stream(place / count, "drill cards", level.number().into()).shuffle(&mut cards);
+/// Generates the incident for a seed. Consecutive seeds go through a shuffled list of the level's incident
+/// kinds, so no kind repeats until all others have appeared.
+pub(super) fn generate(level: Difficulty, seed: u64) -> DrillIncident {
+    let mut generators = Vec::from(incident_kinds::for_level(level));
+    let index = seed.wrapping_sub(1);
+    let count = generators.len() as u64;
+    Prng::stream(index / count, "drill cards", level.number().into()).shuffle(&mut generators);
     let mut prng = Prng::stream(seed, "drill", level.number().into());
-    let age = Duration::from_secs(86_400 * (3 + prng.below(40)));
-    let mut sketch = Sketch::new(level, prng);
-    cards[(place % count) as usize](&mut sketch);
-    let Sketch { options, steps, title, about, alert, .. } = sketch;
+    let pod_age = Duration::from_secs(86_400 * (3 + prng.below(40)));
+    let mut builder = IncidentBuilder::new(level, prng);
+    generators[(index % count) as usize](&mut builder);
+    let IncidentBuilder { options, steps, title, about, alert_secs: alert, .. } = builder;
     let scenario = Scenario {
         name: format!("drill-{level}-{seed}"),
         title,
@@ -41,5 +40,5 @@ pub(super) fn draw(level: Level, seed: u64) -> Incident {
         watch: Vec::new(),
         expect: Vec::new(),
     };
-    Incident { scenario, alert: Duration::from_secs(alert), age }
+    DrillIncident { scenario, alert_after: Duration::from_secs(alert), pod_age }
 }

@@ -1,66 +1,73 @@
-//! An incident that is being put together.
+//! A builder for the scenario of an incident.
 
-use super::link::Level;
+use super::link::Difficulty;
 use crate::base::prng::Prng;
-use crate::sim::{Command, Group, Options, Span, TimedCommand};
+use crate::sim::{Command, Options, PodGroup, Span, TimedCommand};
 
-/// The parts of a scenario, and the moment of its alert.
-pub(super) struct Sketch {
+/// The parts of an incident's scenario, and the time of its alert.
+pub(super) struct IncidentBuilder {
     pub(super) prng: Prng,
-    pub(super) level: Level,
+    pub(super) level: Difficulty,
     pub(super) options: Options,
     pub(super) steps: Vec<TimedCommand>,
     /// What happened, in a sentence.
     pub(super) title: String,
-    /// How to tell.
+    /// How to recognize the incident.
     pub(super) about: String,
-    /// The second of the alert.
-    pub(super) alert: u64,
+    /// When the alert fires, in seconds from the start of the run.
+    pub(super) alert_secs: u64,
 }
 
-/// When something begins to happen, in seconds.
-pub(super) const BEGINS: u64 = 60;
+/// When the incident begins, in seconds from the start of the run.
+pub(super) const INCIDENT_START_SECS: u64 = 60;
 
-impl Sketch {
-    pub(super) fn new(level: Level, mut prng: Prng) -> Self {
+impl IncidentBuilder {
+    pub(super) fn new(level: Difficulty, mut prng: Prng) -> Self {
         /// 2026-11-01, 00:00 UTC.
-        const NIGHT: i64 = 1_793_491_200;
+        const MIDNIGHT: i64 = 1_793_491_200;
 
-        let mut options = Options { settled: true, epoch: NIGHT, ..Options::default() };
-        // Some time between one and five.
+        let mut options = Options { settled: true, epoch: MIDNIGHT, ..Options::default() };
+        // A random time between 01:00 and 05:00.
         options.epoch += 3_600 + prng.below(4 * 3_600) as i64;
-        // Requests depend on the ingesters' ring alone.
+        // Requests only depend on the ingesters' ring.
         options.lifecycler.rings.clear();
         options.ingester.wal_replay = Span::secs(20 + prng.below(20));
-        // As Loki's Helm chart has it for a single binary.
+        // The value in Loki's Helm chart for a single binary.
         options.deployment.termination_grace_period = Span::secs(30);
         options.workload.pushes_per_second = 10;
         options.workload.queries_per_second = 2;
         options.workload.streams = 1_000;
-        Self { prng, level, options, steps: Vec::new(), title: String::new(), about: String::new(), alert: 0 }
+        Self {
+            prng,
+            level,
+            options,
+            steps: Vec::new(),
+            title: String::new(),
+            about: String::new(),
+            alert_secs: 0,
+        }
     }
 
-    /// A number from this range.
-    pub(super) fn between(&mut self, low: u64, high: u64) -> u64 {
+    /// A random number from `low` to `high`, inclusive.
+    pub(super) fn random_between(&mut self, low: u64, high: u64) -> u64 {
         low + self.prng.below(high - low + 1)
     }
 
-    /// A cluster of so many pods.
-    pub(super) fn pods(&mut self, count: usize) {
-        self.options.groups = vec![Group { count, ..Group::default() }];
+    pub(super) fn set_pod_count(&mut self, count: usize) {
+        self.options.groups = vec![PodGroup { count, ..PodGroup::default() }];
     }
 
-    /// The names of some of the first `of` pods, in their order.
-    pub(super) fn some(&mut self, count: usize, of: usize) -> Vec<String> {
-        let mut pods = Vec::from_iter(0..of);
+    /// The names of `count` random pods among the first `total`, in ascending order.
+    pub(super) fn random_pods(&mut self, count: usize, total: usize) -> Vec<String> {
+        let mut pods = Vec::from_iter(0..total);
         self.prng.shuffle(&mut pods);
         pods.truncate(count);
         pods.sort_unstable();
         pods.iter().map(|pod| format!("loki-{pod}")).collect()
     }
 
-    /// Something happens at a second. The note tells it afterwards.
-    pub(super) fn at(&mut self, second: u64, command: Command, note: &str) {
+    /// Schedules a command. The note appears in the timeline that the user sees afterwards.
+    pub(super) fn schedule(&mut self, second: u64, command: Command, note: &str) {
         self.steps.push(TimedCommand { at: Span::secs(second), command, note: note.to_owned() });
     }
 }

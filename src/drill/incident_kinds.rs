@@ -1,175 +1,200 @@
-//! The kinds of incidents. Each is a cluster and what happens to it; what should be done about it, only the run says.
+//! The kinds of incident. Each defines a cluster and what happens to it. The right response isn't stored
+//! here; the simulation determines it.
 
-use super::incident_builder::{BEGINS, Sketch};
-use super::link::Level;
-use crate::base::text::list;
+use super::incident_builder::{INCIDENT_START_SECS, IncidentBuilder};
+use super::link::Difficulty;
+use crate::base::text::format_list;
 use crate::sim::{Command, Span};
 
-/// Puts an incident together.
-pub(super) type Kind = fn(&mut Sketch);
+/// Adds one kind of incident to a builder.
+pub(super) type IncidentGenerator = fn(&mut IncidentBuilder);
 
-/// The kinds of a level. They are part of what a link means: a change needs a new version of links.
-pub(super) fn of(level: Level) -> [Kind; 5] {
+/// The incident kinds of a level. Existing links depend on these lists, so any change needs a new link
+/// version.
+pub(super) fn for_level(level: Difficulty) -> [IncidentGenerator; 5] {
     match level {
-        Level::One => [started, rollout, replay, hung, removed],
-        Level::Two => [starved, cut, address, rollout, alone],
-        Level::Three => [parted, healed, isolated, removed_while_starved, rollout_while_starved],
+        Difficulty::One => [cold_start, rollout, wal_replay, hung_pods, stale_entries],
+        Difficulty::Two => [cpu_starvation, network_partition, wrong_bind_address, rollout, failed_join],
+        Difficulty::Three => [
+            split_brain,
+            healed_partition,
+            isolated_pod,
+            stale_entry_with_starvation,
+            rollout_with_starvation,
+        ],
     }
 }
 
-impl Sketch {
-    /// The number of pods where it makes no difference.
-    fn usual(&mut self) -> usize {
+impl IncidentBuilder {
+    /// A random pod count that suits the level, for incidents that work with any count.
+    fn random_pod_count(&mut self) -> usize {
         let (low, high) = match self.level {
-            Level::One => (3, 4),
-            Level::Two => (4, 6),
-            Level::Three => (6, 8),
+            Difficulty::One => (3, 4),
+            Difficulty::Two => (4, 6),
+            Difficulty::Three => (6, 8),
         };
-        self.between(low, high) as usize
+        self.random_between(low, high) as usize
     }
 
-    /// Cuts one half of the pods off from the other.
-    fn halve(&mut self, second: u64) {
-        let count = self.usual() & !1;
-        self.pods(count);
-        self.part(second, count / 2, count);
+    /// Creates an even number of pods and partitions the network into two halves.
+    fn split_in_half(&mut self, second: u64) {
+        let count = self.random_pod_count() & !1;
+        self.set_pod_count(count);
+        self.isolate_pods(second, count / 2, count);
     }
 
-    /// Cuts some pods off from all others.
-    fn part(&mut self, second: u64, some: usize, of: usize) -> Vec<String> {
-        let some = self.some(some, of);
+    /// Cuts `count` random pods off from the rest of the `total` pods, and returns their names.
+    fn isolate_pods(&mut self, second: u64, count: usize, total: usize) -> Vec<String> {
+        let isolated = self.random_pods(count, total);
         let others =
-            Vec::from_iter((0..of).map(|pod| format!("loki-{pod}")).filter(|pod| !some.contains(pod)));
-        let note = format!("The network was cut: {} couldn\u{2019}t reach {}.", list(&some), list(&others));
-        self.at(second, Command::Partition { parts: vec![others, some.clone()] }, &note);
-        some
+            Vec::from_iter((0..total).map(|pod| format!("loki-{pod}")).filter(|pod| !isolated.contains(pod)));
+        let note = format!(
+            "The network was cut: {} couldn\u{2019}t reach {}.",
+            format_list(&isolated),
+            format_list(&others)
+        );
+        self.schedule(second, Command::Partition { parts: vec![others, isolated.clone()] }, &note);
+        isolated
     }
 
-    /// Gives a pod CPU time for only 4 of 18 seconds. The alert comes while it runs.
-    fn starve(&mut self, of: usize) {
-        const ROUND: u64 = 18;
+    /// Gives one of the first `candidates` pods CPU time for only 4 of every 18 seconds. The alert fires
+    /// while that pod is running.
+    fn starve_one_pod(&mut self, candidates: usize) {
+        const CYCLE_SECS: u64 = 18;
 
-        let pod = self.some(1, of).remove(0);
-        let rounds = self.between(4, 7);
-        for round in 0..rounds + 17 {
-            let at = BEGINS + ROUND * round;
-            let note = match round {
-                0 => format!("{pod} got CPU time for only 4 of {ROUND} seconds from here on."),
+        let pod = self.random_pods(1, candidates).remove(0);
+        let cycles = self.random_between(4, 7);
+        for cycle in 0..cycles + 17 {
+            let at = INCIDENT_START_SECS + CYCLE_SECS * cycle;
+            let note = match cycle {
+                0 => format!("{pod} got CPU time for only 4 of {CYCLE_SECS} seconds from here on."),
                 _ => String::new(),
             };
-            self.at(at, Command::Pause { pod: pod.clone() }, &note);
-            self.at(at + 14, Command::Resume { pod: pod.clone() }, "");
+            self.schedule(at, Command::Pause { pod: pod.clone() }, &note);
+            self.schedule(at + 14, Command::Resume { pod: pod.clone() }, "");
         }
-        self.alert = BEGINS + ROUND * rounds - 1;
+        self.alert_secs = INCIDENT_START_SECS + CYCLE_SECS * cycles - 1;
     }
 
-    /// Pods are removed, and their entries stay.
-    fn remove(&mut self, count: usize) -> usize {
-        let left = self.usual();
-        self.pods(left + count);
+    /// Scales down by `count` pods, whose entries stay in the ring. Returns the number of remaining pods.
+    fn scale_down(&mut self, count: usize) -> usize {
+        let remaining = self.random_pod_count();
+        self.set_pod_count(remaining + count);
         self.options.lifecycler.unregister_on_shutdown = false;
-        let note = format!("The cluster was scaled from {} pods to {left}.", left + count);
-        self.at(BEGINS, Command::Scale { group: "loki".into(), count: left }, &note);
-        left
+        let note = format!("The cluster was scaled from {} pods to {remaining}.", remaining + count);
+        self.schedule(INCIDENT_START_SECS, Command::Scale { group: "loki".into(), count: remaining }, &note);
+        remaining
     }
 }
 
-/// All pods start together, and none finds another one at first.
-fn started(it: &mut Sketch) {
-    let count = it.usual();
-    it.pods(count);
-    it.options.settled = false;
-    it.options.memberlist.join_members = vec!["gossip-ring".into()];
-    it.options.dns.publish_not_ready_addresses = false;
-    it.alert = it.between(150, 200);
-    it.title = "The pods had just been started".into();
-    it.about = "None was ready yet, so none found another one to join, and each said so at level error. They tried again: \
+/// All pods start together, and at first none can find another.
+fn cold_start(builder: &mut IncidentBuilder) {
+    let count = builder.random_pod_count();
+    builder.set_pod_count(count);
+    builder.options.settled = false;
+    builder.options.memberlist.join_members = vec!["gossip-ring".into()];
+    builder.options.dns.publish_not_ready_addresses = false;
+    builder.alert_secs = builder.random_between(150, 200);
+    builder.title = "The pods had just been started".into();
+    builder.about = "None was ready yet, so none found another one to join, and each said so at level error. They tried again: \
                 the errors are over, and `/ring` lists all ingesters as ACTIVE."
         .into();
 }
 
 /// A rollout restarts one pod after the other.
-fn rollout(it: &mut Sketch) {
-    let count = it.usual();
-    it.pods(count);
-    it.options.ingester.wal_replay = Span::secs(it.between(40, 70));
-    it.options.deployment.replacement = Span::secs(5);
-    it.at(BEGINS, Command::Rollout { group: "loki".into() }, "A rollout began: 1 pod after the other.");
-    it.alert = BEGINS + it.between(35, 150);
-    it.title = "A rollout was under way".into();
-    it.about = "Only 1 pod is away at a time, and the youngest pod is the one that isn\u{2019}t ready. Another restart \
+fn rollout(builder: &mut IncidentBuilder) {
+    let count = builder.random_pod_count();
+    builder.set_pod_count(count);
+    builder.options.ingester.wal_replay = Span::secs(builder.random_between(40, 70));
+    builder.options.deployment.replacement = Span::secs(5);
+    builder.schedule(
+        INCIDENT_START_SECS,
+        Command::Rollout { group: "loki".into() },
+        "A rollout began: 1 pod after the other.",
+    );
+    builder.alert_secs = INCIDENT_START_SECS + builder.random_between(35, 150);
+    builder.title = "A rollout was under way".into();
+    builder.about = "Only 1 pod is away at a time, and the youngest pod is the one that isn\u{2019}t ready. Another restart \
                 now would take away a second ingester."
         .into();
 }
 
-/// Two of three are killed, and replay their logs.
-fn replay(it: &mut Sketch) {
-    it.pods(3);
-    it.options.ingester.wal_replay = Span::secs(it.between(90, 150));
-    let killed = it.some(2, 3);
-    let second = BEGINS + it.between(2, 9);
-    for (pod, at) in killed.iter().zip([BEGINS, second]) {
+/// Two of three pods are killed, and then replay their write-ahead logs.
+fn wal_replay(builder: &mut IncidentBuilder) {
+    builder.set_pod_count(3);
+    builder.options.ingester.wal_replay = Span::secs(builder.random_between(90, 150));
+    let killed = builder.random_pods(2, 3);
+    let second_kill_at = INCIDENT_START_SECS + builder.random_between(2, 9);
+    for (pod, at) in killed.iter().zip([INCIDENT_START_SECS, second_kill_at]) {
         let note = format!("{pod} ran out of memory and was killed.");
-        it.at(at, Command::Kill { pod: pod.clone(), dark: false }, &note);
+        builder.schedule(at, Command::Kill { pod: pod.clone(), dark: false }, &note);
     }
-    it.alert = second + it.between(30, 50);
-    it.title = format!("{} replayed their write-ahead logs", list(&killed));
-    it.about =
+    builder.alert_secs = second_kill_at + builder.random_between(30, 50);
+    builder.title = format!("{} replayed their write-ahead logs", format_list(&killed));
+    builder.about =
         "Their own logs say `recovering from checkpoint`. They reject pushes until that is done. A restart \
                 would begin it again. Afterwards, give them more memory."
             .into();
 }
 
-/// Two of three hang.
-fn hung(it: &mut Sketch) {
-    it.pods(3);
-    let hung = it.some(2, 3);
+/// Two of three pods hang.
+fn hung_pods(builder: &mut IncidentBuilder) {
+    builder.set_pod_count(3);
+    let hung = builder.random_pods(2, 3);
     for pod in &hung {
-        it.at(BEGINS, Command::Pause { pod: pod.clone() }, &format!("{pod} hung: it got no CPU time."));
+        builder.schedule(
+            INCIDENT_START_SECS,
+            Command::Pause { pod: pod.clone() },
+            &format!("{pod} hung: it got no CPU time."),
+        );
     }
-    it.alert = BEGINS + it.between(75, 120);
-    it.title = format!("{} hung", list(&hung));
-    it.about = "Both are Running but not ready, their logs have ended, and their pages don\u{2019}t answer. With 1 of \
+    builder.alert_secs = INCIDENT_START_SECS + builder.random_between(75, 120);
+    builder.title = format!("{} hung", format_list(&hung));
+    builder.about = "Both are Running but not ready, their logs have ended, and their pages don\u{2019}t answer. With 1 of \
                 them back, 2 of 3 ingesters respond, and that is enough."
         .into();
 }
 
-fn removed(it: &mut Sketch) {
-    it.remove(2);
-    it.alert = BEGINS + it.between(85, 150);
-    it.title = "2 pods were removed, and their entries stayed in the ring".into();
-    it.about = "`/ring` lists 2 ingesters that have no pod. They never come back, but queries still count on them. With 1 \
+fn stale_entries(builder: &mut IncidentBuilder) {
+    builder.scale_down(2);
+    builder.alert_secs = INCIDENT_START_SECS + builder.random_between(85, 150);
+    builder.title = "2 pods were removed, and their entries stayed in the ring".into();
+    builder.about = "`/ring` lists 2 ingesters that have no pod. They never come back, but queries still count on them. With 1 \
                 entry forgotten, the ring tolerates the other. Forget both."
         .into();
 }
 
-/// An ingester gets too little CPU time, and says so each time that it gets some.
-fn starved(it: &mut Sketch) {
-    let count = it.usual();
-    it.pods(count);
-    it.starve(count);
-    it.title = "An ingester got too little CPU time, and nothing failed".into();
-    it.about = "The others suspect it, and it refutes that each time. Its heartbeats come often enough, and 1 slow ingester \
+/// An ingester gets too little CPU time, and logs about it whenever it runs.
+fn cpu_starvation(builder: &mut IncidentBuilder) {
+    let count = builder.random_pod_count();
+    builder.set_pod_count(count);
+    builder.starve_one_pod(count);
+    builder.title = "An ingester got too little CPU time, and nothing failed".into();
+    builder.about = "The others suspect it, and it refutes that each time. Its heartbeats come often enough, and 1 slow ingester \
                 stops no request. Raise its CPU limit in the morning."
         .into();
 }
 
 /// The network is cut between two halves.
-fn cut(it: &mut Sketch) {
-    it.options.memberlist.rejoin_interval = Span::secs(30);
-    it.halve(BEGINS);
-    it.alert = BEGINS + it.between(70, 95);
-    it.title = "The network was cut in 2".into();
-    it.about = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. Connections between them \
+fn network_partition(builder: &mut IncidentBuilder) {
+    builder.options.memberlist.rejoin_interval = Span::secs(30);
+    builder.split_in_half(INCIDENT_START_SECS);
+    builder.alert_secs = INCIDENT_START_SECS + builder.random_between(70, 95);
+    builder.title = "The network was cut in 2".into();
+    builder.about = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. Connections between them \
                 time out, so the cut goes on. Restarts don\u{2019}t repair a network."
         .into();
 }
 
-/// All pods restart with an address that they don't have.
-fn address(it: &mut Sketch) {
-    let count = it.usual();
-    it.pods(count);
-    it.at(BEGINS, Command::Scale { group: "loki".into(), count: 0 }, "All pods were stopped for an upgrade.");
+/// All pods restart with a `bind_addr` that none of them has.
+fn wrong_bind_address(builder: &mut IncidentBuilder) {
+    let count = builder.random_pod_count();
+    builder.set_pod_count(count);
+    builder.schedule(
+        INCIDENT_START_SECS,
+        Command::Scale { group: "loki".into(), count: 0 },
+        "All pods were stopped for an upgrade.",
+    );
     for pod in 0..count {
         let bind = Command::Bind {
             pod: format!("loki-{pod}"),
@@ -182,87 +207,99 @@ fn address(it: &mut Sketch) {
         } else {
             ""
         };
-        it.at(BEGINS + 1, bind, note);
+        builder.schedule(INCIDENT_START_SECS + 1, bind, note);
     }
-    it.at(BEGINS + 45, Command::Scale { group: "loki".into(), count }, "They were started again.");
-    it.alert = BEGINS + 45 + it.between(50, 90);
-    it.title = "The new configuration had a wrong address".into();
-    it.about = "Every pod logs `cannot assign requested address` and exits. Only the setting can change that, not another \
+    builder.schedule(
+        INCIDENT_START_SECS + 45,
+        Command::Scale { group: "loki".into(), count },
+        "They were started again.",
+    );
+    builder.alert_secs = INCIDENT_START_SECS + 45 + builder.random_between(50, 90);
+    builder.title = "The new configuration had a wrong address".into();
+    builder.about = "Every pod logs `cannot assign requested address` and exits. Only the setting can change that, not another \
                 restart."
         .into();
 }
 
-/// A pod restarts while DNS is down, gives up, and stays alone.
-fn alone(it: &mut Sketch) {
-    let count = it.usual();
-    it.pods(count);
-    it.options.memberlist.max_join_retries = 1;
-    let pod = it.some(1, count).remove(0);
-    it.at(BEGINS, Command::Dns { down: true }, "DNS failed.");
-    it.at(BEGINS + 3, Command::Terminate { pod: pod.clone() }, &format!("{pod} was moved to another node."));
-    it.at(BEGINS + 40, Command::Start { pod: pod.clone(), rename: None, address: None }, "");
-    it.at(BEGINS + 200, Command::Dns { down: false }, "DNS worked again.");
-    it.alert = BEGINS + 205 + it.between(0, 40);
-    it.title = format!("{pod} was alone in a ring of its own");
-    it.about = format!(
+/// A pod restarts while DNS is down, gives up joining, and stays in a ring of its own.
+fn failed_join(builder: &mut IncidentBuilder) {
+    let count = builder.random_pod_count();
+    builder.set_pod_count(count);
+    builder.options.memberlist.max_join_retries = 1;
+    let pod = builder.random_pods(1, count).remove(0);
+    builder.schedule(INCIDENT_START_SECS, Command::Dns { down: true }, "DNS failed.");
+    builder.schedule(
+        INCIDENT_START_SECS + 3,
+        Command::Terminate { pod: pod.clone() },
+        &format!("{pod} was moved to another node."),
+    );
+    builder.schedule(
+        INCIDENT_START_SECS + 40,
+        Command::Start { pod: pod.clone(), rename: None, address: None },
+        "",
+    );
+    builder.schedule(INCIDENT_START_SECS + 200, Command::Dns { down: false }, "DNS worked again.");
+    builder.alert_secs = INCIDENT_START_SECS + 205 + builder.random_between(0, 40);
+    builder.title = format!("{pod} was alone in a ring of its own");
+    builder.about = format!(
         "Every pod is ready, but `/ring` on {pod} lists only {pod}. Its log says `joining memberlist cluster failed`: it \
          gave up while DNS was down. After a restart it tries again."
     );
 }
 
-/// The network was cut, and works again; the rings stay apart.
-fn parted(it: &mut Sketch) {
-    it.halve(BEGINS);
-    let healed = BEGINS + it.between(150, 180);
-    it.at(healed, Command::Heal {}, "The network worked again. Neither half noticed.");
-    it.alert = healed + it.between(75, 110);
-    it.title = "The network worked again, but there were still 2 rings".into();
-    it.about = "Each half has the other one as UNHEALTHY on `/ring`, but port 7946 is open between them. Each half had given \
+/// The network is cut and then heals, but the two halves keep separate rings.
+fn split_brain(builder: &mut IncidentBuilder) {
+    builder.split_in_half(INCIDENT_START_SECS);
+    let healed_at = INCIDENT_START_SECS + builder.random_between(150, 180);
+    builder.schedule(healed_at, Command::Heal {}, "The network worked again. Neither half noticed.");
+    builder.alert_secs = healed_at + builder.random_between(75, 110);
+    builder.title = "The network worked again, but there were still 2 rings".into();
+    builder.about = "Each half has the other one as UNHEALTHY on `/ring`, but port 7946 is open between them. Each half had given \
                 the other one up, and stopped trying. A pod that restarts joins both; `memberlist.rejoin_interval` does that \
                 by itself."
         .into();
 }
 
-/// The same, but the pods rejoin by themselves.
-fn healed(it: &mut Sketch) {
-    it.options.memberlist.rejoin_interval = Span::secs(30);
-    it.halve(BEGINS);
-    let healed = BEGINS + it.between(100, 130);
-    it.at(healed, Command::Heal {}, "The network worked again, and the pods rejoined.");
-    it.alert = healed + it.between(75, 110);
-    it.title = "The network had been cut, and all was well again".into();
-    it.about = "The errors are more than a minute old, and `/ring` is the same on every pod: all ingesters are ACTIVE. \
+/// The network is cut and then heals, and the pods rejoin by themselves.
+fn healed_partition(builder: &mut IncidentBuilder) {
+    builder.options.memberlist.rejoin_interval = Span::secs(30);
+    builder.split_in_half(INCIDENT_START_SECS);
+    let healed_at = INCIDENT_START_SECS + builder.random_between(100, 130);
+    builder.schedule(healed_at, Command::Heal {}, "The network worked again, and the pods rejoined.");
+    builder.alert_secs = healed_at + builder.random_between(75, 110);
+    builder.title = "The network had been cut, and all was well again".into();
+    builder.about = "The errors are more than a minute old, and `/ring` is the same on every pod: all ingesters are ACTIVE. \
                 `memberlist.rejoin_interval` brought them together."
         .into();
 }
 
 /// A pod is cut off from all others.
-fn isolated(it: &mut Sketch) {
-    it.options.memberlist.rejoin_interval = Span::secs(30);
-    let count = it.usual();
-    it.pods(count);
-    let pod = it.part(BEGINS, 1, count).remove(0);
-    it.alert = BEGINS + it.between(70, 95);
-    it.title = format!("{pod} was cut off from all others");
-    it.about = format!(
+fn isolated_pod(builder: &mut IncidentBuilder) {
+    builder.options.memberlist.rejoin_interval = Span::secs(30);
+    let count = builder.random_pod_count();
+    builder.set_pod_count(count);
+    let pod = builder.isolate_pods(INCIDENT_START_SECS, 1, count).remove(0);
+    builder.alert_secs = INCIDENT_START_SECS + builder.random_between(70, 95);
+    builder.title = format!("{pod} was cut off from all others");
+    builder.about = format!(
         "{pod} is ready and still takes requests, but its `/ring` has all others as UNHEALTHY. Its log still says `i/o \
          timeout`. A restart doesn\u{2019}t repair a network."
     );
 }
 
-fn removed_while_starved(it: &mut Sketch) {
-    let left = it.remove(1);
-    it.starve(left);
-    it.title = "1 pod was removed, and its entry stayed in the ring".into();
-    it.about = "`/ring` lists an ingester that has no pod. A ring tolerates 1 such entry, but another ingester is slow at \
+fn stale_entry_with_starvation(builder: &mut IncidentBuilder) {
+    let remaining = builder.scale_down(1);
+    builder.starve_one_pod(remaining);
+    builder.title = "1 pod was removed, and its entry stayed in the ring".into();
+    builder.about = "`/ring` lists an ingester that has no pod. A ring tolerates 1 such entry, but another ingester is slow at \
                 times, and then queries fail. Forget the entry now, and raise the CPU limit in the morning."
         .into();
 }
 
-fn rollout_while_starved(it: &mut Sketch) {
-    rollout(it);
-    // The last pods restart first.
-    let count = it.options.groups[0].count;
-    it.starve(count - 3);
-    it.about += " Messages about another ingester, which is suspected and refutes that, are a matter for the morning.";
+fn rollout_with_starvation(builder: &mut IncidentBuilder) {
+    rollout(builder);
+    // The rollout restarts the last pods first, so starve one of the earlier pods.
+    let count = builder.options.groups[0].count;
+    builder.starve_one_pod(count - 3);
+    builder.about += " Messages about another ingester, which is suspected and refutes that, are a matter for the morning.";
 }

@@ -1,8 +1,8 @@
-//! Drills: an incident that the simulator draws from a seed, and what becomes of it.
+//! Drills: incidents that the simulator generates from a seed, for on-call practice.
 //!
-//! A reader sees what a person on call would see ([`seen`]), and does one thing ([`deed`]). The run goes on with it
-//! ([`trial`]), and copies of the run show what every other step would have led to ([`review`]). No answer is written
-//! down anywhere.
+//! The user sees what an on-call engineer would see (`symptoms`) and takes one action (`action`). The
+//! simulation continues with that action (`trial`), and copies of it show what each other action would have
+//! led to (`review`). The right answer isn't stored anywhere.
 
 pub mod action;
 mod bookmark;
@@ -17,73 +17,75 @@ pub mod trial;
 
 use std::time::Duration;
 
-pub use action::Deed;
+pub use action::Action;
 pub use bookmark::Bookmark;
-use incident::Incident;
-pub use link::{Invitation, InvitationError, Level};
-pub use review::{Call, Review};
-pub use trial::{Outcome, Trial};
+use incident::DrillIncident;
+pub use link::{Difficulty, DrillLinkError, DrillSet};
+pub use review::{Assessment, DrillReview};
+pub use trial::{Trial, TrialOutcome};
 
 use crate::base::time::Instant;
-use crate::sim::{Scenario, Simulation, SimulationError, Tally};
-use crate::simulator::run::health_history::Watch;
-use crate::simulator::share::Shared;
+use crate::sim::{RequestTotals, Scenario, Simulation, SimulationError};
+use crate::simulator::run::health_history::HealthProbe;
+use crate::simulator::share::Permalink;
 
 #[cfg(test)]
 mod tests;
 
-/// Requests of this last while decide what the alert says.
-const WINDOW: Duration = Duration::from_secs(30);
+/// The alert is based on the requests in this period before it fires.
+const ALERT_WINDOW: Duration = Duration::from_secs(30);
 
 /// A cluster at the moment of an alert.
 #[derive(Debug, Clone)]
 pub struct Drill {
-    pub level: Level,
+    pub level: Difficulty,
     pub seed: u64,
-    /// What happened, step by step. Its title and its text give the incident away.
+    /// The incident, step by step. Its title and description reveal the answer.
     pub scenario: Scenario,
-    /// The run, paused at the alert. A look at its pages changes nothing.
+    /// The simulation, paused at the alert. Reading its endpoints doesn't change it.
     pub simulation: Simulation,
-    /// What happened to the requests just before.
-    before: Tally,
-    /// How old the pods were when the run began.
-    age: Duration,
+    /// The request counts at the start of the alert window.
+    window_start_tally: RequestTotals,
+    /// The age of the pods at the start of the run.
+    pod_age: Duration,
 }
 
 impl Drill {
-    /// Draws an incident, and runs it up to the alert.
-    pub fn open(level: Level, seed: u64) -> Result<Self, SimulationError> {
-        Self::of(level, seed, incident::draw(level, seed))
+    /// Generates an incident and simulates it up to the alert.
+    pub fn generate(level: Difficulty, seed: u64) -> Result<Self, SimulationError> {
+        Self::from_incident(level, seed, incident::generate(level, seed))
     }
 
-    fn of(level: Level, seed: u64, incident: Incident) -> Result<Self, SimulationError> {
-        let Incident { scenario, alert, age } = incident;
-        let mut simulation = Simulation::of(&scenario)?;
+    fn from_incident(level: Difficulty, seed: u64, incident: DrillIncident) -> Result<Self, SimulationError> {
+        let DrillIncident { scenario, alert_after: alert, pod_age: age } = incident;
+        let mut simulation = Simulation::from_scenario(&scenario)?;
         let alert = Instant::START + alert;
-        simulation.run_until(alert.before(WINDOW));
-        let before = simulation.world.ledger.tally;
+        simulation.run_until(alert.saturating_sub(ALERT_WINDOW));
+        let window_start_tally = simulation.world.ledger.tally;
         simulation.run_until(alert);
-        Ok(Self { level, seed, scenario, simulation, before, age })
+        Ok(Self { level, seed, scenario, simulation, window_start_tally, pod_age: age })
     }
 
-    /// What happened before the alert: the time of day, and a sentence.
-    pub fn story(&self) -> Vec<(String, String)> {
-        let told = self.scenario.steps.iter().filter(|step| !step.note.is_empty());
+    /// The events that led to the alert, each as a time of day and a sentence.
+    pub fn timeline(&self) -> Vec<(String, String)> {
+        let noted_steps = self.scenario.steps.iter().filter(|step| !step.note.is_empty());
         let clock = self.simulation.world.clock(0);
-        told.map(|step| (clock.at(Instant::START + step.at.0).time_of_day(), step.note.clone())).collect()
+        noted_steps
+            .map(|step| (clock.at(Instant::START + step.at.0).time_of_day(), step.note.clone()))
+            .collect()
     }
 
-    /// A link to the simulator, where the run goes on with a step.
-    pub fn watch(&self, outcome: &Outcome) -> Option<String> {
+    /// A link that opens the simulator at the alert, and continues with the action of `outcome`.
+    pub fn simulator_link(&self, outcome: &TrialOutcome) -> Option<String> {
         let scenario = Scenario { steps: outcome.commands.clone(), ..self.scenario.clone() };
-        Shared { at: self.simulation.now(), ..Shared::new(scenario) }.to_link().ok()
+        Permalink { at: self.simulation.now(), ..Permalink::new(scenario) }.to_link().ok()
     }
 
-    /// Whether nothing is wrong at the moment: requests work, and every ingester is ready and ACTIVE.
-    pub fn is_well(&self) -> bool {
-        let condition = Watch::default().look(&self.simulation);
-        let is_ready = |pod: &crate::sim::Pod| self.simulation.is_scaled_away(pod) || pod.ready;
-        condition.is_served()
+    /// Whether requests currently work, and every ingester is ready and ACTIVE.
+    pub fn is_healthy(&self) -> bool {
+        let condition = HealthProbe::default().measure(&self.simulation);
+        let is_ready = |pod: &crate::sim::Pod| self.simulation.is_scaled_down(pod) || pod.ready;
+        condition.all_requests_work()
             && condition.missing == 0
             && condition.unhealthy == 0
             && self.simulation.pods.iter().all(is_ready)

@@ -1,32 +1,32 @@
-//! Compares what a reader did with every other step.
+//! Compares the user's action with every other possible action.
 
-use super::{Deed, Outcome};
+use super::{Action, TrialOutcome};
 use crate::base::text::plural;
 
-/// Seconds that make no difference: requests may be under way when something happens.
-const SAME: usize = 10;
+/// Smaller differences don't count, because requests may already be in flight when an action takes effect.
+const TOLERANCE_SECS: usize = 10;
 
-/// What a reader says of an incident.
+/// The user's assessment of an incident.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Call {
+pub enum Assessment {
     /// Nothing has to be done, and nothing is wrong.
     Harmless,
-    /// It ends by itself.
+    /// The incident resolves by itself.
     Wait,
     Act,
 }
 
-/// All steps with their outcomes. The first one is to leave it alone.
+/// The outcomes of all actions. The first is the outcome of doing nothing.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Review {
-    outcomes: Vec<Outcome>,
-    is_well: bool,
+pub struct DrillReview {
+    outcomes: Vec<TrialOutcome>,
+    is_healthy: bool,
 }
 
-impl Call {
+impl Assessment {
     pub const ALL: [Self; 3] = [Self::Harmless, Self::Wait, Self::Act];
 
-    pub const fn word(self) -> &'static str {
+    pub const fn label(self) -> &'static str {
         match self {
             Self::Harmless => "Harmless",
             Self::Wait => "Wait",
@@ -35,83 +35,84 @@ impl Call {
     }
 }
 
-impl Review {
-    /// `is_well`: whether everything worked when the reader was asked.
-    pub fn new(outcomes: Vec<Outcome>, is_well: bool) -> Self {
-        Self { outcomes, is_well }
+impl DrillReview {
+    /// `is_healthy` says whether everything worked at the time of the alert.
+    pub fn new(outcomes: Vec<TrialOutcome>, is_healthy: bool) -> Self {
+        Self { outcomes, is_healthy }
     }
 
-    pub fn of(&self, deed: &Deed) -> Option<&Outcome> {
-        self.outcomes.iter().find(|outcome| outcome.deed == *deed)
+    pub fn outcome_of(&self, action: &Action) -> Option<&TrialOutcome> {
+        self.outcomes.iter().find(|outcome| outcome.deed == *action)
     }
 
-    /// The best first step. Of several kinds that are as good, the smallest.
-    pub fn best(&self) -> Option<&Outcome> {
-        let kind = |outcome: &Outcome| std::mem::discriminant(&outcome.deed);
-        let smallest = self.outcomes.iter().find(|outcome| self.is_good(&outcome.deed)).map(kind)?;
-        let alike = self.outcomes.iter().filter(|outcome| kind(outcome) == smallest);
-        alike.min_by_key(|outcome| outcome.seconds())
+    /// The best first action. If several kinds of action are equally good, the least invasive kind wins.
+    pub fn best(&self) -> Option<&TrialOutcome> {
+        let kind = |outcome: &TrialOutcome| std::mem::discriminant(&outcome.deed);
+        let least_invasive = self.outcomes.iter().find(|outcome| self.is_good(&outcome.deed)).map(kind)?;
+        let same_kind = self.outcomes.iter().filter(|outcome| kind(outcome) == least_invasive);
+        same_kind.min_by_key(|outcome| outcome.failed_seconds())
     }
 
-    /// What would have been right to say.
-    pub fn call(&self) -> Call {
+    pub fn correct_assessment(&self) -> Assessment {
         match self.best().map(|best| &best.deed) {
-            Some(Deed::Leave) | None if self.is_well => Call::Harmless,
-            Some(Deed::Leave) | None => Call::Wait,
-            Some(_) => Call::Act,
+            Some(Action::Leave) | None if self.is_healthy => Assessment::Harmless,
+            Some(Action::Leave) | None => Assessment::Wait,
+            Some(_) => Assessment::Act,
         }
     }
 
-    /// Whether that was right to say. Where nothing fails and nothing has to be done, "harmless" and "wait" both are.
-    pub fn is_right(&self, call: Call) -> bool {
-        let is_calm = self.of(&Deed::Leave).is_some_and(|alone| alone.seconds() == 0);
-        let right = self.call();
-        call == right || is_calm && call != Call::Act && right != Call::Act
+    /// If nothing fails and no action is needed, both "harmless" and "wait" are correct.
+    pub fn is_correct(&self, assessment: Assessment) -> bool {
+        let nothing_fails =
+            self.outcome_of(&Action::Leave).is_some_and(|baseline| baseline.failed_seconds() == 0);
+        let correct = self.correct_assessment();
+        assessment == correct || nothing_fails && assessment != Assessment::Act && correct != Assessment::Act
     }
 
-    /// Whether what the reader said was right, and the step as good as the best one.
-    pub fn is_handled_well(&self, call: Call, deed: &Deed) -> bool {
-        self.is_right(call) && self.is_good(deed)
+    /// Whether the assessment was correct and the action was as good as the best one.
+    pub fn is_handled_well(&self, assessment: Assessment, action: &Action) -> bool {
+        self.is_correct(assessment) && self.is_good(action)
     }
 
-    /// What to learn from the step.
-    pub fn advice(&self, call: Call, deed: &Deed) -> String {
-        match (self.is_good(deed), self.best()) {
-            (false, Some(best)) => format!("The best first step was: {}.", best.deed.words()),
-            _ if call == Call::Act && !self.is_right(call) => {
+    /// Feedback on the user's action.
+    pub fn advice(&self, assessment: Assessment, action: &Action) -> String {
+        match (self.is_good(action), self.best()) {
+            (false, Some(best)) => format!("The best first step was: {}.", best.deed.label()),
+            _ if assessment == Assessment::Act && !self.is_correct(assessment) => {
                 "Your step did no harm, but none was needed.".into()
             }
             _ => "No other first step would have been better.".into(),
         }
     }
 
-    /// Whether a step is as good as the best one.
-    pub fn is_good(&self, deed: &Deed) -> bool {
-        let least = self.outcomes.iter().map(Outcome::seconds).min().unwrap_or_default();
-        self.of(deed).is_some_and(|outcome| outcome.seconds() <= least + SAME)
+    /// Whether `action` is as good as the best one.
+    pub fn is_good(&self, action: &Action) -> bool {
+        let min_seconds = self.outcomes.iter().map(TrialOutcome::failed_seconds).min().unwrap_or_default();
+        self.outcome_of(action)
+            .is_some_and(|outcome| outcome.failed_seconds() <= min_seconds + TOLERANCE_SECS)
     }
 }
 
-/// What a deed has cost or saved, in a sentence.
-pub fn told(yours: &Outcome, alone: &Outcome) -> String {
+/// A sentence on what the chosen action cost or saved, compared with the `baseline` of doing nothing.
+pub fn describe_outcome(chosen: &TrialOutcome, baseline: &TrialOutcome) -> String {
     let seconds = |count: usize| plural(count as u64, "second");
-    let (cost, alone_cost) = (yours.seconds(), alone.seconds());
-    if yours.deed == Deed::Leave {
+    let (cost, baseline_cost) = (chosen.failed_seconds(), baseline.failed_seconds());
+    if chosen.deed == Action::Leave {
         return match cost {
             0 => "Nothing failed in the next 5 minutes".into(),
-            _ if yours.goes_on() => "Requests still fail after 5 minutes".into(),
+            _ if chosen.is_still_failing() => "Requests still fail after 5 minutes".into(),
             _ => format!("Requests failed for {}, and then worked again", seconds(cost)),
         };
     }
-    match (cost, alone_cost) {
+    match (cost, baseline_cost) {
         (0, 0) => "Nothing failed in the next 5 minutes, with or without your step".into(),
-        _ if cost > alone_cost + SAME => {
-            format!("Your step cost {} of failed requests", seconds(cost - alone_cost))
+        _ if cost > baseline_cost + TOLERANCE_SECS => {
+            format!("Your step cost {} of failed requests", seconds(cost - baseline_cost))
         }
-        _ if cost + SAME < alone_cost => {
-            format!("Your step saved {} of failed requests", seconds(alone_cost - cost))
+        _ if cost + TOLERANCE_SECS < baseline_cost => {
+            format!("Your step saved {} of failed requests", seconds(baseline_cost - cost))
         }
-        _ if yours.goes_on() => "Your step changed nothing: requests still fail".into(),
+        _ if chosen.is_still_failing() => "Your step changed nothing: requests still fail".into(),
         _ => "Your step made no difference".into(),
     }
 }
@@ -120,53 +121,68 @@ pub fn told(yours: &Outcome, alone: &Outcome) -> String {
 mod tests {
     use super::*;
 
-    fn outcome(deed: Deed, seconds: usize, goes_on: bool) -> Outcome {
-        let fails = |second: usize| if goes_on { second >= 300 - seconds } else { second < seconds };
-        Outcome { deed, failing: (0..300).map(fails).collect(), commands: Vec::new() }
+    fn outcome(action: Action, seconds: usize, still_failing: bool) -> TrialOutcome {
+        let fails = |second: usize| if still_failing { second >= 300 - seconds } else { second < seconds };
+        TrialOutcome { deed: action, failing: (0..300).map(fails).collect(), commands: Vec::new() }
     }
 
-    /// What is said of a deed, beside leaving it alone.
-    fn said(deed: Deed, (yours, alone): (usize, usize)) -> String {
-        told(&outcome(deed, yours, yours > 200), &outcome(Deed::Leave, alone, alone > 200))
+    /// Describes an action, given the seconds of failed requests with it and without it.
+    fn describe(action: Action, (chosen, baseline): (usize, usize)) -> String {
+        describe_outcome(
+            &outcome(action, chosen, chosen > 200),
+            &outcome(Action::Leave, baseline, baseline > 200),
+        )
     }
 
     #[test]
-    fn a_deed_is_measured_by_what_would_have_happened_without_it() {
+    fn an_action_is_compared_with_doing_nothing() {
         assert_eq!(
-            said(Deed::Heal, (0, 0)),
+            describe(Action::Heal, (0, 0)),
             "Nothing failed in the next 5 minutes, with or without your step"
         );
-        assert_eq!(said(Deed::Heal, (4, 300)), "Your step saved 296 seconds of failed requests");
-        assert_eq!(said(Deed::RestartAll, (60, 0)), "Your step cost 60 seconds of failed requests");
-        assert_eq!(said(Deed::Heal, (300, 300)), "Your step changed nothing: requests still fail");
-        assert_eq!(said(Deed::Heal, (75, 75)), "Your step made no difference");
-        assert_eq!(said(Deed::Leave, (0, 0)), "Nothing failed in the next 5 minutes");
-        assert_eq!(said(Deed::Leave, (75, 75)), "Requests failed for 75 seconds, and then worked again");
-        assert_eq!(said(Deed::Leave, (300, 300)), "Requests still fail after 5 minutes");
+        assert_eq!(describe(Action::Heal, (4, 300)), "Your step saved 296 seconds of failed requests");
+        assert_eq!(describe(Action::RestartAll, (60, 0)), "Your step cost 60 seconds of failed requests");
+        assert_eq!(describe(Action::Heal, (300, 300)), "Your step changed nothing: requests still fail");
+        assert_eq!(describe(Action::Heal, (75, 75)), "Your step made no difference");
+        assert_eq!(describe(Action::Leave, (0, 0)), "Nothing failed in the next 5 minutes");
+        assert_eq!(
+            describe(Action::Leave, (75, 75)),
+            "Requests failed for 75 seconds, and then worked again"
+        );
+        assert_eq!(describe(Action::Leave, (300, 300)), "Requests still fail after 5 minutes");
     }
 
     #[test]
     fn a_step_that_was_not_needed_is_not_handled_well() {
-        let outcomes = vec![outcome(Deed::Leave, 0, false), outcome(Deed::Heal, 0, false)];
-        let review = Review::new(outcomes, true);
-        assert!(review.is_handled_well(Call::Harmless, &Deed::Leave));
-        assert!(!review.is_handled_well(Call::Act, &Deed::Heal));
-        assert_eq!(review.advice(Call::Act, &Deed::Heal), "Your step did no harm, but none was needed.");
+        let outcomes = vec![outcome(Action::Leave, 0, false), outcome(Action::Heal, 0, false)];
+        let review = DrillReview::new(outcomes, true);
+        assert!(review.is_handled_well(Assessment::Harmless, &Action::Leave));
+        assert!(!review.is_handled_well(Assessment::Act, &Action::Heal));
+        assert_eq!(
+            review.advice(Assessment::Act, &Action::Heal),
+            "Your step did no harm, but none was needed."
+        );
     }
 
     #[test]
-    fn of_steps_that_are_as_good_the_smallest_is_the_best() {
-        let review = |alone: usize, is_well: bool| {
-            let heal = outcome(Deed::Heal, 12, false);
-            let all = outcome(Deed::RestartAll, 9, false);
-            Review::new(vec![outcome(Deed::Leave, alone, alone > 200), heal, all], is_well)
+    fn least_invasive_of_equally_good_actions_is_best() {
+        let review = |baseline: usize, is_healthy: bool| {
+            let heal = outcome(Action::Heal, 12, false);
+            let restart_all = outcome(Action::RestartAll, 9, false);
+            DrillReview::new(
+                vec![outcome(Action::Leave, baseline, baseline > 200), heal, restart_all],
+                is_healthy,
+            )
         };
-        let acts = review(300, false);
-        assert_eq!((&acts.best().unwrap().deed, acts.call()), (&Deed::Heal, Call::Act));
-        assert!(acts.is_good(&Deed::RestartAll) && !acts.is_good(&Deed::Leave));
-        assert_eq!(review(15, false).call(), Call::Wait);
-        assert_eq!(review(0, true).call(), Call::Harmless);
+        let needs_action = review(300, false);
+        assert_eq!(
+            (&needs_action.best().unwrap().deed, needs_action.correct_assessment()),
+            (&Action::Heal, Assessment::Act)
+        );
+        assert!(needs_action.is_good(&Action::RestartAll) && !needs_action.is_good(&Action::Leave));
+        assert_eq!(review(15, false).correct_assessment(), Assessment::Wait);
+        assert_eq!(review(0, true).correct_assessment(), Assessment::Harmless);
         let replay = review(0, false);
-        assert!(Call::ALL.map(|call| replay.is_right(call)) == [true, true, false]);
+        assert!(Assessment::ALL.map(|assessment| replay.is_correct(assessment)) == [true, true, false]);
     }
 }

@@ -1,66 +1,71 @@
-//! Which drills a reader has done. It stays in the browser.
+//! Tracks which drills the user has completed. This data stays in the browser.
 
 use std::collections::BTreeMap;
 
-use super::link::{Invitation, Level};
+use super::link::{Difficulty, DrillSet};
 
-/// How many of the drills of a link were handled well.
+/// How many drills of a set were handled well: `well` out of `of`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Score {
+pub struct DrillScore {
     pub well: usize,
     pub of: usize,
 }
 
-/// The drills done, and whether they were handled well.
+/// The completed drills, and whether each was handled well.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Progress(BTreeMap<(Level, u64), bool>);
+pub struct DrillProgress(BTreeMap<(Difficulty, u64), bool>);
 
-impl Progress {
-    /// Reads what [`Self::to_text`] wrote. Anything else is skipped.
+impl DrillProgress {
+    /// Parses the output of [`Self::to_text`], and skips invalid entries.
     pub fn from_text(text: &str) -> Self {
-        let one = |part: &str| {
-            let is_good = part.ends_with('+');
+        let parse_entry = |part: &str| {
+            let handled_well = part.ends_with('+');
             let (level, seed) = part.strip_suffix(['+', '-'])?.split_once('/')?;
-            let level = Level::ALL.into_iter().find(|known| known.to_string() == level)?;
-            Some(((level, seed.parse().ok()?), is_good))
+            let level = Difficulty::ALL.into_iter().find(|candidate| candidate.to_string() == level)?;
+            Some(((level, seed.parse().ok()?), handled_well))
         };
-        Self(text.split(' ').filter_map(one).collect())
+        Self(text.split(' ').filter_map(parse_entry).collect())
     }
 
-    /// `1/3+ 1/4- 2/1+`: level 1, drill 3 was done well.
+    /// For example, `1/3+ 1/4- 2/1+`, where `1/3+` means that drill 3 of level 1 was handled well.
     pub fn to_text(&self) -> String {
-        let one = |((level, seed), is_good): (&(Level, u64), &bool)| {
-            format!("{level}/{seed}{}", if *is_good { '+' } else { '-' })
+        let format_entry = |((level, seed), handled_well): (&(Difficulty, u64), &bool)| {
+            format!("{level}/{seed}{}", if *handled_well { '+' } else { '-' })
         };
-        Vec::from_iter(self.0.iter().map(one)).join(" ")
+        Vec::from_iter(self.0.iter().map(format_entry)).join(" ")
     }
 
-    /// Whether a drill was done well; `None` if it wasn't done.
-    pub fn of(&self, level: Level, seed: u64) -> Option<bool> {
+    /// Whether a drill was handled well; `None` if it hasn't been completed.
+    pub fn result(&self, level: Difficulty, seed: u64) -> Option<bool> {
         self.0.get(&(level, seed)).copied()
     }
 
-    /// The score of several drills, when all of them are done.
-    pub fn score(&self, drills: &Invitation) -> Option<Score> {
-        let done =
-            drills.seeds.iter().map(|seed| self.of(drills.level, *seed)).collect::<Option<Vec<bool>>>()?;
-        let score = Score { well: done.iter().filter(|is_good| **is_good).count(), of: done.len() };
+    /// The score for a set of drills; `None` until all are completed, or if the set has only one drill.
+    pub fn score(&self, drills: &DrillSet) -> Option<DrillScore> {
+        let results = drills
+            .seeds
+            .iter()
+            .map(|seed| self.result(drills.level, *seed))
+            .collect::<Option<Vec<bool>>>()?;
+        let score = DrillScore {
+            well: results.iter().filter(|handled_well| **handled_well).count(),
+            of: results.len(),
+        };
         (score.of > 1).then_some(score)
     }
 
-    /// The first answer counts: afterwards the reader knows.
-    pub fn done(&mut self, level: Level, seed: u64, is_good: bool) {
-        self.0.entry((level, seed)).or_insert(is_good);
+    /// Only the first answer counts, because after that the user knows the solution.
+    pub fn record(&mut self, level: Difficulty, seed: u64, handled_well: bool) {
+        self.0.entry((level, seed)).or_insert(handled_well);
     }
 }
 
-impl Score {
-    /// In a few words.
-    pub fn words(self) -> String {
+impl DrillScore {
+    pub fn summary(self) -> String {
         format!("You handled {} of {} well", self.well, self.of)
     }
 
-    /// What it means.
+    /// A sentence that explains the score.
     pub fn advice(self) -> &'static str {
         match self.of - self.well {
             0 => "No other answer would have been better in any of them.",
@@ -76,29 +81,29 @@ mod tests {
 
     #[test]
     fn progress_is_kept_and_the_first_answer_counts() {
-        let mut progress = Progress::default();
-        progress.done(Level::One, 3, false);
-        progress.done(Level::One, 3, true);
-        progress.done(Level::Three, u64::MAX, true);
-        assert_eq!(Progress::from_text(&progress.to_text()), progress);
-        assert_eq!(progress.of(Level::One, 3), Some(false));
-        assert_eq!(progress.of(Level::Two, 3), None);
+        let mut progress = DrillProgress::default();
+        progress.record(Difficulty::One, 3, false);
+        progress.record(Difficulty::One, 3, true);
+        progress.record(Difficulty::Three, u64::MAX, true);
+        assert_eq!(DrillProgress::from_text(&progress.to_text()), progress);
+        assert_eq!(progress.result(Difficulty::One, 3), Some(false));
+        assert_eq!(progress.result(Difficulty::Two, 3), None);
     }
 
     #[test]
     fn there_is_a_score_when_all_drills_of_a_link_are_done() {
-        let drills = Invitation::of(Level::One);
-        let mut progress = Progress::default();
+        let drills = DrillSet::first(Difficulty::One);
+        let mut progress = DrillProgress::default();
         for seed in &drills.seeds {
             assert_eq!(progress.score(&drills), None);
-            progress.done(Level::One, *seed, *seed != 2);
+            progress.record(Difficulty::One, *seed, *seed != 2);
         }
-        assert_eq!(progress.score(&drills).unwrap().words(), "You handled 4 of 5 well");
+        assert_eq!(progress.score(&drills).unwrap().summary(), "You handled 4 of 5 well");
         assert_eq!(progress.score(&drills.next()), None);
     }
 
     #[test]
-    fn what_others_wrote_there_is_skipped() {
-        assert_eq!(Progress::from_text("{} 4/1+ 1/x+ 1/2 2/5-").to_text(), "2/5-");
+    fn invalid_entries_are_skipped() {
+        assert_eq!(DrillProgress::from_text("{} 4/1+ 1/x+ 1/2 2/5-").to_text(), "2/5-");
     }
 }

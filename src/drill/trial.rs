@@ -1,95 +1,100 @@
-//! Lets a copy of a run go on with a deed, and counts the seconds in which requests fail.
+//! Continues a copy of the simulation after an action, and counts the seconds in which requests fail.
 
 use std::time::Duration;
 
-use super::{Deed, Drill};
+use super::{Action, Drill};
 use crate::sim::{Command, CommandError, Simulation, TimedCommand};
 
-/// For how many seconds a run is watched after the deed.
-pub const WATCHED: usize = 300;
+/// How long the simulation continues after the action.
+pub const TRIAL_SECS: usize = 300;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// From the end of a pod to the start of the one that takes its place, in seconds.
-const REPLACEMENT: usize = 5;
+/// The time from a pod's exit until its replacement starts.
+const POD_REPLACEMENT_SECS: usize = 5;
 
-/// A run after a deed.
+/// A simulation that continues after an action.
 #[derive(Debug, Clone)]
 pub struct Trial {
     simulation: Simulation,
-    /// Pods that were deleted, and for how many seconds each has been down.
+    /// The deleted pods, and for how many seconds each has been down.
     deleted: Vec<(u32, usize)>,
-    outcome: Outcome,
+    outcome: TrialOutcome,
 }
 
-/// What came of a deed.
+/// The result of an action, which is in `deed`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Outcome {
-    pub deed: Deed,
-    /// For each second since, whether a push or a query failed in it.
+pub struct TrialOutcome {
+    pub deed: Action,
+    /// For each second after the action, whether a push or a query failed.
     pub failing: Vec<bool>,
-    /// All that was done to the run, which also makes it happen again.
+    /// All commands that were applied to the simulation. They are enough to replay it.
     pub commands: Vec<TimedCommand>,
 }
 
-impl Outcome {
-    /// In how many seconds requests failed.
-    pub fn seconds(&self) -> usize {
+impl TrialOutcome {
+    /// The number of seconds in which requests failed.
+    pub fn failed_seconds(&self) -> usize {
         self.failing.iter().filter(|fails| **fails).count()
     }
 
-    /// Whether they still failed at the end.
-    pub fn goes_on(&self) -> bool {
+    /// Whether requests failed in most of the last 10 seconds.
+    pub fn is_still_failing(&self) -> bool {
         self.failing.iter().rev().take(10).filter(|fails| **fails).count() > 5
     }
 
-    /// The times in which requests failed: from which second to which one.
-    pub fn stretches(&self) -> Vec<(usize, usize)> {
-        let mut found: Vec<(usize, usize)> = Vec::new();
+    /// The periods in which requests failed, as half-open ranges of seconds.
+    pub fn failure_periods(&self) -> Vec<(usize, usize)> {
+        let mut periods: Vec<(usize, usize)> = Vec::new();
         for second in (0..self.failing.len()).filter(|second| self.failing[*second]) {
-            match found.last_mut().filter(|(_, to)| *to == second) {
+            match periods.last_mut().filter(|(_, to)| *to == second) {
                 Some((_, to)) => *to += 1,
-                None => found.push((second, second + 1)),
+                None => periods.push((second, second + 1)),
             }
         }
-        found
+        periods
     }
 }
 
 impl Trial {
-    pub fn new(drill: &Drill, deed: Deed) -> Result<Self, CommandError> {
+    pub fn new(drill: &Drill, action: Action) -> Result<Self, CommandError> {
         let mut simulation = drill.simulation.clone();
-        let deleted = deed.apply(&mut simulation)?.into_iter().map(|pod| (pod, 0)).collect();
-        Ok(Self { simulation, deleted, outcome: Outcome { deed, failing: Vec::new(), commands: Vec::new() } })
+        let deleted = action.apply(&mut simulation)?.into_iter().map(|pod| (pod, 0)).collect();
+        Ok(Self {
+            simulation,
+            deleted,
+            outcome: TrialOutcome { deed: action, failing: Vec::new(), commands: Vec::new() },
+        })
     }
 
-    /// Lets a second pass. Returns the outcome when it is certain.
-    pub fn step(&mut self) -> Option<&Outcome> {
+    /// Simulates one second. Returns the outcome once the trial is over.
+    pub fn step(&mut self) -> Option<&TrialOutcome> {
         let before = self.simulation.world.ledger.tally;
         self.simulation.run_until(self.simulation.now() + SECOND);
-        let now = self.simulation.world.ledger.tally.since(before);
+        let delta = self.simulation.world.ledger.tally.since(before);
         let works = |ok: u64, failed: u64| failed == 0 && ok > 0;
-        // Clients never pause, so if no request was answered, no pod took any.
-        let is_served = works(now.pushes_ok, now.pushes_failed) && works(now.queries_ok, now.queries_failed);
+        // Clients never pause, so if no request was answered, no pod accepted any.
+        let is_served =
+            works(delta.pushes_ok, delta.pushes_failed) && works(delta.queries_ok, delta.queries_failed);
         self.outcome.failing.push(!is_served);
         let Self { simulation, deleted, .. } = self;
-        deleted.retain_mut(|(pod, down)| {
+        deleted.retain_mut(|(pod, down_secs)| {
             let pod = &simulation.pods[*pod as usize];
-            *down += usize::from(!pod.is_up());
-            if *down < REPLACEMENT {
+            *down_secs += usize::from(!pod.is_up());
+            if *down_secs < POD_REPLACEMENT_SECS {
                 return true;
             }
             let start = Command::Start { pod: pod.name.to_string(), rename: None, address: None };
             simulation.apply(start).is_err()
         });
-        if self.outcome.failing.len() < WATCHED {
+        if self.outcome.failing.len() < TRIAL_SECS {
             return None;
         }
         self.outcome.commands = self.simulation.commands().to_vec();
         Some(&self.outcome)
     }
 
-    /// Runs it to its end.
-    pub fn run(mut self) -> Outcome {
+    /// Runs the trial to completion.
+    pub fn run(mut self) -> TrialOutcome {
         while self.step().is_none() {}
         self.outcome
     }

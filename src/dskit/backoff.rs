@@ -1,12 +1,12 @@
-//! Growing waits with jitter.
+//! Exponential backoff with jitter.
 //!
-//! Models dskit backoff/backoff.go. Unlike dskit's, it does not count attempts; the caller does.
+//! Models dskit backoff/backoff.go. Differs: the caller counts the attempts.
 
 use std::time::Duration;
 
 use crate::base::prng::Prng;
 
-/// Random waits. The range starts at `min`..2·`min` and doubles up to `max`.
+/// Random delays from a range that starts at `min`..2·`min` and doubles up to `max`.
 #[derive(Debug, Clone)]
 pub struct Backoff {
     low: Duration,
@@ -15,12 +15,10 @@ pub struct Backoff {
 }
 
 impl Backoff {
-    /// Starts with the first wait again.
     pub fn new(min: Duration, max: Duration) -> Self {
         Self { low: min, high: (min * 2).min(max), max }
     }
 
-    /// The next time to wait.
     pub fn next_delay(&mut self, prng: &mut Prng) -> Duration {
         if self.low >= self.high {
             return self.high;
@@ -38,7 +36,7 @@ impl Backoff {
 mod tests {
     use super::*;
 
-    fn windows(min: u64, max: u64, expected: &[(u128, u128)]) {
+    fn assert_delay_ranges(min: u64, max: u64, expected: &[(u128, u128)]) {
         for seed in 0..50 {
             let mut prng = Prng::stream(seed, "test", 0);
             let mut backoff = Backoff::new(Duration::from_millis(min), Duration::from_millis(max));
@@ -50,14 +48,14 @@ mod tests {
     }
 
     #[test]
-    fn waits_lie_in_doubling_windows_up_to_their_maximum() {
-        windows(100, 1000, &[(100, 200), (200, 400), (400, 800), (800, 1000), (800, 1000)]);
+    fn delay_ranges_double_up_to_the_maximum() {
+        assert_delay_ranges(100, 1000, &[(100, 200), (200, 400), (400, 800), (800, 1000), (800, 1000)]);
         let join = [(1, 2), (2, 4), (4, 8), (8, 16), (16, 32), (32, 60), (32, 60)];
-        windows(1000, 60_000, &join.map(|(low, high)| (low * 1000, high * 1000)));
+        assert_delay_ranges(1000, 60_000, &join.map(|(low, high)| (low * 1000, high * 1000)));
     }
 
     #[test]
-    fn a_maximum_at_the_minimum_leaves_no_choice() {
-        windows(500, 500, &[(500, 501), (500, 501)]);
+    fn equal_bounds_give_a_constant_delay() {
+        assert_delay_ranges(500, 500, &[(500, 501), (500, 501)]);
     }
 }

@@ -1,9 +1,9 @@
-//! [dskit](https://github.com/grafana/dskit), rebuilt: the ring, the gossip that spreads it, and how instances enter
-//! and leave it.
+//! A reimplementation of parts of [dskit](https://github.com/grafana/dskit): the ring, the gossip that
+//! spreads it, and how instances join and leave it.
 //!
-//! Each module models the package of the same name, and its first lines say at which commit. All of them are state
-//! machines without a clock: an event comes in with its time, and a list of things to do comes out.
-//! [`settings`] is the table of their settings in Loki.
+//! Each module models the package of the same name, and its header names the commit. All of them are state
+//! machines without a clock: they take an event with its time, and return a list of actions. [`settings`] is
+//! the table of their settings in Loki.
 
 pub mod backoff;
 pub mod kv;

@@ -1,6 +1,7 @@
-//! A running cluster in one picture, with a few things to do to it, for embedding in a page.
+//! A figure: a live diagram of a simulated cluster with a few controls, for embedding in a page.
 //!
-//! Nothing here knows a browser: the owner of a figure says how much time has passed, and gets a scene.
+//! This module doesn't depend on a browser. The caller reports how much time has passed, and gets a scene to
+//! draw.
 
 mod goal;
 mod options;
@@ -12,10 +13,10 @@ mod tests;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use goal::{Goal, GoalError, Pursuit, Reached};
-pub use options::{Controls, Opening, OpeningError, Play};
-pub use probe::{Question, QuestionError};
-pub use status::Verdict;
+pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
+pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
+pub use probe::{FigureProbe, FigureProbeError};
+pub use status::StatusBadge;
 
 use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};
@@ -24,123 +25,123 @@ use crate::draw::scene::Scene;
 use crate::draw::snapshot::{Milestone, ProcessState};
 use crate::draw::{Hover, Interaction};
 use crate::loki::Labels;
-use crate::loki::service::Service;
+use crate::loki::service::Availability;
 use crate::sim::{Command, Pod, Simulation};
 use crate::simulator::narration::narrate;
-use crate::simulator::playback::run_until::Until;
-use crate::simulator::playback::{Frame, LabError, Laboratory};
+use crate::simulator::playback::run_until::StopCondition;
+use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
 use crate::simulator::run::branch::Branch;
-use crate::simulator::share::Shared;
+use crate::simulator::share::Permalink;
 use crate::simulator::story::stream_of;
-use crate::simulator::view::cluster_picture::ClusterPicture;
-use crate::simulator::view::ring_view::{Services, Traced};
+use crate::simulator::view::cluster_picture::ClusterDiagram;
+use crate::simulator::view::ring_view::{ServiceStatus, StreamSelection};
 
-/// A cluster that runs in one picture.
+/// A simulated cluster and the diagram that shows it.
 #[derive(Debug)]
 pub struct Figure {
-    lab: Laboratory,
-    picture: ClusterPicture,
-    /// What the reader points at and has selected.
+    simulator: Simulator,
+    picture: ClusterDiagram,
+    /// The user's hover and selection state.
     pub look: Interaction,
-    opening: Opening,
-    /// Whose next heartbeat is followed once the opening's instant is reached.
-    follows: Option<String>,
-    /// What the reader is to bring about.
-    pursuit: Option<Pursuit>,
+    options: FigureOptions,
+    /// The ingester whose next heartbeat is followed once the starting instant is reached.
+    pending_follow: Option<String>,
+    /// The user's goal and their progress towards it.
+    goal_progress: Option<GoalProgress>,
 }
 
 impl Figure {
-    /// A cluster at its start, on its way to the instant that was asked for; [`Self::frame`] brings it there.
-    pub fn new(opening: Opening) -> Result<Self, LabError> {
-        let traced = Traced { tenant: "fake".into(), labels: opening.stream.clone() };
+    /// Creates the cluster and begins seeking to the starting instant. Calls to [`Self::frame`] do the
+    /// seeking.
+    pub fn new(options: FigureOptions) -> Result<Self, SimulatorError> {
+        let traced = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
         let mut figure = Self {
-            lab: Laboratory::new(opening.shared.scenario.clone())?,
-            picture: ClusterPicture::new(traced),
+            simulator: Simulator::new(options.shared.scenario.clone())?,
+            picture: ClusterDiagram::new(traced),
             look: Interaction::default(),
-            follows: opening.follow.clone(),
-            pursuit: None,
-            opening,
+            pending_follow: options.follow.clone(),
+            goal_progress: None,
+            options,
         };
-        figure.lab.clock.speed = figure.opening.speed;
-        figure.seek(figure.opening.shared.at);
+        figure.simulator.clock.speed = figure.options.speed;
+        figure.seek(figure.options.shared.at);
         figure.observe();
         Ok(figure)
     }
 
-    /// Begins again, as if nothing had been done.
-    pub fn replay(&mut self) -> Result<(), LabError> {
+    /// Restarts the figure and discards everything that the user has done.
+    pub fn replay(&mut self) -> Result<(), SimulatorError> {
         let reduced_motion = self.look.reduced_motion;
-        let goal = self.pursuit.take().map(|pursuit| pursuit.goal);
-        *self = Self::new(self.opening.clone())?;
-        self.aim(goal);
+        let goal = self.goal_progress.take().map(|progress| progress.goal);
+        *self = Self::new(self.options.clone())?;
+        self.set_goal(goal);
         self.look.reduced_motion = reduced_motion;
-        self.play(true);
+        self.set_playing(true);
         Ok(())
     }
 
-    /// The cluster now.
+    /// The current state of the cluster.
     pub fn simulation(&self) -> &Simulation {
-        self.lab.simulation()
+        self.simulator.simulation()
     }
 
-    /// The run itself.
-    pub fn run(&self) -> &Branch {
-        self.lab.current()
+    /// The simulator's current branch.
+    pub fn branch(&self) -> &Branch {
+        self.simulator.current()
     }
 
-    /// The present instant.
     pub fn now(&self) -> Instant {
-        self.lab.now()
+        self.simulator.now()
     }
 
-    /// Whether time passes.
     pub fn is_playing(&self) -> bool {
-        self.lab.clock.playing
+        self.simulator.clock.playing
     }
 
-    /// Lets time pass, or stops it.
-    pub fn play(&mut self, plays: bool) {
-        self.lab.clock.playing = plays;
+    /// Starts or pauses playback.
+    pub fn set_playing(&mut self, playing: bool) {
+        self.simulator.clock.playing = playing;
     }
 
-    /// Lets time pass at another speed, from 0.01 to 1000; anything else changes nothing.
+    /// Sets the playback speed to a number from 0.01 to 1000. Other values are ignored.
     pub fn set_speed(&mut self, speed: &str) {
-        if let Some(speed) = options::speed(speed) {
-            self.lab.clock.speed = speed;
+        if let Some(speed) = options::parse_speed(speed) {
+            self.simulator.clock.speed = speed;
         }
     }
 
-    /// Shows the way of another log stream.
+    /// Selects the log stream whose path the diagram shows.
     pub fn trace(&mut self, labels: Labels) {
         self.picture.traced.labels = labels;
         self.observe();
     }
 
-    /// The end of the scenario, or the present instant if it is later.
+    /// The end of the scenario, or the current instant if that is later.
     pub fn end(&self) -> Instant {
-        self.now().max(Instant::START + self.opening.shared.scenario.until.0)
+        self.now().max(Instant::START + self.options.shared.scenario.until.0)
     }
 
-    /// Whether it is on its way to an instant or looks for an event, as fast as it can.
+    /// Whether the simulator is running at full speed to reach an instant or to find an event.
     pub fn is_busy(&self) -> bool {
-        self.lab.is_busy()
+        self.simulator.is_busy()
     }
 
-    /// Whether it looks for an event.
-    pub fn searches(&self) -> bool {
-        self.lab.searches_for().is_some()
+    /// Whether the simulator is searching for an event.
+    pub fn is_searching(&self) -> bool {
+        self.simulator.search_target().is_some()
     }
 
-    /// Whether it jumps to an instant: what happens on the way is no news.
-    pub fn jumps(&self) -> bool {
-        self.lab.seeks().is_some()
+    /// Whether the simulator is seeking to an instant. Events that it passes on the way shouldn't be
+    /// announced.
+    pub fn is_seeking(&self) -> bool {
+        self.simulator.seek_progress().is_some()
     }
 
-    /// Lets a frame's share of time pass; `may_go_on` is asked after each slice of work.
-    pub fn frame(&mut self, real: Duration, may_go_on: impl FnMut() -> bool) -> Frame {
-        let frame = self.lab.frame(real, may_go_on);
+    /// Advances the simulation by one animation frame. `has_budget` is called after each slice of work.
+    pub fn frame(&mut self, elapsed: Duration, has_budget: impl FnMut() -> bool) -> FrameResult {
+        let frame = self.simulator.frame(elapsed, has_budget);
         if !self.is_busy()
-            && let Some(name) = self.follows.take()
+            && let Some(name) = self.pending_follow.take()
         {
             match self.look.reduced_motion {
                 true => self.follow_now(Some(&name)),
@@ -153,52 +154,53 @@ impl Figure {
         frame
     }
 
-    /// Does at once what would take many frames. Without a browser, that keeps no reader waiting.
+    /// Completes a pending seek or search in one call. For use outside a browser, where blocking does no
+    /// harm.
     pub fn finish(&mut self) {
         while self.is_busy() {
             self.frame(Duration::ZERO, || true);
         }
     }
 
-    /// Goes to an instant within the next frames.
+    /// Seeks to an instant over the next animation frames.
     pub fn seek(&mut self, to: Instant) {
-        self.lab.seek(to);
+        self.simulator.seek(to);
     }
 
-    /// Runs until something happens, and stops there.
-    pub fn run_until(&mut self, until: Until) {
-        self.lab.run_until(until);
+    /// Runs until an event occurs, and pauses there.
+    pub fn run_until(&mut self, until: StopCondition) {
+        self.simulator.run_until(until);
     }
 
-    /// What happened after one instant, up to another.
+    /// The milestones after `after`, up to and including `to`.
     pub fn milestones(&self, after: Instant, to: Instant) -> impl Iterator<Item = &Milestone> {
-        let all = self.lab.current().record().history.milestones.iter();
-        all.filter(move |milestone| milestone.at > after && milestone.at <= to)
+        let milestones = self.simulator.current().record().history.milestones.iter();
+        milestones.filter(move |milestone| milestone.at > after && milestone.at <= to)
     }
 
-    /// Does something to the cluster now.
-    pub fn apply(&mut self, command: Command) -> Result<(), LabError> {
-        self.act(vec![command])
+    /// Applies a command to the cluster at the current instant.
+    pub fn apply(&mut self, command: Command) -> Result<(), SimulatorError> {
+        self.apply_all(vec![command])
     }
 
-    /// What is done shows at once, whether time passes or not.
-    fn act(&mut self, commands: Vec<Command>) -> Result<(), LabError> {
-        let plays = std::mem::replace(&mut self.lab.clock.playing, false);
-        let done = self.lab.act(commands);
-        if let Some(pursuit) = self.pursuit.as_mut().filter(|_| done.is_ok()) {
-            pursuit.steps += 1;
+    /// Applies commands and shows their effect immediately, even while paused.
+    fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
+        let was_playing = std::mem::replace(&mut self.simulator.clock.playing, false);
+        let result = self.simulator.apply_commands(commands);
+        if let Some(progress) = self.goal_progress.as_mut().filter(|_| result.is_ok()) {
+            progress.steps += 1;
         }
-        // A search goes on by itself, and its next frame shows it.
-        if !self.searches() {
-            self.lab.frame(Duration::ZERO, || true);
+        // A running search continues anyway, and its next frame shows the effect.
+        if !self.is_searching() {
+            self.simulator.frame(Duration::ZERO, || true);
         }
-        self.lab.clock.playing = plays;
+        self.simulator.clock.playing = was_playing;
         self.observe();
-        done
+        result
     }
 
-    /// Kills an ingester that runs, or starts one that does not.
-    pub fn toggle(&mut self, name: &str) -> Result<(), LabError> {
+    /// Kills the ingester if it is running, and otherwise starts it.
+    pub fn kill_or_start(&mut self, name: &str) -> Result<(), SimulatorError> {
         let is_up = self.simulation().pod(name).is_some_and(Pod::is_up);
         let pod = name.to_owned();
         self.apply(match is_up {
@@ -207,15 +209,15 @@ impl Figure {
         })
     }
 
-    /// Freezes an ingester that runs, or lets it go on.
-    pub fn freeze(&mut self, name: &str) -> Result<(), LabError> {
+    /// Freezes a running ingester, or resumes a frozen one.
+    pub fn toggle_freeze(&mut self, name: &str) -> Result<(), SimulatorError> {
         let is_paused = self.simulation().pod(name).is_some_and(|pod| pod.paused);
         let pod = name.to_owned();
         self.apply(if is_paused { Command::Resume { pod } } else { Command::Pause { pod } })
     }
 
-    /// Cuts the link between two ingesters in both directions, or repairs it.
-    pub fn cut_link(&mut self, from: &str, to: &str) -> Result<(), LabError> {
+    /// Cuts the link between two ingesters in both directions, or heals it if it is already cut.
+    pub fn toggle_link(&mut self, from: &str, to: &str) -> Result<(), SimulatorError> {
         let pair = [(from, to), (to, from)].map(|(from, to)| (from.to_owned(), to.to_owned()));
         let index = |name| self.simulation().pod(name).map(|pod| pod.index);
         let link = index(from).zip(index(to));
@@ -224,131 +226,135 @@ impl Figure {
             true => Command::Mend { from, to },
             false => Command::Cut { from, to },
         });
-        self.act(commands.into())
+        self.apply_all(commands.into())
     }
 
-    /// The ingester whose loss shows most: one that runs and has a copy of the stream.
+    /// The ingester whose loss is most visible: preferably a running one that has a copy of the stream.
     pub fn victim(&self) -> Option<Arc<str>> {
         let view = self.view();
-        let runs = |place: &u32| view.ingesters[*place as usize].process == ProcessState::Up;
+        let is_running = |index: &u32| view.ingesters[*index as usize].process == ProcessState::Up;
         let copies = view.stream.iter().flat_map(|stream| &stream.copies).map(|copy| copy.0);
         let all = 0..view.ingesters.len() as u32;
-        let place = Vec::from_iter(copies).into_iter().rev().chain(all).find(runs)?;
-        Some(Arc::clone(&view.ingesters[place as usize].name))
+        let index = Vec::from_iter(copies).into_iter().rev().chain(all).find(is_running)?;
+        Some(Arc::clone(&view.ingesters[index as usize].name))
     }
 
-    /// Cuts the network into two halves that do not hear each other, or joins them again.
-    pub fn cut_in_two(&mut self) -> Result<(), LabError> {
+    /// Partitions the network into two halves, or heals it if it is already partitioned.
+    pub fn toggle_partition(&mut self) -> Result<(), SimulatorError> {
         self.unfollow();
-        if self.is_cut() {
+        if self.is_partitioned() {
             return self.apply(Command::Heal {});
         }
-        let names = Vec::from_iter(self.view().ingesters.iter().map(|one| one.name.to_string()));
-        let (one, other) = names.split_at(names.len().div_ceil(2));
-        self.apply(Command::Partition { parts: vec![one.to_vec(), other.to_vec()] })
+        let names = Vec::from_iter(self.view().ingesters.iter().map(|ingester| ingester.name.to_string()));
+        let (first_half, second_half) = names.split_at(names.len().div_ceil(2));
+        self.apply(Command::Partition { parts: vec![first_half.to_vec(), second_half.to_vec()] })
     }
 
-    /// Whether the network has fallen into parts.
-    pub fn is_cut(&self) -> bool {
+    pub fn is_partitioned(&self) -> bool {
         self.simulation().world.network.is_partitioned()
     }
 
     /// Follows the next heartbeat of an ingester through the cluster, in slow motion.
     pub fn follow(&mut self, name: &str) {
-        self.lab.follow(Some(name));
+        self.simulator.follow(Some(name));
         self.observe();
     }
 
-    /// The same for a reader who asks for it now. Without a name, an ingester is chosen: the selected one, if it runs.
+    /// Follows a heartbeat right away, at the user's request. Without a name, picks an ingester, preferring
+    /// the selected one if it is running.
     pub fn follow_now(&mut self, name: Option<&str>) {
-        let chosen = self.lab.followable(self.look.node);
+        let chosen = self.simulator.followable_pod(self.look.node);
         if let Some(name) = name.or(chosen.as_deref()) {
-            self.lab.follow_now(name, !self.look.reduced_motion);
+            self.simulator.follow_now(name, !self.look.reduced_motion);
             self.observe();
         }
     }
 
-    /// Follows nothing any more, and lets time pass as before.
+    /// Stops following a heartbeat and restores the previous playback.
     pub fn unfollow(&mut self) {
-        self.lab.follow(None);
+        self.simulator.follow(None);
         self.observe();
     }
 
-    /// Whether a heartbeat is followed.
     pub fn is_following(&self) -> bool {
-        self.lab.is_following()
+        self.simulator.is_following()
     }
 
-    /// The ingester that is selected.
+    /// The name of the selected ingester.
     pub fn selected(&self) -> Option<&Arc<str>> {
         Some(&self.simulation().pods.get(self.look.node? as usize)?.name)
     }
 
-    /// What is seen of the cluster; of its first part, if the network is cut.
+    /// The view of the ring. If the network is partitioned, this is the first partition's view.
     pub fn view(&self) -> &RingView {
         self.picture.view()
     }
 
-    /// How many rings there are: one, unless the cluster has fallen apart.
-    pub fn rings(&self) -> usize {
-        self.picture.rings()
+    /// The number of separate rings: one, unless the cluster has split.
+    pub fn ring_count(&self) -> usize {
+        self.picture.ring_count()
     }
 
-    /// What users meet, in each part of the cluster.
-    pub fn services(&self) -> impl Iterator<Item = &Services> {
+    /// Whether requests work, for each partition of the cluster.
+    pub fn services(&self) -> impl Iterator<Item = &ServiceStatus> {
         self.picture.services()
     }
 
-    /// What lies under a point.
-    pub fn hit(&self, point: Point, reach: f64) -> Option<Hover> {
-        self.picture.hit(point, reach)
+    /// The element of the diagram within `radius` of `point`.
+    pub fn hit(&self, point: Point, radius: f64) -> Option<Hover> {
+        self.picture.hit(point, radius)
     }
 
     fn observe(&mut self) {
-        let simulation = self.lab.simulation();
-        let observer = self.opening.shared.observer.as_deref();
+        let simulation = self.simulator.simulation();
+        let observer = self.options.shared.observer.as_deref();
         let observer = observer.and_then(|name| simulation.pod(name)).map(|pod| pod.index);
-        self.picture.observe(simulation, observer, self.lab.flight());
-        self.pursue();
+        self.picture.observe(simulation, observer, self.simulator.min_flight_time());
+        self.update_goal_progress();
     }
 
-    /// Draws the picture; each side of a cut network as it believes the ring to be.
+    /// Draws the diagram. Each side of a partitioned network is drawn with its own view of the ring.
     pub fn paint(&mut self, size: Size, scene: &mut Scene) {
         self.picture.paint(&self.look, size, scene);
     }
 
-    /// The present moment as a link; that of the beginning, if the run has become too long for one.
+    /// A link to the current instant. Falls back to a link to the start if the run is too long for a link.
     pub fn link(&self) -> Option<String> {
-        let opening = &self.opening.shared;
-        let usual = stream_of(&opening.scenario.name);
-        let stream = Some(self.picture.traced.labels.to_string()).filter(|stream| stream != usual);
-        let shared = Shared { observer: opening.observer.clone(), stream, ..Shared::of(self.lab.current()) };
-        shared.to_link().or_else(|_| opening.to_link()).ok()
+        let initial = &self.options.shared;
+        let default_stream = stream_of(&initial.scenario.name);
+        let stream = Some(self.picture.traced.labels.to_string()).filter(|stream| stream != default_stream);
+        let permalink = Permalink {
+            observer: initial.observer.clone(),
+            stream,
+            ..Permalink::from_branch(self.simulator.current())
+        };
+        permalink.to_link().or_else(|_| initial.to_link()).ok()
     }
 
-    /// What is going on now, in a few sentences.
-    pub fn sentence(&self) -> String {
-        narrate(self.run(), &self.picture, &status::legend(self))
+    /// Describes the current state in a few sentences.
+    pub fn narration(&self) -> String {
+        narrate(self.branch(), &self.picture, &status::legend(self))
     }
 
-    /// The chips: whether pushes and queries work.
-    pub fn verdicts(&self) -> Vec<Verdict> {
-        status::verdicts(self)
+    /// The status badges, which say whether pushes and queries work.
+    pub fn badges(&self) -> Vec<StatusBadge> {
+        status::badges(self)
     }
 
-    /// The picture as a list.
+    /// The diagram's content as a list of sentences.
     pub fn facts(&self) -> Vec<String> {
         self.picture.facts()
     }
 
-    /// The worst that users meet anywhere.
-    pub fn worst(&self) -> Option<Service> {
-        self.picture.worst().map(|(push, query)| push.service.min(query.service))
+    /// The worst status of pushes or queries in any partition.
+    pub fn worst_service(&self) -> Option<Availability> {
+        self.picture.worst_outlooks().map(|(push, query)| push.service.min(query.service))
     }
 
-    /// Whether pushes of the stream and queries work, each where that is worst.
-    pub fn worst_services(&self) -> (Service, Service) {
-        let worst = self.picture.worst();
-        worst.map_or((Service::Fails, Service::Fails), |(push, query)| (push.service, query.service))
+    /// The worst status of the stream's pushes, and that of queries, across all partitions.
+    pub fn worst_services(&self) -> (Availability, Availability) {
+        let worst = self.picture.worst_outlooks();
+        worst
+            .map_or((Availability::Fails, Availability::Fails), |(push, query)| (push.service, query.service))
     }
 }

@@ -1,47 +1,48 @@
-//! Questions to a run, in a few words. Lessons ask them: the numbers in their texts and the right answers of their
-//! predictions are the run's.
+//! Probes that read one fact from a running simulation. Lessons use them, so that the numbers in their texts
+//! and the right answers to their predictions come from the simulation.
 
 use std::str::FromStr;
 use std::time::Duration;
 
 use super::Figure;
-use crate::base::text::list;
+use crate::base::text::format_list;
 use crate::base::time::Instant;
-use crate::draw::ring::Ingester;
+use crate::draw::ring::IngesterView;
 use crate::sim::JournalEvent;
 
-/// What can be asked.
+/// A fact that can be read from a simulation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Question {
-    /// `pushes`: whether pushes of the stream work, where that is worst: `works`, `works, no spare` or `fails`.
+pub enum FigureProbe {
+    /// `pushes`: the worst status of the stream's pushes in any partition: `works`, `works, no spare` or
+    /// `fails`.
     Pushes,
-    /// `queries`: the same for queries of recent logs.
+    /// `queries`: the worst status of queries for recent logs, with the same values as `pushes`.
     Queries,
-    /// `rings`: how many there are.
+    /// `rings`: the number of separate rings.
     Rings,
-    /// `copies`: who keeps the stream.
+    /// `copies`: the ingesters that hold the stream.
     Copies,
-    /// `key`: where the stream falls in the hash space.
+    /// `key`: the stream's position in the hash space.
     Key,
-    /// `state NAME`: what the ring says of an ingester: its state, `UNHEALTHY` or `no entry`.
+    /// `state NAME`: an ingester's state in the ring, `UNHEALTHY` or `no entry`.
     State(String),
-    /// `owns NAME`: its share of the hash space in percent.
+    /// `owns NAME`: an ingester's share of the hash space, in percent.
     Owns(String),
-    /// `ready NAME`: whether a pod's `/ready` says so: `yes` or `no`.
+    /// `ready NAME`: whether a pod's `/ready` endpoint reports it as ready: `yes` or `no`.
     Ready(String),
-    /// `log NAME`: the lines that a pod has logged, each after its second.
+    /// `log NAME`: a pod's log lines, each prefixed with the seconds since the start.
     Log(String),
 }
 
-/// It is no question that a run can answer.
+/// The text isn't a valid probe.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "\"{0}\" isn't a question for a run: ask for pushes, queries, rings, copies, key, or for state, owns, ready or log and a name"
 )]
-pub struct QuestionError(String);
+pub struct FigureProbeError(String);
 
-impl FromStr for Question {
-    type Err = QuestionError;
+impl FromStr for FigureProbe {
+    type Err = FigureProbeError;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         match text.split_once(' ') {
@@ -54,34 +55,35 @@ impl FromStr for Question {
             Some(("owns", name)) => Ok(Self::Owns(name.into())),
             Some(("ready", name)) => Ok(Self::Ready(name.into())),
             Some(("log", name)) => Ok(Self::Log(name.into())),
-            _ => Err(QuestionError(text.to_owned())),
+            _ => Err(FigureProbeError(text.to_owned())),
         }
     }
 }
 
 impl Figure {
-    /// The answer as things are now; `None` if there is no pod of that name.
-    pub fn ask(&self, question: &Question) -> Option<String> {
+    /// The probe's current value; `None` if the named pod doesn't exist.
+    pub fn evaluate(&self, probe: &FigureProbe) -> Option<String> {
         let view = self.view();
-        let place = |name: &str| view.ingesters.iter().position(|one| *one.name == *name);
-        Some(match question {
-            Question::Pushes => self.worst_services().0.to_string(),
-            Question::Queries => self.worst_services().1.to_string(),
-            Question::Rings => self.rings().to_string(),
-            Question::Copies => {
+        let index_of = |name: &str| view.ingesters.iter().position(|ingester| *ingester.name == *name);
+        Some(match probe {
+            FigureProbe::Pushes => self.worst_services().0.to_string(),
+            FigureProbe::Queries => self.worst_services().1.to_string(),
+            FigureProbe::Rings => self.ring_count().to_string(),
+            FigureProbe::Copies => {
                 let copies = view.stream.iter().flat_map(|stream| &stream.copies);
-                let names = copies.map(|(place, _)| &*view.ingesters[*place as usize].name);
-                list(&Vec::from_iter(names))
+                let names = copies.map(|(index, _)| &*view.ingesters[*index as usize].name);
+                format_list(&Vec::from_iter(names))
             }
-            Question::Key => view.stream.as_ref()?.key.to_string(),
-            Question::State(name) => state(&view.ingesters[place(name)?]),
-            Question::Owns(name) => format!("{:.1}", view.owned()[place(name)?] * 100.0),
-            Question::Ready(name) => {
+            FigureProbe::Key => view.stream.as_ref()?.key.to_string(),
+            FigureProbe::State(name) => ring_state(&view.ingesters[index_of(name)?]),
+            FigureProbe::Owns(name) => format!("{:.1}", view.ownership()[index_of(name)?] * 100.0),
+            FigureProbe::Ready(name) => {
                 let pod = self.simulation().pod(name)?;
-                if self.simulation().copy_ready(pod.index).0 == 200 { "yes" } else { "no" }.to_owned()
+                if self.simulation().peek_ready(pod.index).0 == 200 { "yes" } else { "no" }.to_owned()
             }
-            Question::Log(name) => {
-                let lines = self.logged(name)?.map(|(at, line)| format!("{:.1} {line}\n", at.as_secs_f64()));
+            FigureProbe::Log(name) => {
+                let lines =
+                    self.log_lines(name)?.map(|(at, line)| format!("{:.1} {line}\n", at.as_secs_f64()));
                 lines.collect()
             }
         })
@@ -89,19 +91,21 @@ impl Figure {
 }
 
 impl Figure {
-    /// The lines that a pod has logged, each with the time since the start; `None` if there is no pod of that name.
-    pub fn logged(&self, pod: &str) -> Option<impl Iterator<Item = (Duration, String)>> {
+    /// A pod's log lines, each with the time since the start; `None` if the pod doesn't exist.
+    pub fn log_lines(&self, pod: &str) -> Option<impl Iterator<Item = (Duration, String)>> {
         let simulation = self.simulation();
         let index = simulation.pod(pod)?.index;
         let entries = simulation.world.journal.entries().filter(move |entry| entry.pod == Some(index));
         Some(entries.filter_map(|entry| match &entry.what {
-            JournalEvent::Log { line, clock } => Some((entry.at.since(Instant::START), line.logfmt(*clock))),
+            JournalEvent::Log { line, clock } => {
+                Some((entry.at.since(Instant::START), line.to_logfmt(*clock)))
+            }
             _ => None,
         }))
     }
 }
 
-fn state(ingester: &Ingester) -> String {
+fn ring_state(ingester: &IngesterView) -> String {
     match ingester.entry {
         None => "no entry".into(),
         Some(entry) if entry.is_unhealthy() => "UNHEALTHY".into(),

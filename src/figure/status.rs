@@ -1,23 +1,23 @@
-//! What a figure says about itself, computed from the run.
+//! A figure's legend and status badges, computed from the simulation.
 
 use super::Figure;
-use crate::loki::service::{Outlook, Service};
-use crate::simulator::health::verdicts::{push_word, query_word};
+use crate::loki::service::{Availability, RequestOutlook};
+use crate::simulator::health::verdicts::{push_label, query_label};
 use crate::simulator::narration;
-use crate::simulator::view::ring_view::Services;
+use crate::simulator::view::ring_view::ServiceStatus;
 
-/// A word on a chip.
+/// A badge that shows the status of pushes or of queries.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Verdict {
-    /// Which of the three.
-    pub service: Service,
+pub struct StatusBadge {
+    /// Whether the requests work, work without a spare, or fail.
+    pub service: Availability,
     /// Such as `queries work, no spare`.
     pub text: String,
-    /// How it comes about, in a sentence.
+    /// A sentence that explains the status.
     pub why: String,
 }
 
-/// What a reader sees in the picture while nothing happens.
+/// Describes the diagram, for times when nothing is happening.
 pub(super) fn legend(figure: &Figure) -> String {
     let copies = figure.view().stream.as_ref().map_or_else(String::new, |stream| {
         let copies = if stream.copies.len() == 1 { "copy" } else { "copies" };
@@ -26,57 +26,63 @@ pub(super) fn legend(figure: &Figure) -> String {
     format!("{}{copies}", narration::legend(figure.view().ingesters.len()))
 }
 
-/// The chips of the worst side.
-pub(super) fn verdicts(figure: &Figure) -> Vec<Verdict> {
-    let Some((push, query)) = figure.picture.worst() else { return Vec::new() };
-    let taken = |outlook: &Outlook| outlook.ingesters.iter().filter(|(_, takes)| *takes).count();
-    let (copies, all) = (taken(push), push.ingesters.len());
-    let asked = query.ingesters.len();
-    let mut chips = vec![
-        Verdict {
+/// The status badges for the worst partition.
+pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
+    let Some((push, query)) = figure.picture.worst_outlooks() else { return Vec::new() };
+    let accepting_count =
+        |outlook: &RequestOutlook| outlook.ingesters.iter().filter(|(_, accepts)| *accepts).count();
+    let (copies, replicas) = (accepting_count(push), push.ingesters.len());
+    let queried = query.ingesters.len();
+    let mut badges = vec![
+        StatusBadge {
             service: push.service,
             text: match (push.service, &figure.view().stream) {
-                // Which stream it is about matters as soon as something is wrong with it.
-                (Service::Works, Some(stream)) if query.service != Service::Works => {
-                    format!("{}: {copies} of {all} copies", stream.labels)
+                // Name the stream as soon as anything is wrong.
+                (Availability::Works, Some(stream)) if query.service != Availability::Works => {
+                    format!("{}: {copies} of {replicas} copies", stream.labels)
                 }
-                (Service::Works, _) | (_, None) => push_word(push),
-                (Service::NoSpare, Some(stream)) => format!("{}: {}", stream.labels, push_word(push)),
-                (Service::Fails, Some(stream)) => format!("{}: pushes fail", stream.labels),
+                (Availability::Works, _) | (_, None) => push_label(push),
+                (Availability::NoSpare, Some(stream)) => format!("{}: {}", stream.labels, push_label(push)),
+                (Availability::Fails, Some(stream)) => format!("{}: pushes fail", stream.labels),
             },
             why: match &push.error {
                 Some(error) => format!("Loki answers: {error}."),
-                None => format!("{copies} of the {all} ingesters that this stream belongs to take it."),
+                None => format!("{copies} of the {replicas} ingesters that this stream belongs to take it."),
             },
         },
-        Verdict {
+        StatusBadge {
             service: query.service,
-            text: query_word(query).into(),
+            text: query_label(query).into(),
             why: match &query.error {
                 Some(error) => format!("Loki answers: {error}."),
                 None => {
-                    format!("A query of recent logs asks all ingesters; {} of {asked} answer.", taken(query))
+                    format!(
+                        "A query of recent logs asks all ingesters; {} of {queried} answer.",
+                        accepting_count(query)
+                    )
                 }
             },
         },
     ];
-    // A chip that names no stream speaks of all requests.
-    if push.service == Service::Works
-        && query.service == Service::Works
-        && figure.services().any(Services::fails)
+    // A badge that names no stream is about all requests.
+    if push.service == Availability::Works
+        && query.service == Availability::Works
+        && figure.services().any(ServiceStatus::fails)
     {
-        chips[0] = some_fail("pushes", "Pushes of this stream work, but those of others fail.".into());
+        badges[0] =
+            partial_failure_badge("pushes", "Pushes of this stream work, but those of others fail.".into());
     }
     for cut_off in figure.services().flat_map(|side| &side.cut_off) {
-        for ((chip, what), fails) in chips.iter_mut().zip(["pushes", "queries"]).zip(cut_off.fails()) {
-            if fails && chip.service != Service::Fails {
-                *chip = some_fail(what, format!("{}.", cut_off.words(figure.simulation())));
+        for ((badge, requests), fails) in badges.iter_mut().zip(["pushes", "queries"]).zip(cut_off.fails()) {
+            if fails && badge.service != Availability::Fails {
+                *badge =
+                    partial_failure_badge(requests, format!("{}.", cut_off.describe(figure.simulation())));
             }
         }
     }
-    chips
+    badges
 }
 
-fn some_fail(what: &str, why: String) -> Verdict {
-    Verdict { service: Service::Fails, text: format!("some {what} fail"), why }
+fn partial_failure_badge(requests: &str, why: String) -> StatusBadge {
+    StatusBadge { service: Availability::Fails, text: format!("some {requests} fail"), why }
 }

@@ -1,142 +1,142 @@
 use super::*;
 
-fn figure(attributes: &str) -> Figure {
-    let attribute = |wanted: &str| {
-        let mut all = attributes.split(' ').filter_map(|one| one.split_once('='));
-        all.find(|(name, _)| *name == wanted).map(|(_, value)| value.to_owned())
+fn open_figure(attributes: &str) -> Figure {
+    let attribute = |key: &str| {
+        let mut pairs = attributes.split(' ').filter_map(|pair| pair.split_once('='));
+        pairs.find(|(name, _)| *name == key).map(|(_, value)| value.to_owned())
     };
-    let mut figure = Figure::new(Opening::read(attribute).unwrap()).unwrap();
+    let mut figure = Figure::new(FigureOptions::from_attributes(attribute).unwrap()).unwrap();
     figure.finish();
     figure
 }
 
-fn six() -> Figure {
-    figure("scenario=six-ingesters t=1m stream={app=\"api\"}")
+fn six_ingesters() -> Figure {
+    open_figure("scenario=six-ingesters t=1m stream={app=\"api\"}")
 }
 
-fn pass(figure: &mut Figure, time: Duration) {
-    figure.play(true);
+fn play_for(figure: &mut Figure, time: Duration) {
+    figure.set_playing(true);
     let end = figure.now() + time;
     while figure.now() < end {
         figure.frame(Duration::from_millis(50), || true);
     }
 }
 
-fn words(figure: &Figure) -> Vec<String> {
-    figure.verdicts().into_iter().map(|verdict| verdict.text).collect()
+fn badge_texts(figure: &Figure) -> Vec<String> {
+    figure.badges().into_iter().map(|badge| badge.text).collect()
 }
 
 #[test]
-fn a_dead_ingester_is_told_at_once_by_its_process_and_later_by_the_ring() {
-    let mut figure = six();
-    assert_eq!(words(&figure), ["pushes work", "queries work"]);
-    assert!(figure.sentence().starts_with("6 ingesters, simulated on this page."), "{}", figure.sentence());
+fn a_dead_ingester_shows_at_once_and_turns_unhealthy_later() {
+    let mut figure = six_ingesters();
+    assert_eq!(badge_texts(&figure), ["pushes work", "queries work"]);
+    assert!(figure.narration().starts_with("6 ingesters, simulated on this page."), "{}", figure.narration());
     let victim = figure.victim().unwrap();
-    figure.toggle(&victim).unwrap();
-    assert_eq!(words(&figure), ["{app=\"api\"}: 2 of 3 copies, no spare", "queries work, no spare"]);
+    figure.kill_or_start(&victim).unwrap();
+    assert_eq!(badge_texts(&figure), ["{app=\"api\"}: 2 of 3 copies, no spare", "queries work, no spare"]);
     assert!(
-        figure.sentence().contains("The ring still shows it as ACTIVE for another"),
+        figure.narration().contains("The ring still shows it as ACTIVE for another"),
         "{}",
-        figure.sentence()
+        figure.narration()
     );
-    pass(&mut figure, Duration::from_secs(62));
-    assert!(figure.sentence().contains("UNHEALTHY"), "{}", figure.sentence());
-    assert_eq!(figure.worst(), Some(Service::NoSpare));
-    figure.toggle(&victim).unwrap();
-    pass(&mut figure, Duration::from_secs(40));
-    assert_eq!(words(&figure), ["pushes work", "queries work"]);
+    play_for(&mut figure, Duration::from_secs(62));
+    assert!(figure.narration().contains("UNHEALTHY"), "{}", figure.narration());
+    assert_eq!(figure.worst_service(), Some(Availability::NoSpare));
+    figure.kill_or_start(&victim).unwrap();
+    play_for(&mut figure, Duration::from_secs(40));
+    assert_eq!(badge_texts(&figure), ["pushes work", "queries work"]);
 }
 
 #[test]
-fn a_cut_network_is_two_pictures_and_one_again_when_it_heals() {
-    let mut figure = six();
-    figure.cut_in_two().unwrap();
-    pass(&mut figure, Duration::from_secs(70));
+fn a_partition_splits_the_diagram_until_it_heals() {
+    let mut figure = six_ingesters();
+    figure.toggle_partition().unwrap();
+    play_for(&mut figure, Duration::from_secs(70));
     let facts = figure.facts();
     let lost = facts.iter().filter(|fact| fact.contains("does not answer; ")).count();
     assert_eq!(lost, 6, "each side has lost the other: {facts:?}");
-    assert_eq!(figure.worst(), Some(Service::Fails));
-    figure.cut_in_two().unwrap();
-    // The first heartbeats have to cross it.
-    pass(&mut figure, Duration::from_secs(10));
+    assert_eq!(figure.worst_service(), Some(Availability::Fails));
+    figure.toggle_partition().unwrap();
+    // Wait for the first heartbeats to cross the healed network.
+    play_for(&mut figure, Duration::from_secs(10));
     assert_eq!(figure.services().count(), 1);
 }
 
 #[test]
-fn a_followed_heartbeat_reaches_everybody_and_the_run_stays_the_same() {
-    let mut figure = six();
-    let mut other = six();
+fn a_followed_heartbeat_reaches_all_pods_without_changing_the_run() {
+    let mut figure = six_ingesters();
+    let mut reference = six_ingesters();
     figure.follow("ingester-2");
     let mut counts = Vec::new();
     for _ in 0..400 {
-        pass(&mut figure, Duration::from_millis(20));
+        play_for(&mut figure, Duration::from_millis(20));
         let followed = figure.view().followed.as_ref().unwrap();
-        counts.push(followed.count());
+        counts.push(followed.received_count());
     }
     assert!(counts.is_sorted(), "nobody forgets it: {counts:?}");
     assert!(counts[0] <= 1 && counts.last() == Some(&6), "from its sender to all: {counts:?}");
-    other.seek(figure.now());
-    other.finish();
-    assert_eq!(other.simulation().fingerprint(), figure.simulation().fingerprint());
+    reference.seek(figure.now());
+    reference.finish();
+    assert_eq!(reference.simulation().fingerprint(), figure.simulation().fingerprint());
 }
 
 #[test]
-fn replay_takes_everything_back() {
-    let mut figure = six();
+fn replay_undoes_all_actions() {
+    let mut figure = six_ingesters();
     let before = figure.simulation().fingerprint();
-    figure.toggle("ingester-0").unwrap();
-    pass(&mut figure, Duration::from_secs(1));
+    figure.kill_or_start("ingester-0").unwrap();
+    play_for(&mut figure, Duration::from_secs(1));
     figure.replay().unwrap();
     figure.finish();
     assert_eq!(figure.simulation().fingerprint(), before);
 }
 
 #[test]
-fn a_cut_link_is_mended_by_cutting_it_again_and_a_frozen_ingester_thaws() {
-    let mut figure = six();
+fn toggling_twice_heals_a_link_and_resumes_an_ingester() {
+    let mut figure = six_ingesters();
     for expected in [2, 0] {
-        figure.cut_link("ingester-0", "ingester-3").unwrap();
+        figure.toggle_link("ingester-0", "ingester-3").unwrap();
         assert_eq!(figure.simulation().world.network.cuts().count(), expected);
     }
     for process in [ProcessState::Paused, ProcessState::Up] {
-        figure.freeze("ingester-4").unwrap();
+        figure.toggle_freeze("ingester-4").unwrap();
         assert_eq!(figure.view().ingesters[4].process, process);
     }
 }
 
 #[test]
-fn what_a_figure_shares_opens_the_same_run_at_the_same_instant() {
-    let mut figure = six();
-    figure.toggle("ingester-1").unwrap();
-    pass(&mut figure, Duration::from_secs(3));
+fn a_shared_link_opens_the_same_run_at_the_same_instant() {
+    let mut figure = six_ingesters();
+    figure.kill_or_start("ingester-1").unwrap();
+    play_for(&mut figure, Duration::from_secs(3));
     let link = figure.link().unwrap();
-    let shared = Shared::from_link(&link).unwrap().unwrap();
-    assert_eq!(shared.at, figure.now());
-    let again = self::figure(&format!("state={link}"));
-    assert_eq!(again.simulation().fingerprint(), figure.simulation().fingerprint());
+    let permalink = Permalink::from_link(&link).unwrap().unwrap();
+    assert_eq!(permalink.at, figure.now());
+    let reopened = open_figure(&format!("state={link}"));
+    assert_eq!(reopened.simulation().fingerprint(), figure.simulation().fingerprint());
 }
 
 #[test]
-fn a_picture_of_any_size_is_painted_whole_or_cut() {
-    let mut figure = six();
+fn painting_works_at_any_size_with_and_without_a_partition() {
+    let mut figure = six_ingesters();
     let mut scene = Scene::default();
     for is_cut in [false, true] {
         for side in [0.0, 1.0, 12.0, 26.0, 40.0, 90.0] {
             for size in [Size { width: 1_080.0, height: side }, Size { width: side, height: 700.0 }] {
                 figure.paint(size, &mut scene);
-                let _ = figure.hit(size.middle(), 12.0);
-                let _ = figure.picture.room_for("Heal the network", None, size, &scene);
-                let _ = figure.picture.room_for("Start ingester-1", Some(1), size, &scene);
+                let _ = figure.hit(size.center(), 12.0);
+                let _ = figure.picture.button_position("Heal the network", None, size, &scene);
+                let _ = figure.picture.button_position("Start ingester-1", Some(1), size, &scene);
             }
         }
         if !is_cut {
-            figure.cut_in_two().unwrap();
+            figure.toggle_partition().unwrap();
         }
     }
 }
 
 #[test]
-fn a_chip_does_not_say_that_pushes_work_while_some_fail() {
-    assert_eq!(words(&figure("scenario=one-way-cut t=20s")), ["pushes work", "queries work"]);
-    assert_eq!(words(&figure("scenario=one-way-cut t=1m")), ["some pushes fail", "queries work"]);
+fn a_badge_does_not_say_that_pushes_work_while_some_fail() {
+    assert_eq!(badge_texts(&open_figure("scenario=one-way-cut t=20s")), ["pushes work", "queries work"]);
+    assert_eq!(badge_texts(&open_figure("scenario=one-way-cut t=1m")), ["some pushes fail", "queries work"]);
 }

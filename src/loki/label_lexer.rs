@@ -1,7 +1,7 @@
 //! Splits a label string into tokens.
 //!
-//! Models Prometheus promql/parser/lex.go, as far as label strings need it. It stops at the first token that cannot
-//! be part of one, so nesting and durations in brackets do not matter.
+//! Models Prometheus promql/parser/lex.go, as far as label strings need it. Parsing stops at the first token
+//! that cannot be part of a label string, so nesting and durations in brackets do not matter.
 
 use super::label_token::{Token, TokenKind};
 use crate::base::go::strconv::{is_print, quote, quote_rune};
@@ -27,7 +27,7 @@ impl<'t> Lexer<'t> {
         Self { input, start: 0, position: 0, inside_braces: false }
     }
 
-    /// The next token. After [`TokenKind::End`] it returns that again.
+    /// The next token. At the end of the input, keeps returning [`TokenKind::End`].
     pub(super) fn next_token(&mut self) -> Result<Token<'t>, LexError> {
         loop {
             self.accept_while(is_space);
@@ -62,9 +62,10 @@ impl<'t> Lexer<'t> {
             '=' => self.token(TokenKind::Plain),
             '!' => match self.next() {
                 Some('~' | '=') => self.token(TokenKind::Operator),
-                other => {
-                    self.error(format!("unexpected character after '!' inside braces: {}", quote_read(other)))
-                }
+                other => self.error(format!(
+                    "unexpected character after '!' inside braces: {}",
+                    quote_rune_or_eof(other)
+                )),
             },
             '{' => self.error("unexpected left brace '{'"),
             '}' => {
@@ -83,7 +84,7 @@ impl<'t> Lexer<'t> {
             '=' => self.token(TokenKind::Plain),
             '!' => match self.next() {
                 Some('=') => self.token(TokenKind::Operator),
-                other => self.error(format!("unexpected character after '!': {}", quote_read(other))),
+                other => self.error(format!("unexpected character after '!': {}", quote_rune_or_eof(other))),
             },
             '<' | '>' => {
                 self.accept("=/");
@@ -253,7 +254,7 @@ impl<'t> Lexer<'t> {
             self.accept("s");
         }
         if self.peek().is_some_and(is_alphanumeric) {
-            // Consumed too, as the error shows it.
+            // Consume this character as well, because the error message includes it.
             self.next();
             return false;
         }
@@ -278,8 +279,8 @@ impl<'t> Lexer<'t> {
         accepted
     }
 
-    fn accept_while(&mut self, accepted: impl Fn(char) -> bool) {
-        while self.peek().is_some_and(&accepted) {
+    fn accept_while(&mut self, predicate: impl Fn(char) -> bool) {
+        while self.peek().is_some_and(&predicate) {
             self.next();
         }
     }
@@ -293,8 +294,8 @@ impl<'t> Lexer<'t> {
     }
 }
 
-/// `%q` of the text read. Go shows the end of input as the replacement character.
-fn quote_read(c: Option<char>) -> String {
+/// Go's `%q` of a character that was read. Go shows the end of the input as the replacement character.
+fn quote_rune_or_eof(c: Option<char>) -> String {
     quote_rune(c.unwrap_or(char::REPLACEMENT_CHARACTER))
 }
 

@@ -8,7 +8,7 @@ use super::label_lexer::{LexError, Lexer};
 use super::label_token::{Token, TokenKind};
 use super::labels::{Labels, METRIC_NAME};
 
-/// Longer label strings are not parsed, in bytes.
+/// In bytes. Longer label strings are rejected.
 const MAX_STREAM_LABELS_SIZE: usize = (1 << 24) - 1;
 
 /// Why a label string could not be parsed. The text is the same as Go's.
@@ -17,19 +17,18 @@ pub enum LabelsError {
     /// The string is longer than Prometheus can store.
     #[error("labels size {} MiB exceeds limit of {}", size >> 20, MAX_STREAM_LABELS_SIZE >> 20)]
     TooLarge {
-        /// Bytes of the string.
+        /// The string's length in bytes.
         size: usize,
     },
     /// The string is not a set of labels.
     #[error("{line}:{column}: parse error: {message}")]
     Syntax {
-        /// Where the error is, in bytes from the start.
+        /// The error's offset in bytes.
         offset: usize,
         /// The line, from 1.
         line: usize,
         /// The column in bytes, from 1.
         column: usize,
-        /// What is wrong there.
         message: String,
     },
 }
@@ -40,18 +39,20 @@ impl Labels {
         if text.len() > MAX_STREAM_LABELS_SIZE {
             return Err(LabelsError::TooLarge { size: text.len() });
         }
-        metric(&mut Lexer::new(text)).map(Self::without_empty).map_err(|error| located(text, error))
+        parse_metric(&mut Lexer::new(text))
+            .map(Self::without_empty)
+            .map_err(|error| syntax_error(text, error))
     }
 }
 
-fn located(text: &str, LexError { offset, message }: LexError) -> LabelsError {
+fn syntax_error(text: &str, LexError { offset, message }: LexError) -> LabelsError {
     let before = &text.as_bytes()[..offset];
     let line_start = before.iter().rposition(|&byte| byte == b'\n').map_or(0, |newline| newline + 1);
     let line = 1 + before.iter().filter(|&&byte| byte == b'\n').count();
     LabelsError::Syntax { offset, line, column: offset - line_start + 1, message }
 }
 
-fn metric(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
+fn parse_metric(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     let mut token = lexer.next_token()?;
     let mut name = None;
     if token.is_metric_name() {
@@ -60,7 +61,7 @@ fn metric(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     }
     let mut labels = Labels::default();
     if token.is("{") {
-        labels = label_set(lexer)?;
+        labels = parse_label_set(lexer)?;
         token = lexer.next_token()?;
     }
     if token.kind != TokenKind::End {
@@ -72,8 +73,8 @@ fn metric(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     })
 }
 
-/// The labels up to and with the closing brace.
-fn label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
+/// Parses the labels up to and including the closing brace.
+fn parse_label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     let mut pairs: Vec<(Vec<u8>, Vec<u8>)> = Vec::new();
     let mut token = lexer.next_token()?;
     while !token.is("}") {
@@ -100,15 +101,15 @@ fn label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     Ok(Labels::from_pairs(pairs))
 }
 
-fn expect(token: Token<'_>, found: bool, expected: &str) -> Result<(), LexError> {
-    match found {
+fn expect(token: Token<'_>, is_match: bool, expected: &str) -> Result<(), LexError> {
+    match is_match {
         true => Ok(()),
         false => Err(unexpected(token, &format!(" in label set, expected {expected}"))),
     }
 }
 
-fn unexpected(token: Token<'_>, where_and_expected: &str) -> LexError {
-    let message = format!("unexpected {}{where_and_expected}", token.describe());
+fn unexpected(token: Token<'_>, context: &str) -> LexError {
+    let message = format!("unexpected {}{context}", token.describe());
     LexError { offset: token.offset, message }
 }
 
@@ -143,7 +144,7 @@ fn unquote(token: &str) -> Vec<u8> {
             'r' => out.push(b'\r'),
             't' => out.push(b'\t'),
             'v' => out.push(0x0b),
-            itself => push_utf8(&mut out, itself),
+            literal => push_utf8(&mut out, literal),
         }
     }
     out
@@ -168,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_may_stand_before_the_braces_or_alone() {
+    fn a_metric_name_may_precede_the_braces_or_appear_alone() {
         check(&[
             ("up", r#"{__name__="up"}"#),
             ("a:b{x='1'}", r#"{__name__="a:b", x="1"}"#),
@@ -197,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn what_follows_the_labels_is_named() {
+    fn errors_name_the_token_after_the_labels() {
         check(&[
             ("{} b", "1:4: parse error: unexpected identifier \"b\""),
             ("{} a:b", "1:4: parse error: unexpected metric identifier \"a:b\""),
@@ -235,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_and_durations_are_read_to_where_they_go_wrong() {
+    fn number_and_duration_errors_show_the_text_read() {
         check(&[
             ("1", "1:1: parse error: unexpected number \"1\""),
             (".5e-3", "1:1: parse error: unexpected number \".5e-3\""),
@@ -255,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn inside_braces_each_place_expects_its_own() {
+    fn errors_inside_braces_name_the_expected_token() {
         check(&[
             ("{,", "1:2: parse error: unexpected \",\" in label set, expected identifier or \"}\""),
             ("{a='1',,", "1:8: parse error: unexpected \",\" in label set, expected identifier or \"}\""),
@@ -297,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn quotes_of_all_kinds_are_undone_to_bytes() {
+    fn all_kinds_of_quotes_are_unescaped_to_bytes() {
         let value = |text: &str| Labels::parse(text).unwrap().get("a").unwrap().to_vec();
         assert_eq!(value(r#"{a="\a\b\f\n\r\t\v\\\"'"}"#), b"\x07\x08\x0c\n\r\t\x0b\\\"'");
         assert_eq!(value(r#"{a='\'"'}"#), b"'\"");
@@ -309,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_tells_its_place_by_line_and_column_in_bytes() {
+    fn errors_report_line_and_byte_column() {
         let error = Labels::parse("# é\n{a='é',\n é}").unwrap_err();
         let message = "unexpected character inside braces: 'é'".to_owned();
         assert_eq!(error, LabelsError::Syntax { offset: 15, line: 3, column: 2, message });

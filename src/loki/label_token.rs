@@ -4,7 +4,7 @@
 
 use crate::base::go::strconv::quote;
 
-/// One token: what it is, where it starts (in bytes), and its text.
+/// A token with its kind, byte offset and text.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Token<'t> {
     pub(super) kind: TokenKind,
@@ -57,19 +57,20 @@ impl Token<'_> {
             TokenKind::End => "end of input".to_owned(),
             TokenKind::Identifier => format!("identifier {}", quote(text)),
             TokenKind::MetricIdentifier => format!("metric identifier {}", quote(text)),
-            TokenKind::String => format!("string {}", quote_start(text)),
-            TokenKind::Number => format!("number {}", quote_start(text)),
-            TokenKind::Duration => format!("duration {}", quote_start(text)),
+            TokenKind::String => format!("string {}", quote_truncated(text)),
+            TokenKind::Number => format!("number {}", quote_truncated(text)),
+            TokenKind::Duration => format!("duration {}", quote_truncated(text)),
             TokenKind::Operator => format!("<op:{text}>"),
             TokenKind::Aggregator => format!("<aggr:{text}>"),
             TokenKind::Keyword => format!("<{text}>"),
-            TokenKind::Plain => quote_start(text),
+            TokenKind::Plain => quote_truncated(text),
         }
     }
 }
 
-/// Quotes the first ten characters of a text, followed by an ellipsis if it is longer.
-fn quote_start(text: &str) -> String {
+/// Quotes a text. If it is longer than ten bytes, only the first ten characters are quoted, followed by an
+/// ellipsis.
+fn quote_truncated(text: &str) -> String {
     if text.len() <= 10 {
         return quote(text);
     }

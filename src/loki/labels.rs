@@ -1,8 +1,8 @@
-//! A stream's labels, sorted, printed and hashed like in Prometheus.
+//! A stream's labels, sorted, printed and hashed as in Prometheus.
 //!
-//! Models Prometheus model/labels (labels_common.go, labels_stringlabels.go, sharding_stringlabels.go). Differs:
-//! labels with the same name keep their order, while Go's sort may swap them if there are more than 12. Loki's
-//! distributor rejects duplicates and empty names anyway (pkg/distributor/validator.go:189-196).
+//! Models Prometheus model/labels (labels_common.go, labels_stringlabels.go, sharding_stringlabels.go).
+//! Differs: labels with the same name keep their order, while Go's sort may swap them if there are more than
+//! 12. Loki's distributor rejects duplicates and empty names anyway (pkg/distributor/validator.go:189-196).
 
 use std::fmt;
 
@@ -45,7 +45,7 @@ impl Labels {
         Self(labels)
     }
 
-    /// Without the labels whose value is empty.
+    /// Drops the labels whose value is empty.
     pub fn without_empty(mut self) -> Self {
         self.0.retain(|label| !label.value.is_empty());
         self
@@ -56,17 +56,15 @@ impl Labels {
         self.0.iter().find(|label| *label.name == *name.as_bytes()).map(|label| &*label.value)
     }
 
-    /// All labels, by name.
+    /// All labels, sorted by name.
     pub fn iter(&self) -> std::slice::Iter<'_, Label> {
         self.0.iter()
     }
 
-    /// How many labels there are.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -76,17 +74,18 @@ impl Labels {
     /// Like Prometheus' `Builder`, this also drops every name that has an empty value somewhere.
     pub fn with(&self, name: &str, value: &[u8]) -> Self {
         let name = name.as_bytes();
-        let deleted = |wanted: &[u8]| {
-            (value.is_empty() && wanted == name)
-                || self.0.iter().any(|label| label.value.is_empty() && *label.name == *wanted)
+        let is_deleted = |label_name: &[u8]| {
+            (value.is_empty() && label_name == name)
+                || self.0.iter().any(|label| label.value.is_empty() && *label.name == *label_name)
         };
-        let mut labels: Vec<Label> = self.0.iter().filter(|label| !deleted(&label.name)).cloned().collect();
+        let mut labels: Vec<Label> =
+            self.0.iter().filter(|label| !is_deleted(&label.name)).cloned().collect();
         if !value.is_empty() {
             match labels.iter_mut().find(|label| *label.name == *name) {
                 Some(label) => label.value = value.into(),
                 None => {
-                    let place = labels.partition_point(|label| *label.name < *name);
-                    labels.insert(place, Label { name: name.into(), value: value.into() });
+                    let index = labels.partition_point(|label| *label.name < *name);
+                    labels.insert(index, Label { name: name.into(), value: value.into() });
                 }
             }
         }
@@ -100,13 +99,13 @@ impl Labels {
 
     /// `Labels.HashWithoutLabels`: ignores the given names and `__name__`.
     ///
-    /// Without names it is an ingester's fingerprint of a stream; without `__stream_shard__` it is the key of the
-    /// rate store (loki pkg/ingester/instance.go:436-440, stream.go:123).
+    /// With no names, this is an ingester's fingerprint of a stream. With `__stream_shard__`, it is the key
+    /// of the rate store (loki pkg/ingester/instance.go:436-440, stream.go:123).
     pub fn hash_without_labels(&self, names: &[&str]) -> u64 {
-        let left_out = |name: &[u8]| {
-            name == METRIC_NAME.as_bytes() || names.iter().any(|left_out| left_out.as_bytes() == name)
+        let is_excluded = |name: &[u8]| {
+            name == METRIC_NAME.as_bytes() || names.iter().any(|excluded| excluded.as_bytes() == name)
         };
-        hash_separated(self.0.iter().filter(|label| !left_out(&label.name)))
+        hash_separated(self.0.iter().filter(|label| !is_excluded(&label.name)))
     }
 
     /// `Labels.Hash`, over the form in which Loki's build stores labels: each text prefixed with its length.
@@ -181,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn labels_stand_sorted_by_bytes_and_equal_names_keep_their_order() {
+    fn labels_are_sorted_bytewise_and_equal_names_keep_their_order() {
         let labels = labels(&[("b", "1"), ("a", "2"), ("_", "3"), ("a", "1"), ("B", "4"), ("é", "5")]);
         assert_eq!(labels.to_string(), r#"{B="4", _="3", a="2", a="1", b="1", "é"="5"}"#);
         assert_eq!(labels.get("a"), Some(&b"2"[..]));
@@ -189,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn only_names_that_prometheus_always_knew_go_without_quotes() {
+    fn only_legacy_names_are_printed_without_quotes() {
         for (name, printed) in [
             ("a1_", "a1_"),
             ("1a", r#""1a""#),
@@ -206,13 +205,13 @@ mod tests {
 
     #[test]
     fn the_stored_form_takes_a_length_of_four_bytes_from_255_on() {
-        let hash_of = |len: usize, prefix: &[u8]| {
+        let assert_prefix = |len: usize, prefix: &[u8]| {
             let stored = [b"\x01a", prefix, &vec![b'x'; len][..]].concat();
             assert_eq!(labels(&[("a", &"x".repeat(len))]).hash(), xxh64(&stored, 0), "{len}");
         };
-        hash_of(254, &[254]);
-        hash_of(255, &[255, 255, 0, 0]);
-        hash_of(70_000, &[255, 0x70, 0x11, 1]);
+        assert_prefix(254, &[254]);
+        assert_prefix(255, &[255, 255, 0, 0]);
+        assert_prefix(70_000, &[255, 0x70, 0x11, 1]);
     }
 
     #[test]

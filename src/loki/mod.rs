@@ -1,5 +1,5 @@
-//! The parts that Loki adds to the ring: a stream's labels, the key they make, stream sharding, and the quorum of a
-//! push.
+//! The parts that Loki adds to the ring: a stream's labels, the ring key derived from them, stream sharding,
+//! and the quorum of a push.
 //!
 //! Models grafana/loki at commit 65e30f8, with Prometheus v0.313.1-0.20260724150908-ab225f6ef5a8 for labels.
 

@@ -1,83 +1,85 @@
-//! A Loki with Kafka: the partition that a stream is written to, and the ingesters that answer queries for it.
+//! Loki with Kafka: the partition that a stream is written to, and the ingesters that answer queries for it.
 //!
-//! Models loki pkg/distributor/distributor.go:1000-1012, pkg/querier/ingester_querier.go:169-195, pkg/kafka/partitionring and
-//! dskit ring/partition_instance_ring.go. Differs: if several partitions can't be read, dskit names any of them.
+//! Models loki pkg/distributor/distributor.go:1000-1012, pkg/querier/ingester_querier.go:169-195,
+//! pkg/kafka/partitionring and dskit ring/partition_instance_ring.go. Differs: if several partitions can't be
+//! read, dskit names an arbitrary one.
 
 use std::fmt;
 use std::time::Duration;
 
-use super::trace::{Unhealthy, health_of};
+use super::trace::{UnhealthyReason, check_health};
 use super::{Labels, token_for};
 use crate::base::time::WallTime;
 use crate::dskit::ring::{NoActivePartition, Operation, Partition, PartitionRing, PartitionState, Ring};
 
-/// Default of `querier.query_ingesters_within`: queries also ask partitions that have become inactive since then.
-pub const QUERIED_WITHIN: Duration = Duration::from_secs(3 * 3_600);
+/// The default of `querier.query_ingesters_within`. Queries also read partitions that became inactive within
+/// this time.
+pub const QUERY_INGESTERS_WITHIN: Duration = Duration::from_secs(3 * 3_600);
 
-/// The ring of the ingesters, and the time at which it is evaluated.
-pub type Ingesters<'r> = (&'r Ring, WallTime);
+/// The ingester ring, and the time at which it is evaluated.
+pub type IngesterRingAt<'r> = (&'r Ring, WallTime);
 
 /// An ingester that reads a partition.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Reader {
+pub struct PartitionReader {
     pub id: String,
-    /// Whether queriers ask it; `None` without a ring of the ingesters.
-    pub health: Option<Result<(), NotAsked>>,
+    /// Whether queriers use this ingester, or `None` if the ingester ring is not available.
+    pub health: Option<Result<(), OwnerSkipReason>>,
 }
 
-impl Reader {
-    /// Whether nothing is known to be wrong with it.
-    pub fn may_answer(&self) -> bool {
+impl PartitionReader {
+    /// Whether the ingester is healthy or its health is unknown.
+    pub fn may_respond(&self) -> bool {
         !matches!(self.health, Some(Err(_)))
     }
 }
 
 /// `ingester-0 (last heartbeat 1m30s ago, limit 1m0s)`
-impl fmt::Display for Reader {
+impl fmt::Display for PartitionReader {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.health {
-            Some(Err(why)) => write!(f, "{} ({why})", self.id),
+            Some(Err(reason)) => write!(f, "{} ({reason})", self.id),
             _ => f.write_str(&self.id),
         }
     }
 }
 
-/// Why a querier doesn't ask an owner of a partition.
+/// Why a querier skips an owner of a partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum NotAsked {
-    /// It is not in the ring of the ingesters.
+pub enum OwnerSkipReason {
+    /// The owner is not in the ingester ring.
     Missing,
-    Unhealthy(Unhealthy),
+    Unhealthy(UnhealthyReason),
 }
 
-impl fmt::Display for NotAsked {
+impl fmt::Display for OwnerSkipReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Missing => f.write_str("not in the ring of the ingesters"),
-            Self::Unhealthy(why) => why.fmt(f),
+            Self::Unhealthy(reason) => reason.fmt(f),
         }
     }
 }
 
-/// The way of a stream through Kafka.
+/// A stream's route through Kafka.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartitionTrace {
     /// The labels as Loki writes them before hashing.
     pub canonical: String,
     pub key: u32,
-    /// Partitions that own the key and get no logs, in the order in which they are passed.
+    /// The partitions that the walk skips because they are not active, in order.
     pub passed: Vec<i32>,
     /// The only partition that gets the stream, or dskit's error.
     pub partition: Result<i32, NoActivePartition>,
     /// The owners of that partition. One of them is enough for a query.
-    pub readers: Vec<Reader>,
+    pub readers: Vec<PartitionReader>,
 }
 
-/// Traces the stream `labels` of `tenant`, which has `shard_size` of the partitions
-/// (`limits_config.ingestion_partitions_tenant_shard_size`); 0 is all.
+/// Traces the stream `labels` of `tenant`, which uses `shard_size` of the partitions
+/// (`limits_config.ingestion_partitions_tenant_shard_size`). 0 means all partitions.
 pub fn trace_partition(
     partitions: &PartitionRing,
-    ingesters: Option<Ingesters<'_>>,
+    ingesters: Option<IngesterRingAt<'_>>,
     tenant: &str,
     labels: &Labels,
     shard_size: usize,
@@ -85,14 +87,14 @@ pub fn trace_partition(
     let canonical = labels.to_string();
     let key = token_for(tenant, &canonical);
     let shard = (shard_size > 0).then(|| partitions.shuffle_shard(tenant, shard_size));
-    let own = shard.as_ref().unwrap_or(partitions);
+    let tenant_ring = shard.as_ref().unwrap_or(partitions);
     let mut passed = Vec::new();
-    for partition in own.walk(key).take_while(|partition| !partition.is_active()) {
+    for partition in tenant_ring.walk(key).take_while(|partition| !partition.is_active()) {
         if !passed.contains(&partition.id) {
             passed.push(partition.id);
         }
     }
-    let partition = own.active_for(key);
+    let partition = tenant_ring.active_for(key);
     PartitionTrace {
         canonical,
         key,
@@ -102,21 +104,22 @@ pub fn trace_partition(
     }
 }
 
-/// The owners of a partition, and whether queriers ask them.
-pub fn readers(partition: &Partition, ingesters: Option<Ingesters<'_>>) -> Vec<Reader> {
-    let reader = |id: &String| Reader {
+/// The owners of a partition, and whether queriers use them.
+pub fn readers(partition: &Partition, ingesters: Option<IngesterRingAt<'_>>) -> Vec<PartitionReader> {
+    let reader = |id: &String| PartitionReader {
         id: id.clone(),
         health: ingesters.map(|(ring, now)| {
-            let instance = ring.index_of(instance_of(id)).ok_or(NotAsked::Missing)?;
-            health_of(ring, instance, Operation::READ, ring.health_at(now), now).map_err(NotAsked::Unhealthy)
+            let instance = ring.index_of(instance_of(id)).ok_or(OwnerSkipReason::Missing)?;
+            check_health(ring, instance, Operation::READ, ring.health_at(now), now)
+                .map_err(OwnerSkipReason::Unhealthy)
         }),
     };
     partition.owners().iter().map(reader).collect()
 }
 
-/// Whether queries of a tenant that has all partitions ask an owner of this one.
+/// Whether queries read this partition, for a tenant that uses all partitions.
 pub fn is_queried(partition: &Partition, now: WallTime) -> bool {
-    let since = now.unix_secs() - QUERIED_WITHIN.as_secs() as i64;
+    let since = now.unix_secs() - QUERY_INGESTERS_WITHIN.as_secs() as i64;
     match partition.state {
         PartitionState::Active => true,
         PartitionState::Inactive => partition.state_timestamp >= since,
@@ -124,20 +127,24 @@ pub fn is_queried(partition: &Partition, now: WallTime) -> bool {
     }
 }
 
-/// The partitions that queries need and that have no owner that can answer. One is enough to make a query fail.
-pub fn unread(partitions: &[Partition], (ring, now): Ingesters<'_>) -> Vec<i32> {
-    let is_unread =
-        |one: &&Partition| !readers(one, Some((ring, now))).iter().any(|reader| reader.may_answer());
+/// The partitions that queries need but that have no healthy owner. One of them is enough to make a query
+/// fail.
+pub fn unreadable_partitions(partitions: &[Partition], (ring, now): IngesterRingAt<'_>) -> Vec<i32> {
+    let is_unreadable = |partition: &&Partition| {
+        !readers(partition, Some((ring, now))).iter().any(|reader| reader.may_respond())
+    };
     let queried = partitions.iter().filter(|partition| is_queried(partition, now));
-    queried.filter(is_unread).map(|partition| partition.id).collect()
+    queried.filter(is_unreadable).map(|partition| partition.id).collect()
 }
 
-/// The instance behind an owner, which has the number of its partition after a slash if it may own several.
+/// The instance ID of an owner. An instance that may own several partitions appends a slash and the partition
+/// ID.
 pub fn instance_of(owner: &str) -> &str {
     owner.split('/').next().unwrap_or_default()
 }
 
-/// The number of the partition that an ingester reads: the one at the end of its name (`ExtractPartitionID`).
+/// The ID of the partition that an ingester reads, which is the number at the end of its name
+/// (`ExtractPartitionID`).
 pub fn partition_of(instance: &str) -> Option<i32> {
     if instance.contains("local") || instance.ends_with(".lan") {
         return Some(0);
@@ -145,6 +152,9 @@ pub fn partition_of(instance: &str) -> Option<i32> {
     let (_, number) = instance.rsplit_once('-')?;
     number.parse().ok().filter(|_| number.bytes().all(|byte| byte.is_ascii_digit()))
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_loki_partitions::*;
 
 #[cfg(test)]
 mod tests {
@@ -167,13 +177,13 @@ mod tests {
         PartitionRing::new(all)
     }
 
-    /// Ingesters with a heartbeat of so many seconds ago.
-    fn ingesters(silent: &[(&str, i64)]) -> Ring {
-        let entry = |(id, silent): &(&str, i64)| {
-            let timestamp = NOW.unix_secs() - silent;
+    /// Builds an ingester ring from `(ID, heartbeat age in seconds)` pairs.
+    fn ingesters(ages: &[(&str, i64)]) -> Ring {
+        let entry = |(id, age): &(&str, i64)| {
+            let timestamp = NOW.unix_secs() - age;
             ((*id).to_owned(), InstanceDesc { timestamp, ..InstanceDesc::default() })
         };
-        Ring::new(&silent.iter().map(entry).collect(), RingConfig::default())
+        Ring::new(&ages.iter().map(entry).collect(), RingConfig::default())
     }
 
     #[test]
@@ -188,11 +198,11 @@ mod tests {
         let found = trace(&[Active, Active]);
         assert_eq!((found.key, found.partition, &found.passed[..]), (820_850_960, Ok(0), &[][..]));
         let health = Vec::from_iter(found.readers.iter().map(|reader| (&*reader.id, reader.health)));
-        assert_eq!(health, [("a-0", Some(Ok(()))), ("b-0", Some(Err(NotAsked::Missing)))]);
+        assert_eq!(health, [("a-0", Some(Ok(()))), ("b-0", Some(Err(OwnerSkipReason::Missing)))]);
 
         let found = trace(&[Inactive, Active]);
         assert_eq!((found.partition, &found.passed[..]), (Ok(1), &[0][..]));
-        assert!(found.readers[0].may_answer() && !found.readers[1].may_answer());
+        assert!(found.readers[0].may_respond() && !found.readers[1].may_respond());
         let none = trace(&[Inactive, Inactive]);
         assert_eq!((none.partition, none.readers), (Err(NoActivePartition), vec![]));
 
@@ -206,14 +216,15 @@ mod tests {
         use PartitionState::{Active, Inactive, Pending};
 
         let ring = partitions(&[Active, Active, Inactive, Pending]);
-        let unread = |silent: &[(&str, i64)]| unread(ring.partitions(), (&ingesters(silent), NOW));
-        assert_eq!(unread(&[("a-0", 3), ("b-1", 3)]), [0; 0]);
-        assert_eq!(unread(&[("a-0", 3), ("a-1", 61), ("b-1", 90)]), [1]);
-        assert_eq!(unread(&[]), [0, 1]);
+        let unreadable =
+            |ages: &[(&str, i64)]| unreadable_partitions(ring.partitions(), (&ingesters(ages), NOW));
+        assert_eq!(unreadable(&[("a-0", 3), ("b-1", 3)]), [0; 0]);
+        assert_eq!(unreadable(&[("a-0", 3), ("a-1", 61), ("b-1", 90)]), [1]);
+        assert_eq!(unreadable(&[]), [0, 1]);
         for now in [5, 5 + 3 * 3_600, 6 + 3 * 3_600].map(WallTime::from_unix_secs) {
-            let asked = ring.partitions().iter().filter(|one| is_queried(one, now)).cloned();
-            let shard = ring.shuffle_shard_with_lookback("t", 0, QUERIED_WITHIN, now);
-            assert_eq!(PartitionRing::new(asked), shard, "as dskit chooses them at {now:?}");
+            let queried = ring.partitions().iter().filter(|partition| is_queried(partition, now)).cloned();
+            let shard = ring.shuffle_shard_with_lookback("t", 0, QUERY_INGESTERS_WITHIN, now);
+            assert_eq!(PartitionRing::new(queried), shard, "as dskit chooses them at {now:?}");
         }
     }
 

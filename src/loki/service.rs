@@ -1,6 +1,7 @@
-//! Whether a push of a stream works, whether queries work, and whether they would survive another loss.
-//! The ring alone can't tell: a dead ingester stays ACTIVE in it until its heartbeat is too old, and pushes that are
-//! sent to it fail there. So this also takes into account which processes really answer.
+//! Determines whether pushes of a stream and queries work, and whether they would survive another loss.
+//!
+//! The ring alone can't tell: a dead ingester stays ACTIVE until its heartbeat is too old, and pushes that
+//! are sent to it fail. So this also takes into account which processes actually respond.
 
 use std::fmt;
 
@@ -10,16 +11,16 @@ use crate::dskit::ring::{Operation, Ring, RingError};
 
 /// Whether pushes or queries work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Service {
-    /// They fail now.
+pub enum Availability {
+    /// Requests fail.
     Fails,
-    /// They work, and stop with the next loss that concerns them.
+    /// Requests work, but would fail after one more loss among their ingesters.
     NoSpare,
-    /// They work, and tolerate at least one more loss.
+    /// Requests work, and tolerate at least one more loss.
     Works,
 }
 
-impl fmt::Display for Service {
+impl fmt::Display for Availability {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Works => "works",
@@ -29,8 +30,8 @@ impl fmt::Display for Service {
     }
 }
 
-/// Which requests fail: `pushes and queries fail`; empty if none do.
-pub const fn failing(pushes: bool, queries: bool) -> &'static str {
+/// Describes which requests fail, such as `pushes and queries fail`. Empty if none do.
+pub const fn describe_failures(pushes: bool, queries: bool) -> &'static str {
     match (pushes, queries) {
         (true, true) => "pushes and queries fail",
         (true, false) => "pushes fail",
@@ -39,61 +40,69 @@ pub const fn failing(pushes: bool, queries: bool) -> &'static str {
     }
 }
 
-/// The ingesters of a request, and its result.
+/// The ingesters of a request, and its expected result.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Outlook {
-    /// The answer in a word.
-    pub service: Service,
-    /// The ingesters that the request is for, and whether each one takes part: by the ring's rules and in fact.
+pub struct RequestOutlook {
+    /// Whether the request works, and with how much to spare.
+    pub service: Availability,
+    /// The request's ingesters, each with whether it takes part: it is healthy in the ring and its process
+    /// responds.
     pub ingesters: Vec<(u32, bool)>,
     /// Loki's error, if the ring itself refuses the request.
     pub error: Option<RingError>,
 }
 
-/// The result of a push of the stream with this key. `answers` says whether an instance's process takes requests.
-pub fn push(ring: &Ring, key: u32, now: WallTime, answers: impl Fn(u32) -> bool) -> Outlook {
+/// The outlook for a push of the stream with this key. `responds` says whether an instance's process accepts
+/// requests.
+pub fn push_outlook(ring: &Ring, key: u32, now: WallTime, responds: impl Fn(u32) -> bool) -> RequestOutlook {
     let trace = trace_key(ring, key, Operation::WRITE_NO_EXTEND, now);
     let takes_part =
-        |candidate: &super::trace::Candidate| candidate.health.is_ok() && answers(candidate.instance);
-    let ingesters = trace.candidates.iter().map(|one| (one.instance, takes_part(one))).collect();
-    outlook(ring, trace.outcome, ingesters, answers)
+        |candidate: &super::trace::Candidate| candidate.health.is_ok() && responds(candidate.instance);
+    let ingesters =
+        trace.candidates.iter().map(|candidate| (candidate.instance, takes_part(candidate))).collect();
+    build_outlook(ring, trace.outcome, ingesters, responds)
 }
 
-/// The result of a query of recent logs, which asks all ingesters.
-pub fn query(ring: &Ring, now: WallTime, answers: impl Fn(u32) -> bool) -> Outlook {
+/// The outlook for a query of recent logs, which goes to all ingesters.
+pub fn query_outlook(ring: &Ring, now: WallTime, responds: impl Fn(u32) -> bool) -> RequestOutlook {
     let health = ring.health_at(now);
-    let takes_part = |one: u32| ring.instance(one).is_healthy(Operation::READ, health) && answers(one);
-    let ingesters = (0..ring.instances().len() as u32).map(|one| (one, takes_part(one))).collect();
-    outlook(ring, trace_read(ring, now).outcome, ingesters, answers)
+    let takes_part =
+        |instance: u32| ring.instance(instance).is_healthy(Operation::READ, health) && responds(instance);
+    let ingesters =
+        (0..ring.instances().len() as u32).map(|instance| (instance, takes_part(instance))).collect();
+    build_outlook(ring, trace_read(ring, now).outcome, ingesters, responds)
 }
 
-fn outlook(
+fn build_outlook(
     ring: &Ring,
     outcome: Result<Replicas, RingError>,
     ingesters: Vec<(u32, bool)>,
-    answers: impl Fn(u32) -> bool,
-) -> Outlook {
+    responds: impl Fn(u32) -> bool,
+) -> RequestOutlook {
     let set = match outcome {
         Ok(set) => set,
-        Err(error) => return Outlook { service: Service::Fails, ingesters, error: Some(error) },
+        Err(error) => return RequestOutlook { service: Availability::Fails, ingesters, error: Some(error) },
     };
-    let silent = set.instances.iter().filter(|one| !answers(**one));
-    let (lost, may_fail) = match set.max_unavailable_zones {
+    let unresponsive = set.instances.iter().filter(|instance| !responds(**instance));
+    let (lost, tolerated) = match set.max_unavailable_zones {
         Some(zones) => {
-            let mut lost = Vec::from_iter(silent.map(|one| ring.topology().zone_of(*one)));
+            let mut lost = Vec::from_iter(unresponsive.map(|instance| ring.topology().zone_of(*instance)));
             lost.sort_unstable();
             lost.dedup();
             (lost.len(), zones)
         }
-        None => (silent.count(), set.max_errors),
+        None => (unresponsive.count(), set.max_errors),
     };
-    let service = match may_fail.checked_sub(lost) {
-        None => Service::Fails,
-        Some(0) => Service::NoSpare,
-        Some(_) => Service::Works,
+    let service = match tolerated.checked_sub(lost) {
+        None => Availability::Fails,
+        Some(0) => Availability::NoSpare,
+        Some(_) => Availability::Works,
     };
-    Outlook { service, ingesters, error: None }
+    RequestOutlook { service, ingesters, error: None }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_loki_service::*;
 
 #[cfg(test)]
 mod tests {
@@ -102,59 +111,59 @@ mod tests {
 
     const NOW: i64 = 1_000_000;
 
-    /// Instances with a heartbeat of so many seconds ago, each in a zone of its own if zones count.
-    fn ring(silent: &[i64], zone_awareness_enabled: bool) -> Ring {
-        let entries = silent.iter().enumerate().map(|(place, silent)| {
+    /// Builds a ring from heartbeat ages in seconds. Instances are spread over three zones.
+    fn ring(ages: &[i64], zone_awareness_enabled: bool) -> Ring {
+        let entries = ages.iter().enumerate().map(|(index, age)| {
             let desc = InstanceDesc {
                 state: InstanceState::Active,
-                timestamp: NOW - silent,
-                tokens: (0..16).map(|token| token * 250_000_000 + place as u32 * 9_000_000).collect(),
-                zone: format!("zone-{}", place % 3).into(),
+                timestamp: NOW - age,
+                tokens: (0..16).map(|token| token * 250_000_000 + index as u32 * 9_000_000).collect(),
+                zone: format!("zone-{}", index % 3).into(),
                 ..InstanceDesc::default()
             };
-            (format!("loki-{place}"), desc)
+            (format!("loki-{index}"), desc)
         });
         Ring::new(&entries.collect(), RingConfig { zone_awareness_enabled, ..RingConfig::default() })
     }
 
-    fn services(silent: &[i64], dead: &[u32]) -> (Service, Service) {
-        let ring = ring(silent, false);
-        let answers = |one: u32| !dead.contains(&one);
+    fn availability(ages: &[i64], dead: &[u32]) -> (Availability, Availability) {
+        let ring = ring(ages, false);
+        let responds = |instance: u32| !dead.contains(&instance);
         let now = WallTime::from_unix_secs(NOW);
-        (push(&ring, 7, now, answers).service, query(&ring, now, answers).service)
+        (push_outlook(&ring, 7, now, responds).service, query_outlook(&ring, now, responds).service)
     }
 
     #[test]
     fn a_dead_ingester_counts_at_once_and_not_when_its_heartbeat_is_too_old() {
-        use Service::{Fails, NoSpare, Works};
+        use Availability::{Fails, NoSpare, Works};
 
-        assert_eq!(services(&[1, 1, 1], &[]), (Works, Works));
-        assert_eq!(services(&[1, 1, 1], &[2]), (NoSpare, NoSpare), "the ring still calls it ACTIVE");
+        assert_eq!(availability(&[1, 1, 1], &[]), (Works, Works));
+        assert_eq!(availability(&[1, 1, 1], &[2]), (NoSpare, NoSpare), "the ring still calls it ACTIVE");
         assert_eq!(
-            services(&[1, 1, 61], &[2]),
+            availability(&[1, 1, 61], &[2]),
             (NoSpare, NoSpare),
             "the ring has noticed, nothing else changes"
         );
-        assert_eq!(services(&[1, 1, 61], &[1, 2]), (Fails, Fails));
-        assert_eq!(services(&[1, 61, 61], &[1, 2]), (Fails, Fails));
+        assert_eq!(availability(&[1, 1, 61], &[1, 2]), (Fails, Fails));
+        assert_eq!(availability(&[1, 61, 61], &[1, 2]), (Fails, Fails));
     }
 
     #[test]
     fn the_second_bad_entry_stops_all_queries_however_large_the_ring_is() {
-        let mut silent = [1; 60];
-        (silent[3], silent[40]) = (70, 70);
-        let ring = ring(&silent, false);
+        let mut ages = [1; 60];
+        (ages[3], ages[40]) = (70, 70);
+        let ring = ring(&ages, false);
         let now = WallTime::from_unix_secs(NOW);
-        assert_eq!(query(&ring, now, |_| true).service, Service::Fails);
+        assert_eq!(query_outlook(&ring, now, |_| true).service, Availability::Fails);
     }
 
     #[test]
-    fn with_zone_awareness_a_whole_zone_may_be_silent() {
+    fn with_zone_awareness_a_whole_zone_may_be_down() {
         let now = WallTime::from_unix_secs(NOW);
         let ring = ring(&[1; 9], true);
-        let query = |dead: &[u32]| query(&ring, now, |one| !dead.contains(&one)).service;
-        assert_eq!(query(&[]), Service::Works);
-        assert_eq!(query(&[0, 3, 6]), Service::NoSpare, "all three of one zone");
-        assert_eq!(query(&[0, 1]), Service::Fails, "one each of two zones");
+        let query = |dead: &[u32]| query_outlook(&ring, now, |instance| !dead.contains(&instance)).service;
+        assert_eq!(query(&[]), Availability::Works);
+        assert_eq!(query(&[0, 3, 6]), Availability::NoSpare, "all three of one zone");
+        assert_eq!(query(&[0, 1]), Availability::Fails, "one each of two zones");
     }
 }

@@ -1,8 +1,8 @@
-//! From a pushed stream to its ring keys.
+//! Computes the ring keys of a pushed stream, including `service_name` discovery and stream sharding.
 //!
 //! Models loki pkg/util/ring/ring.go, pkg/loghttp/push/push.go:493-526 (`service_name`) and pkg/distributor
-//! (distributor.go:1348-1447,1682-1718, shard_tracker.go, ratestore.go:139-211). Differs: no time sharding, which is
-//! off by default; entries are only counted.
+//! (distributor.go:1348-1447,1682-1718, shard_tracker.go, ratestore.go:139-211). Differs: no time sharding,
+//! which is off by default; entries are only counted.
 
 use litemap::LiteMap;
 
@@ -63,7 +63,7 @@ pub fn with_service_name(labels: &Labels) -> Labels {
 /// A stream as the distributor sends it, or one of its shards.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyedStream {
-    /// Its canonical label string.
+    /// The canonical label string.
     pub labels: String,
     /// `StableHash` of these labels.
     pub hash: u64,
@@ -120,7 +120,8 @@ pub struct ShardTracker {
 }
 
 impl ShardTracker {
-    /// The next shard number, not yet reduced to the number of shards. Advances by `count`.
+    /// Returns the next shard number, before the modulo by the shard count, and advances the counter by
+    /// `count`.
     fn take(&mut self, tenant: &str, stream_hash: u64, count: u64) -> u64 {
         let next = self.next.entry((stream_hash % SHARD_TRACKER_STRIPES, tenant.into())).or_default();
         let start = *next;
@@ -153,8 +154,8 @@ impl StreamRate {
         }
     }
 
-    /// How many shards a push of `push_size` bytes should use to keep each below `desired_rate` bytes per second. At
-    /// least 1, also for an unknown stream or without a desired rate.
+    /// How many shards a push of `push_size` bytes should use to keep each below `desired_rate` bytes per
+    /// second. Returns at least 1, even for an unknown stream or a desired rate of 0.
     pub fn shard_count(self, push_size: u64, desired_rate: u64) -> u64 {
         if self.pushes == 0.0 || desired_rate == 0 {
             return 1;
@@ -225,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn small_pushes_take_the_shards_in_turn_for_each_tenant() {
+    fn small_pushes_rotate_through_shards_per_tenant() {
         let stream = labels(r#"{app="a"}"#);
         let mut tracker = ShardTracker::default();
         let mut push = |tenant: &str, shards, entries| {
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn streams_whose_hashes_end_alike_share_a_shard_counter() {
+    fn streams_with_equal_low_hash_bits_share_a_shard_counter() {
         let mut tracker = ShardTracker::default();
         assert_eq!(tracker.take("fake", 5, 2), 0);
         assert_eq!(tracker.take("fake", 5 + 1024, 2), 2);
@@ -258,27 +259,27 @@ mod tests {
     }
 
     #[test]
-    fn shards_are_as_many_as_keep_each_below_the_desired_rate() {
-        let known = |rate| StreamRate { rate, pushes: 3.0 };
-        assert_eq!(known(100).shard_count(0, 100), 1);
-        assert_eq!(known(100).shard_count(1, 100), 2);
-        assert_eq!(known(299).shard_count(1, 100), 3);
-        assert_eq!(known(0).shard_count(0, 100), 1);
-        assert_eq!(known(1000).shard_count(1000, 0), 1);
+    fn shard_count_keeps_each_shard_below_the_desired_rate() {
+        let with_rate = |rate| StreamRate { rate, pushes: 3.0 };
+        assert_eq!(with_rate(100).shard_count(0, 100), 1);
+        assert_eq!(with_rate(100).shard_count(1, 100), 2);
+        assert_eq!(with_rate(299).shard_count(1, 100), 3);
+        assert_eq!(with_rate(0).shard_count(0, 100), 1);
+        assert_eq!(with_rate(1000).shard_count(1000, 0), 1);
         assert_eq!(StreamRate::default().shard_count(1_000_000, 100), 1);
         // Less than one push per second counts proportionally, rounded down.
         assert_eq!(StreamRate { rate: 99, pushes: 0.4 }.shard_count(4, 100), 1);
         assert_eq!(StreamRate { rate: 99, pushes: 0.4 }.shard_count(5, 100), 2);
-        assert_eq!(known(3 * DEFAULT_DESIRED_RATE).shard_count(1, DEFAULT_DESIRED_RATE), 4);
+        assert_eq!(with_rate(3 * DEFAULT_DESIRED_RATE).shard_count(1, DEFAULT_DESIRED_RATE), 4);
     }
 
     #[test]
-    fn a_rate_follows_its_reports_by_four_tenths() {
+    fn smoothing_weights_the_new_report_by_four_tenths() {
         let report = StreamRate { rate: 1000, pushes: 2.0 };
         let first = report.smoothed(None);
         assert_eq!(first, report);
-        let at_rest = StreamRate::default().smoothed(Some(first));
-        assert_eq!(at_rest, StreamRate { rate: 600, pushes: 1.2 });
-        assert_eq!(StreamRate { rate: 1, pushes: 2.0 }.smoothed(Some(at_rest)).rate, 360);
+        let idle = StreamRate::default().smoothed(Some(first));
+        assert_eq!(idle, StreamRate { rate: 600, pushes: 1.2 });
+        assert_eq!(StreamRate { rate: 1, pushes: 2.0 }.smoothed(Some(idle)).rate, 360);
     }
 }

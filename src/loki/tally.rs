@@ -1,55 +1,55 @@
-//! A ring in numbers: the share of each owner, and the results of pushes and queries over all keys.
+//! Ring statistics: each instance's ownership, and the results of pushes and queries over all keys.
 //!
-//! It counts by dskit's rules, with the ring and the clock of one process. Other modules judge the cluster.
+//! The numbers follow dskit's rules and use the ring and the clock of one process. Diagnosing the cluster is
+//! left to other modules.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::base::time::WallTime;
 use crate::dskit::ring::{
-    Desc, HeartbeatHealth, InstanceDesc, LookupBuffer, NotReady, Operation, ReplicationStrategy, Ring,
-    RingError, ShownState, ownership_percent, token_distance,
+    Desc, DisplayedState, HeartbeatHealth, InstanceDesc, LookupBuffer, NotReady, Operation,
+    ReplicationStrategy, Ring, RingError, ownership_percent, token_distance,
 };
 
-/// Keys in the token space.
-pub const ALL_KEYS: u64 = 1 << 32;
+pub const KEY_SPACE_SIZE: u64 = 1 << 32;
 
-/// A ring in numbers.
+/// Ownership, read and write availability, and readiness of one ring at one point in time.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Tally {
+pub struct RingStats {
     /// Every instance, sorted by ID.
-    pub instances: Vec<Share>,
+    pub instances: Vec<InstanceStats>,
     /// Reads of the whole ring; `None` for rings that are not read like that.
-    pub reads: Option<Reads>,
+    pub reads: Option<ReadStats>,
     /// Writes (or lookups) over all keys.
-    pub writes: Writes,
+    pub writes: WriteStats,
     /// Whether a starting ingester would become ready; `None` for other rings.
     pub readiness: Option<Result<(), NotReady>>,
 }
 
-/// How an instance looks to a reader of the ring, and its share.
+/// An instance's state as a ring client sees it, and its share of the key space.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Share {
-    /// Its index in the ring.
+pub struct InstanceStats {
+    /// The instance's index in the ring.
     pub index: u32,
-    /// Its state as the reader sees it.
-    pub shown_state: ShownState,
-    /// Age of its heartbeat; `None` if it is in the future.
+    /// The state as a ring client sees it.
+    pub shown_state: DisplayedState,
+    /// `None` if the heartbeat is in the future.
     pub heartbeat_age: Option<Duration>,
     /// Number of tokens.
     pub tokens: usize,
-    /// Number of keys it owns in its zone.
+    /// Number of keys that the instance owns in its zone.
     pub owned_keys: u64,
-    /// The same in percent, as the ring page computes it.
+    /// `owned_keys` in percent, as `/ring` computes it.
     pub percent: f64,
-    /// An equal share of its zone, in percent.
+    /// The instance's share of its zone's tokens, in percent.
     pub expected_percent: f64,
 }
 
 /// The result of a query of the whole ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Reads {
-    /// Instances healthy for a read.
+pub struct ReadStats {
+    /// Number of instances that are healthy for a read.
     pub healthy: usize,
     /// How many instances or zones may still fail, or dskit's error.
     pub outcome: Result<usize, RingError>,
@@ -57,111 +57,124 @@ pub struct Reads {
 
 /// The results of pushes, over all keys.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Writes {
+pub struct WriteStats {
     /// Number of keys without a quorum.
     pub failing_keys: u64,
     /// Number of keys that need every remaining instance to answer.
     pub keys_without_slack: u64,
-    /// The error for one failing key.
+    /// One failing key and its error.
     pub example: Option<(u32, RingError)>,
 }
 
-impl Writes {
-    /// The failing keys in percent.
+impl WriteStats {
+    /// The percentage of keys without a quorum.
     pub fn failing_percent(&self) -> f64 {
-        self.failing_keys as f64 / ALL_KEYS as f64 * 100.0
+        self.failing_keys as f64 / KEY_SPACE_SIZE as f64 * 100.0
     }
 }
 
-impl Tally {
-    /// Counts a ring at `now`. Takes one lookup per token.
-    pub fn of(ring: &Ring, now: WallTime) -> Self {
+impl RingStats {
+    /// Computes the statistics at `now`. Costs one lookup per token.
+    pub fn new(ring: &Ring, now: WallTime) -> Self {
         let health = ring.health_at(now);
         let is_ingester_ring = ring.config().strategy == ReplicationStrategy::Default;
         let entries = || ring.instances().iter().map(|(id, instance)| (Arc::clone(id), instance.clone()));
         let readiness = || Desc::from_iter(entries()).is_ready(now, ring.config().heartbeat_timeout);
         Self {
-            instances: shares(ring, now),
-            reads: is_ingester_ring.then(|| reads(ring, health)),
-            writes: writes(ring, now, |_| true),
+            instances: instance_stats(ring, now),
+            reads: is_ingester_ring.then(|| read_stats(ring, health)),
+            writes: write_stats(ring, now, |_| true),
             readiness: is_ingester_ring.then(readiness),
         }
     }
 }
 
-/// The instances at `now`, and the share of each.
-pub fn shares(ring: &Ring, now: WallTime) -> Vec<Share> {
+/// The state and ownership of every instance at `now`.
+pub fn instance_stats(ring: &Ring, now: WallTime) -> Vec<InstanceStats> {
     let (topology, health) = (ring.topology(), ring.health_at(now));
     let mut zone_tokens = vec![0usize; topology.zones().len()];
     for (index, (_, instance)) in ring.instances().iter().enumerate() {
         zone_tokens[topology.zone_of(index as u32)] += instance.tokens.len();
     }
-    let share = |(index, ((_, instance), owned_keys)): (usize, (&(Arc<str>, InstanceDesc), u64))| {
+    let to_stats = |(index, ((_, instance), owned_keys)): (usize, (&(Arc<str>, InstanceDesc), u64))| {
         let tokens = instance.tokens.len();
-        let in_zone = zone_tokens[topology.zone_of(index as u32)];
-        Share {
+        let tokens_in_zone = zone_tokens[topology.zone_of(index as u32)];
+        InstanceStats {
             index: index as u32,
-            shown_state: ShownState::of(instance, health),
+            shown_state: DisplayedState::from_instance(instance, health),
             heartbeat_age: now.since(WallTime::from_unix_secs(instance.timestamp)),
             tokens,
             owned_keys,
             percent: ownership_percent(owned_keys),
-            expected_percent: if in_zone == 0 { 0.0 } else { tokens as f64 / in_zone as f64 * 100.0 },
+            expected_percent: if tokens_in_zone == 0 {
+                0.0
+            } else {
+                tokens as f64 / tokens_in_zone as f64 * 100.0
+            },
         }
     };
-    ring.instances().iter().zip(topology.owned_keys()).enumerate().map(share).collect()
+    ring.instances().iter().zip(topology.owned_keys()).enumerate().map(to_stats).collect()
 }
 
-fn reads(ring: &Ring, health: HeartbeatHealth) -> Reads {
+fn read_stats(ring: &Ring, health: HeartbeatHealth) -> ReadStats {
     let is_healthy = |(_, instance): &&(Arc<str>, InstanceDesc)| instance.is_healthy(Operation::READ, health);
     let mut buffer = LookupBuffer::default();
     let outcome = ring.replication_set_for_operation(Operation::READ, health, &mut buffer);
-    Reads {
+    ReadStats {
         healthy: ring.instances().iter().filter(is_healthy).count(),
         outcome: outcome.map(|set| set.max_errors.max(set.max_unavailable_zones)),
     }
 }
 
-/// Counts the writes of all keys; `answers` says whether an instance's process takes requests. Looks up one key between each
-/// two tokens, as all keys there have the same replicas.
-pub fn writes(ring: &Ring, now: WallTime, answers: impl Fn(u32) -> bool) -> Writes {
-    estimated_writes(ring, now, usize::MAX, answers)
+/// Evaluates a write for every key. `is_responding` says whether an instance's process accepts requests. One
+/// lookup per token is enough, because all keys between two tokens have the same replicas.
+pub fn write_stats(ring: &Ring, now: WallTime, is_responding: impl Fn(u32) -> bool) -> WriteStats {
+    estimate_write_stats(ring, now, usize::MAX, is_responding)
 }
 
-/// The same with at most `lookups` lookups: in a ring with more tokens, each one represents all keys up to the next.
-pub fn estimated_writes(ring: &Ring, now: WallTime, lookups: usize, answers: impl Fn(u32) -> bool) -> Writes {
+/// Like `write_stats`, but with at most `max_lookups` lookups. In a ring with more tokens, each lookup
+/// represents all keys up to the next one.
+pub fn estimate_write_stats(
+    ring: &Ring,
+    now: WallTime,
+    max_lookups: usize,
+    is_responding: impl Fn(u32) -> bool,
+) -> WriteStats {
     let health = ring.health_at(now);
     let is_ingester_ring = ring.config().strategy == ReplicationStrategy::Default;
     let operation = if is_ingester_ring { Operation::WRITE_NO_EXTEND } else { Operation::WRITE };
     let tokens = ring.topology().tokens();
-    let tokens = tokens.iter().step_by(tokens.len().div_ceil(lookups).max(1));
+    let tokens = tokens.iter().step_by(tokens.len().div_ceil(max_lookups).max(1));
     let Some(&last) = tokens.clone().next_back() else {
-        return Writes {
-            failing_keys: ALL_KEYS,
+        return WriteStats {
+            failing_keys: KEY_SPACE_SIZE,
             keys_without_slack: 0,
             example: Some((0, RingError::EmptyRing)),
         };
     };
-    let mut writes = Writes { failing_keys: 0, keys_without_slack: 0, example: None };
+    let mut stats = WriteStats { failing_keys: 0, keys_without_slack: 0, example: None };
     let mut buffer = LookupBuffer::default();
     let mut previous = last;
     for &token in tokens {
         let keys = token_distance(previous, token);
         match ring.get(previous, operation, health, &mut buffer) {
             Ok(set) => {
-                let silent = set.instances.iter().filter(|one| !answers(**one)).count();
-                match set.max_errors.checked_sub(silent) {
-                    None => writes.failing_keys += keys,
-                    Some(0) => writes.keys_without_slack += keys,
+                let unresponsive = set.instances.iter().filter(|index| !is_responding(**index)).count();
+                match set.max_errors.checked_sub(unresponsive) {
+                    None => stats.failing_keys += keys,
+                    Some(0) => stats.keys_without_slack += keys,
                     Some(_) => {}
                 }
             }
             Err(error) => {
-                writes.failing_keys += keys;
-                writes.example.get_or_insert((previous, error));
+                stats.failing_keys += keys;
+                stats.example.get_or_insert((previous, error));
             }
         }
         previous = token;
     }
-    writes
+    stats
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_loki_tally::*;

@@ -1,7 +1,7 @@
-//! Explains step by step how a key finds its instances.
+//! Traces a ring lookup step by step, from a key to its instances.
 //!
-//! The results come from [`Ring::get`] and [`Ring::replication_set_for_operation`]. This module also records what
-//! they skip, and puts the arithmetic into words.
+//! The results come from [`Ring::get`] and [`Ring::replication_set_for_operation`]. This module also records
+//! the instances that they skip, and explains the quorum arithmetic in a sentence.
 
 use std::fmt;
 use std::time::Duration;
@@ -9,13 +9,13 @@ use std::time::Duration;
 use super::{Labels, token_for};
 use crate::base::go::duration;
 use crate::base::text::plain_plural;
-use crate::base::time::{WallTime, age_text};
+use crate::base::time::{WallTime, format_age};
 use crate::dskit::ring::{
-    HeartbeatHealth, InstanceState, LookupBuffer, Operation, ReplicationStrategy, Ring, RingError, Walk,
+    HeartbeatHealth, InstanceState, LookupBuffer, Operation, ReplicationStrategy, Ring, RingError, WalkTrace,
     query_spare_zones,
 };
 
-/// A stream's key, and how a write and a read of it go.
+/// A stream's key, with the traces of a write and a read of that stream.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StreamTrace {
     /// The labels as Loki writes them before hashing.
@@ -31,12 +31,12 @@ pub struct StreamTrace {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyTrace {
     /// The tokens visited.
-    pub walk: Walk,
+    pub walk: WalkTrace,
     /// The instances found, clockwise from the key.
     pub candidates: Vec<Candidate>,
     /// The replica set, or dskit's error.
     pub outcome: Result<Replicas, RingError>,
-    /// How the result is reached, in one sentence.
+    /// One sentence that explains the quorum arithmetic.
     pub arithmetic: String,
 }
 
@@ -45,8 +45,8 @@ pub struct KeyTrace {
 pub struct Candidate {
     /// Index of the token's owner.
     pub instance: u32,
-    /// Why it does not count, if it does not.
-    pub health: Result<(), Unhealthy>,
+    /// `Err` gives the reason if the instance does not count as healthy.
+    pub health: Result<(), UnhealthyReason>,
 }
 
 /// The instances that a request is sent to.
@@ -54,7 +54,7 @@ pub struct Candidate {
 pub struct Replicas {
     /// Indices, clockwise from the key; for a read, ordered by ID.
     pub instances: Vec<u32>,
-    /// How many may fail.
+    /// How many instances may fail.
     pub max_errors: usize,
     /// How many zones may fail, if zones are counted.
     pub max_unavailable_zones: Option<usize>,
@@ -65,16 +65,16 @@ pub struct Replicas {
 pub struct ReadTrace {
     /// The instances that the querier asks, or dskit's error.
     pub outcome: Result<Replicas, RingError>,
-    /// How the result is reached, in one sentence.
+    /// One sentence that explains the quorum arithmetic.
     pub arithmetic: String,
 }
 
 /// Why an instance does not count for an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unhealthy {
+pub enum UnhealthyReason {
     /// The operation does not accept this state.
     State(InstanceState),
-    /// Its heartbeat is too old.
+    /// The instance's heartbeat is too old.
     Heartbeat {
         age: Duration,
         /// The heartbeat timeout.
@@ -82,12 +82,12 @@ pub enum Unhealthy {
     },
 }
 
-impl fmt::Display for Unhealthy {
+impl fmt::Display for UnhealthyReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::State(state) => write!(f, "{state} does not count"),
             Self::Heartbeat { age, timeout } => {
-                write!(f, "last heartbeat {} ago, limit {}", age_text(*age), duration::format(*timeout))
+                write!(f, "last heartbeat {} ago, limit {}", format_age(*age), duration::format(*timeout))
             }
         }
     }
@@ -113,18 +113,18 @@ pub fn trace_key(ring: &Ring, key: u32, operation: Operation, now: WallTime) -> 
     let candidates: Vec<Candidate> = walk
         .taken
         .iter()
-        .map(|&instance| Candidate { instance, health: health_of(ring, instance, operation, health, now) })
+        .map(|&instance| Candidate { instance, health: check_health(ring, instance, operation, health, now) })
         .collect();
     let outcome = ring.get(key, operation, health, &mut buffer).map(|set| Replicas {
         instances: set.instances.to_vec(),
         max_errors: set.max_errors,
         max_unavailable_zones: None,
     });
-    let arithmetic = key_arithmetic(ring, &candidates);
+    let arithmetic = explain_write_quorum(ring, &candidates);
     KeyTrace { walk, candidates, outcome, arithmetic }
 }
 
-/// The result of a querier's request.
+/// Explains which instances a querier asks, and how many of them may fail.
 pub fn trace_read(ring: &Ring, now: WallTime) -> ReadTrace {
     let mut buffer = LookupBuffer::default();
     let health = ring.health_at(now);
@@ -134,49 +134,52 @@ pub fn trace_read(ring: &Ring, now: WallTime) -> ReadTrace {
             max_errors: set.max_errors,
             max_unavailable_zones: set.zone_awareness_enabled.then_some(set.max_unavailable_zones),
         });
-    ReadTrace { outcome, arithmetic: read_arithmetic(ring, health) }
+    ReadTrace { outcome, arithmetic: explain_read_quorum(ring, health) }
 }
 
-pub(super) fn health_of(
+pub(super) fn check_health(
     ring: &Ring,
     instance: u32,
     operation: Operation,
     health: HeartbeatHealth,
     now: WallTime,
-) -> Result<(), Unhealthy> {
+) -> Result<(), UnhealthyReason> {
     let instance = ring.instance(instance);
     if !operation.is_healthy(instance.state) {
-        return Err(Unhealthy::State(instance.state));
+        return Err(UnhealthyReason::State(instance.state));
     }
-    if !health.covers(instance.timestamp) {
+    if !health.is_recent(instance.timestamp) {
         let age = now.since(WallTime::from_unix_secs(instance.timestamp)).unwrap_or_default();
-        return Err(Unhealthy::Heartbeat { age, timeout: ring.config().heartbeat_timeout });
+        return Err(UnhealthyReason::Heartbeat { age, timeout: ring.config().heartbeat_timeout });
     }
     Ok(())
 }
 
-fn key_arithmetic(ring: &Ring, candidates: &[Candidate]) -> String {
-    let (found, factor) = (candidates.len(), ring.config().replication_factor);
+fn explain_write_quorum(ring: &Ring, candidates: &[Candidate]) -> String {
+    let (candidate_count, factor) = (candidates.len(), ring.config().replication_factor);
     let healthy = candidates.iter().filter(|candidate| candidate.health.is_ok()).count();
     if ring.topology().tokens().is_empty() {
         return "No instance has tokens, so no stream has an ingester.".to_owned();
     }
-    let required = ring.config().strategy.required(factor, found);
-    let instances = if found == 1 { "instance" } else { "instances" };
-    let belongs =
-        format!("This stream belongs to {found} {instances}, and the replication factor is {factor}:");
+    let required = ring.config().strategy.required(factor, candidate_count);
+    let instances = if candidate_count == 1 { "instance" } else { "instances" };
+    let intro = format!(
+        "This stream belongs to {candidate_count} {instances}, and the replication factor is {factor}:"
+    );
     let rule = match ring.config().strategy {
         ReplicationStrategy::Default => {
-            format!("{belongs} \u{230a}max({factor}, {found}) / 2\u{230b} + 1 = {required} must be healthy")
+            format!(
+                "{intro} \u{230a}max({factor}, {candidate_count}) / 2\u{230b} + 1 = {required} must be healthy"
+            )
         }
         ReplicationStrategy::IgnoreUnhealthy => {
-            format!("{belongs} 1 healthy one is enough")
+            format!("{intro} 1 healthy one is enough")
         }
     };
-    format!("{rule}. {}.", conclusion(healthy, required))
+    format!("{rule}. {}.", describe_tolerance(healthy, required))
 }
 
-fn read_arithmetic(ring: &Ring, health: HeartbeatHealth) -> String {
+fn explain_read_quorum(ring: &Ring, health: HeartbeatHealth) -> String {
     let factor = ring.config().replication_factor;
     let instances = ring.instances();
     if ring.topology().tokens().is_empty() {
@@ -191,7 +194,7 @@ fn read_arithmetic(ring: &Ring, health: HeartbeatHealth) -> String {
             "A query asks the whole ring. It has {count} {}, and the replication factor is {factor}: max({count}, {factor}) - \
              \u{230a}{factor}/2\u{230b} = {required} must be healthy. {}.",
             if count == 1 { "instance" } else { "instances" },
-            conclusion(healthy, required)
+            describe_tolerance(healthy, required)
         );
     }
     let zones = ring.topology().zones();
@@ -204,19 +207,19 @@ fn read_arithmetic(ring: &Ring, health: HeartbeatHealth) -> String {
         })
         .map(|(_, name)| &**name)
         .collect();
-    let (count, may_fail) = (zones.len(), query_spare_zones(zones.len(), factor));
+    let (count, spare_zones) = (zones.len(), query_spare_zones(zones.len(), factor));
     let failing = match failing.len() {
         0 => "None has an unhealthy instance".to_owned(),
         1 => format!("1 has an unhealthy instance: {}", failing[0]),
-        fail => format!("{fail} have unhealthy instances: {}", failing.join(", ")),
+        failing_count => format!("{failing_count} have unhealthy instances: {}", failing.join(", ")),
     };
     format!(
         "A query asks all {count} zones, and the replication factor is {factor}: \u{230a}min({count}, {factor}) / 2\u{230b} = \
-         {may_fail} can fail. {failing}."
+         {spare_zones} can fail. {failing}."
     )
 }
 
-fn conclusion(healthy: usize, required: usize) -> String {
+fn describe_tolerance(healthy: usize, required: usize) -> String {
     match healthy.checked_sub(required) {
         None => format!("The ring counts only {healthy} as healthy"),
         Some(0) => format!("The ring counts {healthy} as healthy, so it tolerates no failure"),
@@ -226,3 +229,6 @@ fn conclusion(healthy: usize, required: usize) -> String {
         }
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_loki_trace::*;

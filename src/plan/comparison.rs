@@ -1,83 +1,94 @@
-//! The cluster before and after a change, and what the two rings can bear.
+//! Compares the cluster before and after a change, including how many losses each ring tolerates.
 
-use super::deployment::{AWARE, Deployed, FACTOR, members_of, resized};
-use super::restarts::Effect;
-use super::rollout::{How, Simulated, Upgrade};
-use super::settings::Settings;
-use super::tolerance::{Exact, Loss, Member};
+use super::deployment::{
+    DeployedCluster, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, members_from_page, resize_members,
+};
+use super::restarts::RestartEffect;
+use super::rollout::{RolloutStrategy, SimulatedUpgrade, Upgrade};
+use super::settings::PlanSettings;
+use super::tolerance::{LossImpact, RingMember, Rings};
 use super::{PlanError, restarts};
 use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::config::{Change, EffectiveValue, Value, changes, unread_change};
+use crate::doctor::config::{Change, ConfigValue, EffectiveValue, changes, unread_change};
 
-/// Everything that the answer is made of.
+/// All the data that a plan is built from.
 #[derive(Debug)]
-pub(crate) struct Compared {
-    /// Nothing if a single file is to be explained.
-    pub(super) old: Option<Deployed>,
-    pub(super) new: Deployed,
+pub(crate) struct ClusterComparison {
+    /// `None` if a single file is being explained.
+    pub(super) old: Option<DeployedCluster>,
+    pub(super) new: DeployedCluster,
     pub(super) changes: Vec<Change>,
     /// The first part of the texts that differs but wasn’t read.
     pub(super) unread: Option<String>,
-    pub(super) settings: Settings,
+    pub(super) settings: PlanSettings,
     pub(super) page: Option<RingPage>,
     pub(super) upgrade: Upgrade,
-    /// The ring as it is.
-    pub(super) before: Exact,
-    /// The ring when the upgrade is over.
-    pub(super) after: Exact,
-    /// The same while entries of removed ingesters are still in it, if they leave any.
-    pub(super) left: Option<Exact>,
-    /// The ingesters that go away for good.
-    pub(super) removed: Vec<Member>,
-    /// Whether all ingesters have other tokens afterwards.
-    pub(super) draws_again: bool,
-    pub(super) simulated: Option<Simulated>,
+    /// The current ring.
+    pub(super) before: Rings,
+    /// The ring after the upgrade.
+    pub(super) after: Rings,
+    /// The ring after the upgrade, with the entries that removed ingesters leave behind. `None` if they leave
+    /// none.
+    pub(super) with_stale_entries: Option<Rings>,
+    /// The ingesters that are permanently removed.
+    pub(super) removed: Vec<RingMember>,
+    /// Whether all ingesters get new tokens in the upgrade.
+    pub(super) regenerates_tokens: bool,
+    pub(super) simulation: Option<SimulatedUpgrade>,
 }
 
-impl Compared {
+impl ClusterComparison {
     pub(super) fn new(
-        old: Option<Deployed>,
-        new: Deployed,
-        settings: Settings,
+        old: Option<DeployedCluster>,
+        new: DeployedCluster,
+        settings: PlanSettings,
         page: Option<RingPage>,
     ) -> Result<Self, PlanError> {
         let mut changes = old
             .as_ref()
-            .map_or_else(Vec::new, |old| changes((&old.text, &old.examined), (&new.text, &new.examined)));
-        let release = |side: &Deployed| side.updates().map(|updates| updates.release.clone());
-        let (was, is) = (old.as_ref().and_then(release), release(&new));
-        if was.is_some() && was != is {
-            changes.insert(0, Change { key: "chart".into(), was, is, line: None });
+            .map_or_else(Vec::new, |old| changes((&old.text, &old.report), (&new.text, &new.report)));
+        let chart_version =
+            |cluster: &DeployedCluster| cluster.updates().map(|updates| updates.release.clone());
+        let (old_version, new_version) = (old.as_ref().and_then(chart_version), chart_version(&new));
+        if old_version.is_some() && old_version != new_version {
+            changes.insert(0, Change { key: "chart".into(), was: old_version, is: new_version, line: None });
         }
         let unread = old.as_ref().and_then(|old| unread_change(&old.text, &new.text, &changes));
-        let upgrade = Upgrade::of(old.as_ref(), &new, &changes);
-        let now = old.as_ref().unwrap_or(&new);
-        let known = page.as_ref().map(members_of);
-        if known.as_ref().is_some_and(|known| known.iter().all(|member| member.tokens.is_empty())) {
+        let upgrade = Upgrade::between(old.as_ref(), &new, &changes);
+        let current = old.as_ref().unwrap_or(&new);
+        let real_members = page.as_ref().map(members_from_page);
+        if real_members.as_ref().is_some_and(|members| members.iter().all(|member| member.tokens.is_empty()))
+        {
             return Err(PlanError::NoTokens);
         }
-        let first = known.clone().unwrap_or_else(|| now.members());
-        let before = now.ring(&first);
-        let mut later = match known.filter(|_| upgrade.how != How::Replaced) {
-            Some(known) if now.has_sets_of(&new) => resized(&known, upgrade.counts.0, upgrade.counts.1),
-            Some(known) => {
-                let own = |member: Member| {
-                    known.iter().find(|known| known.name == member.name).cloned().unwrap_or(member)
+        let initial_members = real_members.clone().unwrap_or_else(|| current.members());
+        let before = current.ring(&initial_members);
+        let mut final_members = match real_members.filter(|_| upgrade.strategy != RolloutStrategy::Replaced) {
+            Some(members) if current.has_same_sets(&new) => {
+                resize_members(&members, upgrade.ingester_counts.0, upgrade.ingester_counts.1)
+            }
+            Some(members) => {
+                let prefer_real = |member: RingMember| {
+                    members.iter().find(|real| real.name == member.name).cloned().unwrap_or(member)
                 };
-                new.members().into_iter().map(own).collect()
+                new.members().into_iter().map(prefer_real).collect()
             }
             None => new.members(),
         };
-        let draws_again = upgrade.how == How::Rolling && old.is_some() && new.gets_new_tokens();
-        if draws_again {
-            later.iter_mut().for_each(Member::draw_again);
+        let regenerates_tokens =
+            upgrade.strategy == RolloutStrategy::Rolling && old.is_some() && new.gets_new_tokens();
+        if regenerates_tokens {
+            final_members.iter_mut().for_each(RingMember::regenerate_tokens);
         }
-        let after = new.ring(&later);
-        let is_removed = |member: &Member| later.iter().all(|later| later.name != member.name);
-        let removed = first.into_iter().filter(is_removed).collect::<Vec<_>>();
-        let mut entries = Vec::from_iter(removed.iter().filter(|member| now.leaves_entry(member)).cloned());
-        entries.iter_mut().for_each(|member| member.is_healthy = false);
-        let left = (!entries.is_empty()).then(|| new.ring(&[later, entries].concat()));
+        let after = new.ring(&final_members);
+        let is_removed =
+            |member: &RingMember| final_members.iter().all(|remaining| remaining.name != member.name);
+        let removed = initial_members.into_iter().filter(is_removed).collect::<Vec<_>>();
+        let mut stale_entries =
+            Vec::from_iter(removed.iter().filter(|member| current.leaves_entry(member)).cloned());
+        stale_entries.iter_mut().for_each(|member| member.is_healthy = false);
+        let with_stale_entries =
+            (!stale_entries.is_empty()).then(|| new.ring(&[final_members, stale_entries].concat()));
         Ok(Self {
             old,
             new,
@@ -88,91 +99,109 @@ impl Compared {
             upgrade,
             before,
             after,
-            left,
+            with_stale_entries,
             removed,
-            draws_again,
-            simulated: None,
+            regenerates_tokens,
+            simulation: None,
         })
     }
 
-    /// The cluster as it is.
-    pub(super) fn now(&self) -> &Deployed {
+    /// The cluster as it runs today: the old one, or the new one if only one file was given.
+    pub(super) fn current(&self) -> &DeployedCluster {
         self.old.as_ref().unwrap_or(&self.new)
     }
 
-    /// What fails at the worst moment of the upgrade, with the settings of one side.
-    pub(super) fn during(&self, side: &Deployed) -> Loss {
-        let is_away = self.upgrade.is_away(side);
-        let members = side.members();
-        let stopped = side.ring(&members).without(&is_away);
-        if !side.options.lifecycler.unregister_on_shutdown {
-            return stopped;
+    /// What fails at the worst point of the upgrade, under the settings of `cluster`.
+    pub(super) fn worst_loss_during(&self, cluster: &DeployedCluster) -> LossImpact {
+        let is_down = self.upgrade.down_at_worst(cluster);
+        let members = cluster.members();
+        let while_stopped = cluster.ring(&members).impact_of_losing(&is_down);
+        if !cluster.options.lifecycler.unregister_on_shutdown {
+            return while_stopped;
         }
-        // The others no longer count those that left. Before that, an ingester that flushes answers queries only.
-        let left = members.into_iter().filter(|member| !is_away(&member.name, &member.zone));
-        let left = side.ring(&Vec::from_iter(left)).without(|_, _| false);
-        Loss {
-            streams: if side.flushes() { left.streams.max(stopped.streams) } else { left.streams },
-            ..left
+        // Ingesters that have unregistered no longer count. Until then, an ingester that is flushing only
+        // answers queries.
+        let remaining = members.into_iter().filter(|member| !is_down(&member.name, &member.zone));
+        let after_leaving = cluster.ring(&Vec::from_iter(remaining)).impact_of_losing(|_, _| false);
+        LossImpact {
+            unwritable_share: if cluster.flushes() {
+                after_leaving.unwritable_share.max(while_stopped.unwritable_share)
+            } else {
+                after_leaving.unwritable_share
+            },
+            ..after_leaving
         }
     }
 
-    /// Why ingesters restart, if that is only because of a setting; else nothing.
-    pub(super) fn why_restart(&self) -> String {
-        let all =
-            self.changes.iter().filter(|change| restarts::on(self.new.kind(), [*change]) > Effect::Nothing);
-        let all = Vec::from_iter(all.map(|change| change.key.as_str()));
-        let restarts = matches!(self.upgrade.how, How::Rolling | How::Operator);
-        match all.first() {
-            Some(key) if restarts && all.iter().all(|key| restarts::is_configuration(key)) => {
+    /// A sentence that explains the restart if only Loki's configuration changed; otherwise empty.
+    pub(super) fn restart_reason(&self) -> String {
+        let effective_changes = self.changes.iter().filter(|change| {
+            restarts::on_component(self.new.component(), [*change]) > RestartEffect::Nothing
+        });
+        let keys = Vec::from_iter(effective_changes.map(|change| change.key.as_str()));
+        let restarts = matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+        match keys.first() {
+            Some(key) if restarts && keys.iter().all(|key| restarts::is_configuration(key)) => {
                 format!("Every change of Loki\u{2019}s configuration restarts all pods, also that of {key}.")
             }
             _ => String::new(),
         }
     }
 
-    /// The ring right after the upgrade.
-    pub(super) fn right_after(&self) -> &Exact {
-        self.left.as_ref().unwrap_or(&self.after)
+    /// The ring immediately after the upgrade, including any stale entries.
+    pub(super) fn right_after(&self) -> &Rings {
+        self.with_stale_entries.as_ref().unwrap_or(&self.after)
     }
 
-    /// Whether logs that are not in object storage yet go away with the volume of an ingester that restarts.
+    /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
+    /// yet.
     pub(super) fn loses_volumes(&self) -> bool {
-        let now = self.now();
-        !(now.flushes() || now.is_persistent() && self.new.is_persistent())
+        let current = self.current();
+        !(current.flushes() || current.is_persistent() && self.new.is_persistent())
     }
 
-    /// The first of these values that the change is about, else the first one.
-    pub(super) fn decides(&self, keys: &[&str]) -> Option<&EffectiveValue> {
-        let is_new = |key: &&&str| {
-            let value = |side: &Deployed| side.get(key).map(|known| known.value.clone());
+    /// The new value of the first of `keys` that changed, or of the first key if none changed.
+    pub(super) fn deciding_value(&self, keys: &[&str]) -> Option<&EffectiveValue> {
+        let is_changed = |key: &&&str| {
+            let value = |cluster: &DeployedCluster| cluster.get(key).map(|effective| effective.value.clone());
             self.old.as_ref().is_some_and(|old| value(old) != value(&self.new))
         };
-        let key = keys.iter().find(is_new).or(keys.first())?;
+        let key = keys.iter().find(is_changed).or(keys.first())?;
         match self.new.updates() {
-            // The chart has a value of its own for it.
-            Some(updates) if *key == AWARE && self.new.kind() == "ingester" => Some(&updates.zones),
+            // The chart has its own value for zone awareness.
+            Some(updates) if *key == ZONE_AWARENESS_KEY && self.new.component() == "ingester" => {
+                Some(&updates.zones)
+            }
             _ => self.new.get(key),
         }
     }
 
-    /// What decides how many ingesters may be lost.
-    pub(super) fn decides_losses(&self) -> Option<&EffectiveValue> {
-        self.decides(&[FACTOR, AWARE, self.replicas()])
+    /// The value that decides how many ingesters may be lost.
+    pub(super) fn tolerance_setting(&self) -> Option<&EffectiveValue> {
+        self.deciding_value(&[REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, self.replicas_key()])
     }
 
-    /// The key with the number of ingesters.
-    pub(super) fn replicas(&self) -> &'static str {
-        self.new.examined.topology.as_ref().map_or("replicas", |topology| topology.ingesters_key)
+    /// The key that holds the number of ingesters.
+    pub(super) fn replicas_key(&self) -> &'static str {
+        self.new.report.topology.as_ref().map_or("replicas", |topology| topology.ingesters_key)
     }
 
-    /// Values of the new file that decide something here and that only a template knows.
-    pub(super) fn hidden(&self) -> Vec<&str> {
-        let keys = [FACTOR, AWARE, super::deployment::TIMEOUT, "ingester.lifecycler.ring.kvstore.store"];
-        let of_loki = keys.iter().filter_map(|key| self.new.get(key));
-        let updates =
+    /// The keys in the new file that affect the plan, but whose values are unknown because they come from a
+    /// template.
+    pub(super) fn templated_keys(&self) -> Vec<&str> {
+        let keys = [
+            REPLICATION_FACTOR_KEY,
+            ZONE_AWARENESS_KEY,
+            super::deployment::HEARTBEAT_TIMEOUT_KEY,
+            "ingester.lifecycler.ring.kvstore.store",
+        ];
+        let loki_values = keys.iter().filter_map(|key| self.new.get(key));
+        let chart_values =
             self.new.updates().into_iter().flat_map(|updates| [&updates.strategy, &updates.operator]);
-        let all = of_loki.chain(updates);
-        all.filter(|known| known.value == Value::Unknown).map(|known| known.key.as_str()).collect()
+        let values = loki_values.chain(chart_values);
+        values
+            .filter(|effective| effective.value == ConfigValue::Unknown)
+            .map(|effective| effective.key.as_str())
+            .collect()
     }
 }

@@ -1,171 +1,178 @@
 //! The cluster that a file deploys.
 
 use super::PlanError;
-use super::tolerance::{Exact, Member};
+use super::tolerance::{RingMember, Rings};
 use crate::base::text::plain_plural;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config;
 use crate::doctor::config::{
-    ConfigError, EffectiveValue, Examined, Finding, Flavour, Migration, Mode, Origin, Severity, Updates,
-    Value,
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, Mode,
+    RolloutSettings, Severity, ValueOrigin, ZoneMigration,
 };
-use crate::dskit::ring::{InstanceDesc, RingConfig, ShownState};
-use crate::sim::{Group, Options, Target};
+use crate::dskit::ring::{DisplayedState, InstanceDesc, RingConfig};
+use crate::sim::{Options, PodGroup, Target};
 
-pub(super) const FACTOR: &str = "ingester.lifecycler.ring.replication_factor";
-pub(super) const AWARE: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
-pub(super) const TIMEOUT: &str = "ingester.lifecycler.ring.heartbeat_timeout";
-pub(super) const PERIOD: &str = "ingester.lifecycler.heartbeat_period";
+pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
+pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
+pub(super) const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
+pub(super) const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 
 /// A file, and the cluster that it deploys.
 #[derive(Debug, Clone)]
-pub(super) struct Deployed {
+pub(super) struct DeployedCluster {
     pub(super) name: String,
     pub(super) text: String,
-    pub(super) examined: Examined,
+    pub(super) report: ConfigReport,
     /// The cluster's settings, with all groups of pods.
     pub(super) options: Options,
-    /// Whether the file says how many ingesters there are.
-    pub(super) is_counted: bool,
+    /// Whether the file specifies the number of ingesters.
+    pub(super) has_replica_count: bool,
 }
 
-/// Examines a text as values of this release of the chart, unless it names another.
-pub(super) fn examined(text: &str, release: Option<&str>) -> Result<Examined, ConfigError> {
-    let marked = release.map(|release| format!("{text}\n# helm.sh/chart: loki-{release}\n"));
-    marked.and_then(|marked| config::examine(&marked).ok()).map_or_else(|| config::examine(text), Ok)
+/// Examines `text` as values for the given chart version, unless the text names another version.
+pub(super) fn examine_for_chart(
+    text: &str,
+    chart_version: Option<&str>,
+) -> Result<ConfigReport, ConfigError> {
+    let annotated = chart_version.map(|version| format!("{text}\n# helm.sh/chart: loki-{version}\n"));
+    annotated.and_then(|annotated| config::examine(&annotated).ok()).map_or_else(|| config::examine(text), Ok)
 }
 
-impl Deployed {
-    /// `ingesters` is how many there are if the file doesn't say.
+impl DeployedCluster {
+    /// `ingesters` is the number of ingesters to assume if the file doesn't specify it.
     pub(super) fn new(
         name: &str,
         text: String,
-        examined: Examined,
+        report: ConfigReport,
         ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
-        let mut options = config::scenario(&examined)?.scenario.options;
-        let topology = examined.topology.as_ref();
-        let is_counted = topology.is_some_and(|topology| topology.ingesters.is_some());
+        let mut options = config::scenario(&report)?.scenario.options;
+        let topology = report.topology.as_ref();
+        let has_replica_count = topology.is_some_and(|topology| topology.ingesters.is_some());
         if topology.is_some_and(|topology| topology.ingesters == Some(0)) {
             options.groups.retain(|group| !group.target.has_ingester());
         }
-        if let Some(ingesters) = ingesters.filter(|_| !is_counted) {
-            let sets = options.groups.iter().filter(|group| group.target.has_ingester()).count();
-            let own = options.groups.iter_mut().filter(|group| group.target.has_ingester());
-            own.for_each(|group| group.count = ingesters.div_ceil(sets.max(1)));
+        if let Some(ingesters) = ingesters.filter(|_| !has_replica_count) {
+            let set_count = options.groups.iter().filter(|group| group.target.has_ingester()).count();
+            let ingester_groups = options.groups.iter_mut().filter(|group| group.target.has_ingester());
+            ingester_groups.for_each(|group| group.count = ingesters.div_ceil(set_count.max(1)));
         }
-        Ok(Self { name: name.to_owned(), text, examined, options, is_counted })
+        Ok(Self { name: name.to_owned(), text, report, options, has_replica_count })
     }
 
-    /// The StatefulSets with ingesters.
-    pub(super) fn sets(&self) -> impl Iterator<Item = &Group> {
+    /// The StatefulSets that run ingesters.
+    pub(super) fn stateful_sets(&self) -> impl Iterator<Item = &PodGroup> {
         self.options.groups.iter().filter(|group| group.target.has_ingester())
     }
 
     pub(super) fn ingesters(&self) -> usize {
-        self.sets().map(|set| set.count).sum()
+        self.stateful_sets().map(|set| set.count).sum()
     }
 
     /// Whether replicas are spread over zones.
     pub(super) fn is_zoned(&self) -> bool {
-        self.options.zone_awareness_enabled && self.sets().any(|set| !set.zones.is_empty())
+        self.options.zone_awareness_enabled && self.stateful_sets().any(|set| !set.zones.is_empty())
     }
 
-    /// Whether each zone is a StatefulSet of its own.
-    pub(super) fn has_sets_of_zones(&self) -> bool {
-        self.examined.topology.as_ref().is_some_and(|topology| topology.has_zones)
+    /// Whether each zone has its own StatefulSet.
+    pub(super) fn has_set_per_zone(&self) -> bool {
+        self.report.topology.as_ref().is_some_and(|topology| topology.has_zones)
     }
 
-    /// Whether both have StatefulSets of the same names.
-    pub(super) fn has_sets_of(&self, other: &Self) -> bool {
-        self.sets().map(|set| &set.name).eq(other.sets().map(|set| &set.name))
+    /// Whether both clusters have StatefulSets with the same names.
+    pub(super) fn has_same_sets(&self, other: &Self) -> bool {
+        self.stateful_sets().map(|set| &set.name).eq(other.stateful_sets().map(|set| &set.name))
     }
 
-    /// How far the move to zones is, while ingesters without them run as well.
-    pub(super) fn migration(&self) -> Option<Migration> {
+    /// The state of the migration to zones, during which old ingesters without zones also run.
+    pub(super) fn migration(&self) -> Option<ZoneMigration> {
         self.updates()?.migration
     }
 
     /// Whether this ingester leaves its entry in the ring when it stops.
-    pub(super) fn leaves_entry(&self, member: &Member) -> bool {
+    pub(super) fn leaves_entry(&self, member: &RingMember) -> bool {
         let is_old = self.migration().is_some() && member.zone == "zone-default";
         !self.options.lifecycler.unregister_on_shutdown && !is_old
     }
 
-    pub(super) fn updates(&self) -> Option<&Updates> {
-        self.examined.topology.as_ref().map(|topology| &topology.updates)
+    pub(super) fn updates(&self) -> Option<&RolloutSettings> {
+        self.report.topology.as_ref().map(|topology| &topology.updates)
     }
 
     /// The chart's name for the pods with ingesters.
-    pub(super) fn kind(&self) -> &'static str {
-        match self.examined.topology.as_ref().map(|topology| topology.mode) {
+    pub(super) fn component(&self) -> &'static str {
+        match self.report.topology.as_ref().map(|topology| topology.mode) {
             Some(Mode::Distributed) => "ingester",
             Some(Mode::SimpleScalable | Mode::Between) => "write",
             Some(Mode::SingleBinary) | None => "singleBinary",
         }
     }
 
-    /// Whether the ingesters' volumes outlive their pods, as far as known.
+    /// Whether the ingesters' volumes outlive their pods; true if that is unknown.
     pub(super) fn is_persistent(&self) -> bool {
-        self.updates().is_none_or(|updates| updates.persistence.value != Value::Bool(false))
+        self.updates().is_none_or(|updates| updates.persistence.value != ConfigValue::Bool(false))
     }
 
-    /// Whether an ingester that stops puts its logs into object storage first.
+    /// Whether an ingester flushes its logs to object storage before it stops.
     pub(super) fn flushes(&self) -> bool {
         self.options.ingester.flush_on_shutdown || !self.options.ingester.wal
     }
 
-    /// Whether an ingester has other tokens after a restart.
+    /// Whether an ingester gets new tokens when it restarts.
     pub(super) fn gets_new_tokens(&self) -> bool {
         let lifecycler = &self.options.lifecycler;
         lifecycler.unregister_on_shutdown && !lifecycler.persist_tokens
     }
 
     pub(super) fn get(&self, key: &str) -> Option<&EffectiveValue> {
-        self.examined.get(key)
+        self.report.get(key)
     }
 
-    pub(super) fn members(&self) -> Vec<Member> {
-        let member = |set: &Group, pod: usize| {
+    pub(super) fn members(&self) -> Vec<RingMember> {
+        let member = |set: &PodGroup, pod: usize| {
             let zone = set.zones.get(pod % set.zones.len().max(1)).cloned().unwrap_or_default();
-            Member::new(format!("{}-{pod}", set.name), zone)
+            RingMember::new(format!("{}-{pod}", set.name), zone)
         };
-        self.sets().flat_map(|set| (0..set.count).map(move |pod| member(set, pod))).collect()
+        self.stateful_sets().flat_map(|set| (0..set.count).map(move |pod| member(set, pod))).collect()
     }
 
-    /// Its ring with these ingesters.
-    pub(super) fn ring(&self, members: &[Member]) -> Exact {
+    /// Builds a ring of `members` with this cluster's settings.
+    pub(super) fn ring(&self, members: &[RingMember]) -> Rings {
         let config = RingConfig {
             replication_factor: self.options.replication_factor.max(1),
             zone_awareness_enabled: self
                 .migration()
-                .map_or(self.options.zone_awareness_enabled, |own| own.pushes),
+                .map_or(self.options.zone_awareness_enabled, |migration| migration.pushes),
             ..RingConfig::default()
         };
-        let (mut members, is_silent) = (members.to_vec(), self.is_silent());
-        members.iter_mut().for_each(|member| member.is_healthy &= !is_silent);
-        let ring = Exact::new(&members, config, self.options.lifecycler.num_tokens);
+        let (mut members, always_expired) = (members.to_vec(), self.heartbeats_always_expire());
+        members.iter_mut().for_each(|member| member.is_healthy &= !always_expired);
+        let ring = Rings::new(&members, config, self.options.lifecycler.num_tokens);
         match self.migration() {
-            Some(migration) if migration.pushes != migration.queries => ring.queried(migration.queries),
+            Some(migration) if migration.pushes != migration.queries => {
+                ring.with_querier_view(migration.queries)
+            }
             _ => ring,
         }
     }
 
-    /// Whether every instance counts as dead before its next heartbeat.
-    pub(super) fn is_silent(&self) -> bool {
+    /// Whether every instance's heartbeat expires before its next one is sent.
+    pub(super) fn heartbeats_always_expire(&self) -> bool {
         let lifecycler = &self.options.lifecycler;
-        let is_it = |found: &Finding| found.rule == "HEARTBEAT-TIMEOUT" && found.severity == Severity::Act;
+        let is_timeout_finding = |finding: &ConfigFinding| {
+            finding.rule == "HEARTBEAT-TIMEOUT" && finding.severity == Severity::Act
+        };
         lifecycler.heartbeat_timeout <= lifecycler.heartbeat_period
-            && self.examined.findings.iter().any(is_it)
+            && self.report.findings.iter().any(is_timeout_finding)
     }
 
-    /// `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.
+    /// For example, `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.
     pub(super) fn summary(&self) -> String {
         let mut parts = Vec::new();
-        match (self.examined.flavour, self.updates()) {
-            (Flavour::Helm, Some(updates)) => {
-                let release = &updates.release;
-                parts.push(format!("chart {release}{}", if updates.is_named { "" } else { " (assumed)" }));
+        match (self.report.flavour, self.updates()) {
+            (ConfigFlavour::Helm, Some(updates)) => {
+                let version = &updates.release;
+                parts.push(format!("chart {version}{}", if updates.is_named { "" } else { " (assumed)" }));
                 parts.extend(self.get("deploymentMode").map(|mode| mode.value.to_string()));
             }
             (flavour, _) => parts.push(flavour.title()),
@@ -176,64 +183,77 @@ impl Deployed {
     }
 }
 
-/// What decides a value: its line, and how the file or the defaults say it.
-pub(super) fn because(value: &EffectiveValue) -> (Option<usize>, String) {
-    let EffectiveValue { key, value: own, origin, .. } = value;
+/// Returns the line that sets a value, if there is one, and a description of where the value comes from.
+pub(super) fn describe_origin(effective: &EffectiveValue) -> (Option<usize>, String) {
+    let EffectiveValue { key, value, origin, .. } = effective;
     let text = match origin {
-        Origin::Given { .. } => format!("{key}: {own}"),
-        Origin::Derived { from, .. } if from == "the chart" => format!("{key}: {own}, from the chart"),
-        Origin::Derived { from, .. } if last(from) == last(key) => format!("{from}: {own}"),
-        Origin::Derived { from, .. } => format!("{key}: {own}, because of {from}"),
-        Origin::Default => format!("{key}: {own}, by default"),
+        ValueOrigin::Given { .. } => format!("{key}: {value}"),
+        ValueOrigin::Derived { from, .. } if from == "the chart" => format!("{key}: {value}, from the chart"),
+        ValueOrigin::Derived { from, .. } if last_segment(from) == last_segment(key) => {
+            format!("{from}: {value}")
+        }
+        ValueOrigin::Derived { from, .. } => format!("{key}: {value}, because of {from}"),
+        ValueOrigin::Default => format!("{key}: {value}, by default"),
     };
-    (value.line(), text)
+    (effective.line(), text)
 }
 
-fn last(key: &str) -> &str {
+fn last_segment(key: &str) -> &str {
     key.rsplit('.').next().unwrap_or(key)
 }
 
-/// The ingesters of a ring page.
-pub(super) fn members_of(page: &RingPage) -> Vec<Member> {
+/// The ingesters in a `/ring` response.
+pub(super) fn members_from_page(page: &RingPage) -> Vec<RingMember> {
     let member = |(id, instance): &(std::sync::Arc<str>, InstanceDesc)| {
-        let is_healthy = page.shown_state(id) == ShownState::ACTIVE;
-        Member::known(id.to_string(), instance.zone.to_string(), instance.tokens.clone(), is_healthy)
+        let is_healthy = page.shown_state(id) == DisplayedState::ACTIVE;
+        RingMember::with_tokens(
+            id.to_string(),
+            instance.zone.to_string(),
+            instance.tokens.clone(),
+            is_healthy,
+        )
     };
     page.desc.ingesters.as_slice().iter().map(member).collect()
 }
 
-/// The same ring with another number of ingesters in each StatefulSet, the last ones first to go.
-pub(super) fn resized(members: &[Member], from: usize, to: usize) -> Vec<Member> {
-    let set = |name: &str| name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set, _)| set.to_owned());
-    let mut sets = std::collections::BTreeMap::<String, Vec<&Member>>::new();
-    members.iter().for_each(|member| sets.entry(set(&member.name)).or_default().push(member));
-    let count = sets.len().max(1);
+/// Scales the members from `from` to `to` ingesters, evenly across StatefulSets. The highest ordinals are
+/// removed first.
+pub(super) fn resize_members(members: &[RingMember], from: usize, to: usize) -> Vec<RingMember> {
+    let set_name = |name: &str| {
+        name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set_name, _)| set_name.to_owned())
+    };
+    let mut sets = std::collections::BTreeMap::<String, Vec<&RingMember>>::new();
+    members.iter().for_each(|member| sets.entry(set_name(&member.name)).or_default().push(member));
+    let set_count = sets.len().max(1);
     let mut resized = Vec::new();
-    for (name, mut own) in sets {
-        let number =
-            |member: &&Member| member.name.rsplit('-').next().and_then(|last| last.parse::<usize>().ok());
-        own.sort_by_key(number);
-        let wanted = (own.len() + to / count).saturating_sub(from / count);
-        resized.extend(own.iter().take(wanted).map(|member| (*member).clone()));
-        let zone = own.first().map(|member| member.zone.clone()).unwrap_or_default();
-        resized.extend((own.len()..wanted).map(|pod| Member::new(format!("{name}-{pod}"), zone.clone())));
+    for (name, mut set_members) in sets {
+        let ordinal =
+            |member: &&RingMember| member.name.rsplit('-').next().and_then(|last| last.parse::<usize>().ok());
+        set_members.sort_by_key(ordinal);
+        let new_size = (set_members.len() + to / set_count).saturating_sub(from / set_count);
+        resized.extend(set_members.iter().take(new_size).map(|member| (*member).clone()));
+        let zone = set_members.first().map(|member| member.zone.clone()).unwrap_or_default();
+        resized.extend(
+            (set_members.len()..new_size).map(|pod| RingMember::new(format!("{name}-{pod}"), zone.clone())),
+        );
     }
     resized
 }
 
-/// The other pods that clients need, one of each kind. More would only make a run slower.
-pub(super) fn company(side: &Deployed) -> Vec<Group> {
-    let takes = |group: &&Group| matches!(group.target, Target::Distributor | Target::Querier | Target::Read);
-    // While ingesters move to zones, distributors know of them before queriers do.
-    let knows_zones = |group: &Group| {
-        let moving = side.migration()?;
-        Some(if group.target == Target::Distributor { moving.pushes } else { moving.queries })
+/// The other pods that requests go through, one of each kind. More would only slow down the simulation.
+pub(super) fn request_path_groups(cluster: &DeployedCluster) -> Vec<PodGroup> {
+    let serves_requests =
+        |group: &&PodGroup| matches!(group.target, Target::Distributor | Target::Querier | Target::Read);
+    // During a migration to zones, distributors become zone-aware before queriers do.
+    let zone_awareness = |group: &PodGroup| {
+        let migration = cluster.migration()?;
+        Some(if group.target == Target::Distributor { migration.pushes } else { migration.queries })
     };
-    let one = |group: &Group| Group {
+    let single_pod = |group: &PodGroup| PodGroup {
         count: 1,
         zones: Vec::new(),
-        zone_awareness_enabled: knows_zones(group),
+        zone_awareness_enabled: zone_awareness(group),
         ..group.clone()
     };
-    side.options.groups.iter().filter(takes).map(one).collect()
+    cluster.options.groups.iter().filter(serves_requests).map(single_pod).collect()
 }

@@ -1,46 +1,46 @@
-//! Runs to watch that need no simulation beforehand: some ingesters stop, and the simulator shows what that breaks.
+//! Builds simulator links for the plan's rows: some ingesters are killed, and the simulator shows what
+//! breaks. Building a link doesn't run a simulation.
 
 use std::time::Duration;
 
-use super::deployment::{Deployed, company};
+use super::deployment::{DeployedCluster, request_path_groups};
 use crate::base::time::Instant;
 use crate::sim::{Command, Options, Scenario, Span, TimedCommand, WorkloadChange};
-use crate::simulator::share::Shared;
+use crate::simulator::share::Permalink;
 
-/// More are slow to watch.
-const MOST: usize = 60;
-const BEGINS: u64 = 5;
+/// Larger clusters are too slow to watch.
+const MAX_INGESTERS: usize = 60;
+const KILL_AT_SECS: u64 = 5;
 
-/// The loss of so many ingesters, or zones where they count.
-pub(super) fn losing(side: &Deployed, count: usize) -> Option<String> {
-    let zones = side.sets().flat_map(|set| &set.zones).map(|zone| format!("zone:{zone}"));
-    let pods = side.members().into_iter().map(|member| member.name);
-    let lost = if side.is_zoned() { Vec::from_iter(zones) } else { Vec::from_iter(pods) };
+/// A link to the loss of `count` ingesters, or of `count` zones with zone awareness.
+pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<String> {
+    let zones = cluster.stateful_sets().flat_map(|set| &set.zones).map(|zone| format!("zone:{zone}"));
+    let pods = cluster.members().into_iter().map(|member| member.name);
+    let lost = if cluster.is_zoned() { Vec::from_iter(zones) } else { Vec::from_iter(pods) };
     let lost = lost.get(..count).filter(|lost| !lost.is_empty())?;
-    let title = if side.is_zoned() { "zones" } else { "ingesters" };
-    run(side, format!("Before you merge: losing {title}"), lost, 5)
+    let title = if cluster.is_zoned() { "zones" } else { "ingesters" };
+    kill_link(cluster, format!("Before you merge: losing {title}"), lost, 5)
 }
 
-/// The loss of a zone.
-pub(super) fn zone(side: &Deployed) -> Option<String> {
-    side.is_zoned().then(|| losing(side, 1)).flatten()
+pub(super) fn zone_loss_link(cluster: &DeployedCluster) -> Option<String> {
+    cluster.is_zoned().then(|| loss_link(cluster, 1)).flatten()
 }
 
-/// The moment at which the others mark a dead ingester.
-pub(super) fn noticed(side: &Deployed, timeout: Duration) -> Option<String> {
-    let pod = side.members().pop()?.name;
-    run(side, "Before you merge: a dead ingester".into(), &[pod], timeout.as_secs().min(3_600) + 2)
+/// A link to the moment at which a dead ingester is marked as UNHEALTHY.
+pub(super) fn detection_link(cluster: &DeployedCluster, timeout: Duration) -> Option<String> {
+    let pod = cluster.members().pop()?.name;
+    kill_link(cluster, "Before you merge: a dead ingester".into(), &[pod], timeout.as_secs().min(3_600) + 2)
 }
 
-fn run(side: &Deployed, title: String, lost: &[String], after: u64) -> Option<String> {
-    if side.ingesters() > MOST {
+fn kill_link(cluster: &DeployedCluster, title: String, lost: &[String], after_secs: u64) -> Option<String> {
+    if cluster.ingesters() > MAX_INGESTERS {
         return None;
     }
-    let mut options = Options { settled: true, ..side.options.clone() };
+    let mut options = Options { settled: true, ..cluster.options.clone() };
     options.groups.retain(|group| group.target.has_ingester());
-    options.groups.extend(company(side));
+    options.groups.extend(request_path_groups(cluster));
     options.lifecycler.rings.clear();
-    // What was lost stays away.
+    // Killed pods stay down.
     options.deployment.restart_backoff = Span::ZERO;
     let clients = WorkloadChange {
         pushes_per_second: Some(5),
@@ -48,19 +48,19 @@ fn run(side: &Deployed, title: String, lost: &[String], after: u64) -> Option<St
         ..WorkloadChange::default()
     };
     let step = |at, command| TimedCommand { at: Span::secs(at), command, note: String::new() };
-    let kill = |pod: &String| step(BEGINS, Command::Kill { pod: pod.clone(), dark: false });
+    let kill = |pod: &String| step(KILL_AT_SECS, Command::Kill { pod: pod.clone(), dark: false });
     let scenario = Scenario {
         name: "before-you-merge".into(),
         title,
         about: String::new(),
         seed: 1,
-        until: Span::secs(BEGINS + after + 60),
+        until: Span::secs(KILL_AT_SECS + after_secs + 60),
         options,
         steps: std::iter::once(step(1, Command::Workload(clients))).chain(lost.iter().map(kill)).collect(),
         watch: Vec::new(),
         expect: Vec::new(),
     };
     scenario.options.check().ok()?;
-    let at = Instant::START + Duration::from_secs(BEGINS + after);
-    Shared { at, ..Shared::new(scenario) }.to_link().ok()
+    let at = Instant::START + Duration::from_secs(KILL_AT_SECS + after_secs);
+    Permalink { at, ..Permalink::new(scenario) }.to_link().ok()
 }

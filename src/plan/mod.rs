@@ -1,7 +1,7 @@
-//! "Before you merge": what a change of a values file does to a cluster, while it rolls out and afterwards.
+//! "Before you merge": what a change to a values file does to a cluster, during the rollout and afterwards.
 //!
-//! Both files are examined as configurations. What the cluster can bear is counted on its ring, what happens on the way is
-//! simulated, and a fix is tried out before it is offered.
+//! Both files are examined as configurations. The cluster's fault tolerance is computed from its ring, the
+//! rollout is simulated, and a fix is tested before it is offered.
 
 mod comparison;
 mod concerns;
@@ -20,52 +20,51 @@ mod tolerance;
 
 use std::collections::BTreeMap;
 
-use comparison::Compared;
-use deployment::{Deployed, examined};
+use comparison::ClusterComparison;
+use deployment::{DeployedCluster, examine_for_chart};
 pub use patch::PatchError;
 pub use remedy::Remedy;
-pub use report::output::{Assumption, File, Plan, Rollout, Stretch};
-pub use report::table::Row;
+pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary};
+pub use report::table::PlanRow;
 pub use request::respond;
 use serde::{Deserialize, Serialize};
-use settings::Settings;
+use settings::PlanSettings;
 
 use crate::cluster::endpoints::ring;
 use crate::cluster::endpoints::ring::PageError;
-use crate::doctor::config::{ConfigError, Examined, Flavour};
+use crate::doctor::config::{ConfigError, ConfigFlavour, ConfigReport};
 use crate::sim::OptionsError;
 use crate::simulator::share::LinkError;
 
-/// Streams in a push, if nothing else is given.
-const STREAMS_PER_PUSH: usize = 20;
+const DEFAULT_STREAMS_PER_PUSH: usize = 20;
 
 /// The files to compare, and what is known about the cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Asked {
-    /// The file as it is. If it is empty, the other one is explained.
+pub struct PlanRequest {
+    /// The current file. If it is empty, the new file is explained on its own.
     pub old: String,
-    /// The file as it is to become, or a unified diff.
+    /// The new file, or a unified diff.
     pub new: String,
     pub old_name: String,
     pub new_name: String,
-    /// A ring page of the cluster.
+    /// The response of the cluster's `/ring` endpoint.
     pub ring: Option<String>,
-    /// Assumptions that don't hold, by their names.
+    /// Overrides for the plan's assumptions, by name.
     pub settings: BTreeMap<String, String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Verdict {
-    /// Nothing fails, and nothing gets weaker.
+pub enum PlanVerdict {
+    /// No request fails, and fault tolerance doesn't drop.
     Safe,
     Worse,
     /// The files don't show enough.
     Unknown,
 }
 
-/// Why there is no answer. Each text begins with what it is about.
+/// Why no plan can be made. Each message starts with the input that it is about.
 #[derive(Debug, thiserror::Error)]
 pub enum PlanError {
     #[error("old: {0}")]
@@ -94,135 +93,146 @@ pub enum PlanError {
     Setting { name: String, known: String },
 }
 
-impl Asked {
-    /// The answer as far as it needs no simulation.
-    pub fn first(&self) -> Result<Plan, PlanError> {
-        Ok(Plan::of(&self.compared()?, None, true))
+impl PlanRequest {
+    /// The plan without the parts that need a simulation.
+    pub fn preliminary_plan(&self) -> Result<Plan, PlanError> {
+        Ok(Plan::new(&self.compare()?, None, true))
     }
 
-    /// The whole answer.
-    pub fn answer(&self) -> Result<Plan, PlanError> {
-        let mut compared = self.compared()?;
-        compared.simulate();
-        let has_trouble = !concerns::find(&compared).is_empty();
-        let remedy = has_trouble.then(|| remedy::find(&compared)).flatten();
-        Ok(Plan { link: self.to_link(), ..Plan::of(&compared, remedy, false) })
+    /// The complete plan, including the simulation and a fix.
+    pub fn plan(&self) -> Result<Plan, PlanError> {
+        let mut comparison = self.compare()?;
+        comparison.simulate();
+        let has_concerns = !concerns::find_concerns(&comparison).is_empty();
+        let remedy = has_concerns.then(|| remedy::find_remedy(&comparison)).flatten();
+        Ok(Plan { link: self.to_link(), ..Plan::new(&comparison, remedy, false) })
     }
 
-    /// The files before and after, whichever way they were given.
-    fn texts(&self) -> Result<(String, String), PlanError> {
+    /// The texts of the old and the new file. If one input is a diff, they are reconstructed from it.
+    fn resolve_texts(&self) -> Result<(String, String), PlanError> {
         let (old, new) = (&self.old, &self.new);
         let is_empty = |text: &String| text.trim().is_empty();
         match (patch::is_diff(old), patch::is_diff(new)) {
             (false, true) if is_empty(old) => Err(PatchError::Alone.into()),
             (true, false) if is_empty(new) => Err(PatchError::Alone.into()),
             (true, true) => Err(PatchError::Alone.into()),
-            (false, true) => Ok(patch::both(old, &self.old_name, new)?),
-            (true, false) => Ok(patch::both(new, &self.new_name, old)?),
+            (false, true) => Ok(patch::before_and_after(old, &self.old_name, new)?),
+            (true, false) => Ok(patch::before_and_after(new, &self.new_name, old)?),
             (false, false) => Ok((old.clone(), new.clone())),
         }
     }
 
-    fn compared(&self) -> Result<Compared, PlanError> {
-        let settings = Settings::read(&self.settings)?;
-        let (old, new) = self.texts()?;
+    fn compare(&self) -> Result<ClusterComparison, PlanError> {
+        let settings = PlanSettings::parse(&self.settings)?;
+        let (old, new) = self.resolve_texts()?;
         let page = self.ring.as_deref().filter(|ring| !ring.trim().is_empty());
         let page = page.map(ring::parse).transpose()?;
-        let after = released(&new, "chart", &settings)?.map_err(PlanError::New)?;
-        let name = |own: &str, other: &str| {
-            let name = [own, other].into_iter().find(|name| !name.is_empty());
+        let after = examine_with_settings(&new, "chart", &settings)?.map_err(PlanError::New)?;
+        let name = |preferred: &str, fallback: &str| {
+            let name = [preferred, fallback].into_iter().find(|name| !name.is_empty());
             name.unwrap_or("values.yaml").to_owned()
         };
         let (old_name, new_name) =
             (name(&self.old_name, &self.new_name), name(&self.new_name, &self.old_name));
         let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
         if old.trim().is_empty() {
-            check(&after)?;
-            let new = Deployed::new(&new_name, new, after, ingesters)?;
-            return Compared::new(None, new, settings, page);
+            reject_other_products(&after)?;
+            let new = DeployedCluster::new(&new_name, new, after, ingesters)?;
+            return ClusterComparison::new(None, new, settings, page);
         }
-        let before = released(&old, "old_chart", &settings)?.map_err(PlanError::Old)?;
-        let (before, after) = with_one_chart(&old, before, &new, after);
-        check(&after)?;
+        let before = examine_with_settings(&old, "old_chart", &settings)?.map_err(PlanError::Old)?;
+        let (before, after) = align_chart_versions(&old, before, &new, after);
+        reject_other_products(&after)?;
         if before.flavour != after.flavour {
             return Err(PlanError::Kinds { old: before.flavour.title(), new: after.flavour.title() });
         }
-        let old = Deployed::new(&old_name, old, before, ingesters)?;
-        let new = Deployed::new(&new_name, new, after, ingesters)?;
-        Compared::new(Some(old), new, settings, page)
+        let old = DeployedCluster::new(&old_name, old, before, ingesters)?;
+        let new = DeployedCluster::new(&new_name, new, after, ingesters)?;
+        ClusterComparison::new(Some(old), new, settings, page)
     }
 }
 
-fn check(examined: &Examined) -> Result<(), PlanError> {
-    match examined.flavour {
-        Flavour::Sibling(_) => Err(PlanError::Sibling(examined.flavour.title())),
-        Flavour::Helm | Flavour::Loki => Ok(()),
+fn reject_other_products(report: &ConfigReport) -> Result<(), PlanError> {
+    match report.flavour {
+        ConfigFlavour::Sibling(_) => Err(PlanError::Sibling(report.flavour.title())),
+        ConfigFlavour::Helm | ConfigFlavour::Loki => Ok(()),
     }
 }
 
-/// Where a file doesn't name its release of the chart, both are of the same.
-fn with_one_chart(old: &str, before: Examined, new: &str, after: Examined) -> (Examined, Examined) {
-    let of = |side: &Examined| side.topology.as_ref().map(|topology| topology.updates.clone());
-    let (Some(was), Some(is)) = (of(&before), of(&after)) else { return (before, after) };
-    let numbers =
-        |release: &str| Vec::from_iter(release.split('.').map(|part| part.parse::<u32>().unwrap_or(0)));
-    let common = match (was.is_named, is.is_named) {
+/// If a file doesn't name its chart version, assumes that both files use the same one.
+fn align_chart_versions(
+    old: &str,
+    before: ConfigReport,
+    new: &str,
+    after: ConfigReport,
+) -> (ConfigReport, ConfigReport) {
+    let updates_of =
+        |report: &ConfigReport| report.topology.as_ref().map(|topology| topology.updates.clone());
+    let (Some(old_updates), Some(new_updates)) = (updates_of(&before), updates_of(&after)) else {
+        return (before, after);
+    };
+    let parse_version =
+        |version: &str| Vec::from_iter(version.split('.').map(|part| part.parse::<u32>().unwrap_or(0)));
+    let common_version = match (old_updates.is_named, new_updates.is_named) {
         (true, true) => return (before, after),
-        (true, false) => was.release,
-        (false, true) => is.release,
-        (false, false) if numbers(&was.release) > numbers(&is.release) => was.release,
-        (false, false) => is.release,
+        (true, false) => old_updates.release,
+        (false, true) => new_updates.release,
+        (false, false) if parse_version(&old_updates.release) > parse_version(&new_updates.release) => {
+            old_updates.release
+        }
+        (false, false) => new_updates.release,
     };
-    let again = |text: &str, is_named, side: Examined| match is_named {
-        true => side,
-        false => assumed(examined(text, Some(&common)).unwrap_or(side)),
+    let reexamine = |text: &str, is_named, report: ConfigReport| match is_named {
+        true => report,
+        false => mark_version_assumed(examine_for_chart(text, Some(&common_version)).unwrap_or(report)),
     };
-    (again(old, was.is_named, before), again(new, is.is_named, after))
+    (reexamine(old, old_updates.is_named, before), reexamine(new, new_updates.is_named, after))
 }
 
-/// The text doesn't name the release that it was read as.
-fn assumed(mut examined: Examined) -> Examined {
-    if let Some(topology) = &mut examined.topology {
+/// Records that the chart version was assumed rather than named in the text.
+fn mark_version_assumed(mut report: ConfigReport) -> ConfigReport {
+    if let Some(topology) = &mut report.topology {
         topology.updates.is_named = false;
     }
-    examined
+    report
 }
 
-/// Values of the release that the reader asks for. A text that names another one can't be read as that.
-fn released(
+/// Examines values for the chart version in the setting `name`. Fails if the text itself names a different
+/// version.
+fn examine_with_settings(
     text: &str,
     name: &'static str,
-    settings: &Settings,
-) -> Result<Result<Examined, ConfigError>, PlanError> {
-    let Some(release) = settings.release(name) else { return Ok(examined(text, None)) };
-    let examined = examined(text, Some(release));
-    let own = examined.as_ref().ok().and_then(|examined| examined.topology.as_ref());
-    match own.map(|topology| &topology.updates.release) {
-        Some(own) if own != release => Err(PlanError::Value {
+    settings: &PlanSettings,
+) -> Result<Result<ConfigReport, ConfigError>, PlanError> {
+    let Some(version) = settings.chart_version(name) else { return Ok(examine_for_chart(text, None)) };
+    let report = examine_for_chart(text, Some(version));
+    let file_topology = report.as_ref().ok().and_then(|report| report.topology.as_ref());
+    match file_topology.map(|topology| &topology.updates.release) {
+        Some(named_version) if named_version != version => Err(PlanError::Value {
             name,
-            value: release.to_owned(),
-            allowed: format!("{own}, as the file says"),
+            value: version.to_owned(),
+            allowed: format!("{named_version}, as the file says"),
         }),
-        _ => Ok(examined),
+        _ => Ok(report),
     }
 }
 
-impl Compared {
-    /// Simulates the upgrade, if there is something to see and a run shows it as it is.
+impl ClusterComparison {
+    /// Simulates the upgrade, unless a concern makes the simulation pointless or misleading.
     pub(super) fn simulate(&mut self) {
-        if !concerns::find(self).iter().all(|concern| concern.can_run) {
+        if !concerns::find_concerns(self).iter().all(|concern| concern.can_simulate) {
             return;
         }
-        let streams = self.during(&self.new).streams;
-        self.simulated = self.upgrade.simulate(self.now(), &self.new, &self.settings, streams);
+        let streams = self.worst_loss_during(&self.new).unwritable_share;
+        self.simulation = self.upgrade.simulate(self.current(), &self.new, &self.settings, streams);
     }
 
-    /// The same with another new file; nothing if it can't be read.
-    fn with_new(&self, text: &str) -> Option<Self> {
-        let release = self.new.updates().map(|updates| updates.release.as_str());
-        let examined = examined(text, release).ok()?;
-        let count = Some(self.new.ingesters()).filter(|_| !self.new.is_counted);
-        let new = Deployed::new(&self.new.name, text.to_owned(), examined, count).ok()?;
+    /// Repeats the comparison with a different new file; `None` if that file can't be parsed.
+    fn with_new_file(&self, text: &str) -> Option<Self> {
+        let chart_version = self.new.updates().map(|updates| updates.release.as_str());
+        let report = examine_for_chart(text, chart_version).ok()?;
+        let count = Some(self.new.ingesters()).filter(|_| !self.new.has_replica_count);
+        let new = DeployedCluster::new(&self.new.name, text.to_owned(), report, count).ok()?;
         Self::new(self.old.clone(), new, self.settings.clone(), self.page.clone()).ok()
     }
 }

@@ -1,4 +1,5 @@
-//! Applies a unified diff. Each line has to be where the diff says: a plan for another file would be worse than none.
+//! Applies a unified diff. Every line must be exactly where the diff says, because a plan for the wrong file
+//! would be worse than no plan.
 
 use std::fmt::Write as _;
 
@@ -10,9 +11,9 @@ pub enum PatchError {
          the one that it leads to"
     )]
     Differs {
-        /// The line of the diff, from 1.
+        /// The line number in the diff, starting at 1.
         at: usize,
-        /// The line of the file, from 1.
+        /// The line number in the file, starting at 1.
         line: usize,
     },
     #[error(
@@ -25,17 +26,16 @@ pub enum PatchError {
     Alone,
 }
 
-/// Whether a text is a unified diff.
 pub(super) fn is_diff(text: &str) -> bool {
-    text.lines().any(|line| hunk(line).is_some())
+    text.lines().any(|line| parse_hunk_header(line).is_some())
 }
 
-/// The file before and after, given one of them and the diff.
-pub(super) fn both(file: &str, name: &str, diff: &str) -> Result<(String, String), PatchError> {
-    let hunks = hunks(diff, name)?;
+/// Returns the file before and after the change, given either of them and the diff.
+pub(super) fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(String, String), PatchError> {
+    let hunks = parse_hunks(diff, name)?;
     let count = |sign| hunks.iter().flat_map(|hunk| &hunk.lines).filter(|line| line.1 == sign).count();
-    // People who work on a change often have only the new file.
-    match (applied(file, &hunks, '-'), applied(file, &hunks, '+')) {
+    // Users who are working on a change often only have the new file.
+    match (apply_hunks(file, &hunks, '-'), apply_hunks(file, &hunks, '+')) {
         // A diff that appends lines also fits the file that has them, so the side that matches more lines wins.
         (Ok(_), Ok(before)) if count('+') > count('-') => Ok((before, file.to_owned())),
         (Ok(after), _) => Ok((file.to_owned(), after)),
@@ -44,58 +44,58 @@ pub(super) fn both(file: &str, name: &str, diff: &str) -> Result<(String, String
     }
 }
 
-/// The first lines and the numbers of lines on both sides.
+/// One hunk of a unified diff.
 struct Hunk<'a> {
-    sides: [(usize, usize); 2],
-    /// Each with its line in the diff.
+    ranges: [(usize, usize); 2],
+    /// Each line's number in the diff, its sign and its text.
     lines: Vec<(usize, char, &'a str)>,
 }
 
-/// The numbers in `@@ -1,3 +1,4 @@`.
-fn hunk(line: &str) -> Option<[(usize, usize); 2]> {
+/// Parses `@@ -1,3 +1,4 @@` into the first line and the line count of the old and the new side.
+fn parse_hunk_header(line: &str) -> Option<[(usize, usize); 2]> {
     let mut parts = line.strip_prefix("@@ ")?.split(' ');
-    let mut side = |sign| {
+    let mut parse_range = |sign| {
         let (first, count) =
-            parts.next()?.strip_prefix(sign).map(|side| side.split_once(',').unwrap_or((side, "1")))?;
+            parts.next()?.strip_prefix(sign).map(|range| range.split_once(',').unwrap_or((range, "1")))?;
         Some((first.parse().ok()?, count.parse().ok()?))
     };
-    let sides = [side('-')?, side('+')?];
-    (parts.next() == Some("@@")).then_some(sides)
+    let ranges = [parse_range('-')?, parse_range('+')?];
+    (parts.next() == Some("@@")).then_some(ranges)
 }
 
-/// The hunks for this file; those of the only file, whatever it is called.
-fn hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchError> {
+/// The hunks for the file called `name`. If the diff changes only one file, its name is ignored.
+fn parse_hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchError> {
     let mut files: Vec<(&str, Vec<Hunk<'a>>)> = Vec::new();
-    let mut title = "";
+    let mut current_path = "";
     let mut lines = diff.lines().enumerate().peekable();
     while let Some((number, line)) = lines.next() {
         if let Some(path) = line.strip_prefix("+++ ") {
-            title = path.split('\t').next().unwrap_or(path).trim();
-            files.push((title, Vec::new()));
+            current_path = path.split('\t').next().unwrap_or(path).trim();
+            files.push((current_path, Vec::new()));
             continue;
         }
-        let Some(sides) = hunk(line) else { continue };
+        let Some(ranges) = parse_hunk_header(line) else { continue };
         if files.is_empty() {
-            files.push((title, Vec::new()));
+            files.push((current_path, Vec::new()));
         }
-        let mut left = sides.map(|(_, count)| count);
-        let mut found = Vec::new();
-        while left != [0, 0] {
-            let (at, line) = lines.next().ok_or(PatchError::Shape { at: number + 1 })?;
+        let mut remaining = ranges.map(|(_, count)| count);
+        let mut hunk_lines = Vec::new();
+        while remaining != [0, 0] {
+            let (index, line) = lines.next().ok_or(PatchError::Shape { at: number + 1 })?;
             let sign = line.chars().next().unwrap_or(' ');
-            // Editors and chats drop the space of an empty line.
+            // Editors and chat clients strip the space from an empty context line.
             let text = line.get(1..).unwrap_or_default();
-            let takes = match sign {
+            let consumed = match sign {
                 ' ' => [1, 1],
                 '-' => [1, 0],
                 '+' => [0, 1],
                 '\\' => continue,
-                _ => return Err(PatchError::Shape { at: at + 1 }),
+                _ => return Err(PatchError::Shape { at: index + 1 }),
             };
-            for (left, taken) in left.iter_mut().zip(takes) {
-                *left = left.checked_sub(taken).ok_or(PatchError::Shape { at: at + 1 })?;
+            for (count, used) in remaining.iter_mut().zip(consumed) {
+                *count = count.checked_sub(used).ok_or(PatchError::Shape { at: index + 1 })?;
             }
-            found.push((at + 1, sign, text));
+            hunk_lines.push((index + 1, sign, text));
         }
         // A hunk that was edited by hand may be longer than its header says.
         let is_change =
@@ -104,58 +104,60 @@ fn hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchError> {
             return Err(PatchError::Shape { at: at + 1 });
         }
         if let Some((_, hunks)) = files.last_mut() {
-            hunks.push(Hunk { sides, lines: found });
+            hunks.push(Hunk { ranges, lines: hunk_lines });
         }
     }
     files.retain(|(_, hunks)| !hunks.is_empty());
-    let base = |path: &str| path.rsplit('/').next().unwrap_or(path).to_owned();
+    let file_name = |path: &str| path.rsplit('/').next().unwrap_or(path).to_owned();
     if files.len() > 1 {
         let count = files.len();
-        files.retain(|(path, _)| base(path) == base(name));
+        files.retain(|(path, _)| file_name(path) == file_name(name));
         if files.len() != 1 {
-            return Err(PatchError::Files { count, name: base(name) });
+            return Err(PatchError::Files { count, name: file_name(name) });
         }
     }
     files.pop().map(|(_, hunks)| hunks).ok_or(PatchError::Shape { at: 1 })
 }
 
-/// The file without the lines with the sign `old`, and with those that have the other one.
-fn applied(file: &str, hunks: &[Hunk<'_>], old: char) -> Result<String, PatchError> {
-    let side = usize::from(old == '+');
+/// Removes the lines whose sign is `remove_sign` and adds those with the opposite sign. With `+`, this
+/// applies the diff in reverse.
+fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<String, PatchError> {
+    let side = usize::from(remove_sign == '+');
     let lines = Vec::from_iter(file.split_inclusive('\n'));
-    let end = if file.contains("\r\n") { "\r\n" } else { "\n" };
-    let mut changed = String::with_capacity(file.len() + 80);
+    let line_ending = if file.contains("\r\n") { "\r\n" } else { "\n" };
+    let mut output = String::with_capacity(file.len() + 80);
     let mut next = 0;
-    for Hunk { sides, lines: parts } in hunks {
+    for Hunk { ranges: sides, lines: hunk_lines } in hunks {
         let (first, count) = sides[side];
-        // A side without lines is counted from the line before it.
+        // An empty range is numbered by the line before it.
         let start = if count == 0 { first } else { first.saturating_sub(1) };
-        let differs = |line: usize| PatchError::Differs { at: parts.first().map_or(1, |part| part.0), line };
-        let kept = lines.get(next..start).ok_or_else(|| differs(start + 1))?;
-        changed.extend(kept.iter().copied());
+        let mismatch =
+            |line: usize| PatchError::Differs { at: hunk_lines.first().map_or(1, |part| part.0), line };
+        let unchanged = lines.get(next..start).ok_or_else(|| mismatch(start + 1))?;
+        output.extend(unchanged.iter().copied());
         next = start;
-        for (at, sign, text) in parts {
+        for (diff_line, sign, text) in hunk_lines {
             let text = text.trim_end_matches('\r');
-            if *sign != ' ' && *sign != old {
-                if !changed.is_empty() && !changed.ends_with('\n') {
-                    changed.push_str(end);
+            if *sign != ' ' && *sign != remove_sign {
+                if !output.is_empty() && !output.ends_with('\n') {
+                    output.push_str(line_ending);
                 }
                 // Writing to a String cannot fail.
-                let _ = write!(changed, "{text}{end}");
+                let _ = write!(output, "{text}{line_ending}");
                 continue;
             }
-            let known = lines.get(next).map(|line| line.trim_end_matches(['\n', '\r']));
-            if known.is_none_or(|known| known.trim_end() != text.trim_end()) {
-                return Err(PatchError::Differs { at: *at, line: next + 1 });
+            let actual = lines.get(next).map(|line| line.trim_end_matches(['\n', '\r']));
+            if actual.is_none_or(|actual| actual.trim_end() != text.trim_end()) {
+                return Err(PatchError::Differs { at: *diff_line, line: next + 1 });
             }
             if *sign == ' ' {
-                changed.push_str(lines[next]);
+                output.push_str(lines[next]);
             }
             next += 1;
         }
     }
-    changed.extend(lines[next.min(lines.len())..].iter().copied());
-    Ok(changed)
+    output.extend(lines[next.min(lines.len())..].iter().copied());
+    Ok(output)
 }
 
 #[cfg(test)]
@@ -171,10 +173,10 @@ mod tests {
     }
 
     #[test]
-    fn a_diff_fits_the_file_before_it_and_the_one_after_it() {
+    fn a_diff_applies_forwards_and_in_reverse() {
         assert!(is_diff(DIFF) && !is_diff(FILE));
-        assert_eq!(both(FILE, "values.yaml", DIFF), pair(FILE, AFTER));
-        assert_eq!(both(AFTER, "values.yaml", DIFF), pair(FILE, AFTER));
+        assert_eq!(before_and_after(FILE, "values.yaml", DIFF), pair(FILE, AFTER));
+        assert_eq!(before_and_after(AFTER, "values.yaml", DIFF), pair(FILE, AFTER));
     }
 
     #[test]
@@ -186,47 +188,53 @@ mod tests {
             ("@@ -1,2 +1 @@\n a: 1\n-b: 2\n", long, short),
             ("@@ -0,0 +1 @@\n+a: 1\n", "b: 2\n", long),
         ] {
-            assert_eq!(both(before, "", diff), pair(before, after), "{diff}");
-            assert_eq!(both(after, "", diff), pair(before, after), "{diff}");
+            assert_eq!(before_and_after(before, "", diff), pair(before, after), "{diff}");
+            assert_eq!(before_and_after(after, "", diff), pair(before, after), "{diff}");
         }
     }
 
     #[test]
     fn a_change_beyond_the_length_of_its_hunk_is_refused() {
-        assert_eq!(both(FILE, "", &format!("{DIFF}+g: 8\n")), Err(PatchError::Shape { at: 12 }));
+        assert_eq!(before_and_after(FILE, "", &format!("{DIFF}+g: 8\n")), Err(PatchError::Shape { at: 12 }));
     }
 
     #[test]
-    fn other_ends_of_lines_and_lost_spaces_make_no_difference() {
+    fn line_endings_and_stripped_spaces_make_no_difference() {
         let windows = |text: &str| text.replace('\n', "\r\n");
-        assert_eq!(both(&windows(FILE), "", DIFF), pair(&windows(FILE), &windows(AFTER)));
-        assert_eq!(both(FILE, "", &windows(DIFF)), pair(FILE, AFTER));
-        assert_eq!(both(FILE, "", &DIFF.replace("\n \n", "\n\n")), pair(FILE, AFTER));
+        assert_eq!(before_and_after(&windows(FILE), "", DIFF), pair(&windows(FILE), &windows(AFTER)));
+        assert_eq!(before_and_after(FILE, "", &windows(DIFF)), pair(FILE, AFTER));
+        assert_eq!(before_and_after(FILE, "", &DIFF.replace("\n \n", "\n\n")), pair(FILE, AFTER));
     }
 
     #[test]
     fn a_line_that_does_not_fit_is_named() {
         let other = FILE.replace("b: 2", "b: 3");
-        assert_eq!(both(&other, "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
-        assert_eq!(both("a: 1\n", "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
-        assert_eq!(both(FILE, "", &DIFF.replace("+f: 7\n", "")), Err(PatchError::Shape { at: 8 }));
-        assert_eq!(both(FILE, "", &DIFF.replace("\n+f", "\nf")), Err(PatchError::Shape { at: 11 }));
+        assert_eq!(before_and_after(&other, "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
+        assert_eq!(before_and_after("a: 1\n", "", DIFF), Err(PatchError::Differs { at: 6, line: 2 }));
+        assert_eq!(
+            before_and_after(FILE, "", &DIFF.replace("+f: 7\n", "")),
+            Err(PatchError::Shape { at: 8 })
+        );
+        assert_eq!(
+            before_and_after(FILE, "", &DIFF.replace("\n+f", "\nf")),
+            Err(PatchError::Shape { at: 11 })
+        );
     }
 
     #[test]
-    fn of_several_files_the_one_with_this_name_counts() {
-        let two = format!("{DIFF}--- a/other.yaml\n+++ b/other.yaml\n@@ -1 +1 @@\n-x\n+y\n");
-        assert_eq!(both(FILE, "deploy/values.yaml", &two), pair(FILE, AFTER));
-        let error = both(FILE, "loki.yaml", &two).unwrap_err();
+    fn a_multi_file_diff_uses_the_file_with_the_given_name() {
+        let two_files = format!("{DIFF}--- a/other.yaml\n+++ b/other.yaml\n@@ -1 +1 @@\n-x\n+y\n");
+        assert_eq!(before_and_after(FILE, "deploy/values.yaml", &two_files), pair(FILE, AFTER));
+        let error = before_and_after(FILE, "loki.yaml", &two_files).unwrap_err();
         assert_eq!(error, PatchError::Files { count: 2, name: "loki.yaml".into() });
     }
 
     #[test]
     fn damaged_diffs_never_panic() {
         for end in 0..DIFF.len() {
-            let _ = both(FILE, "values.yaml", &DIFF[..end]);
-            let _ = both("", "values.yaml", &DIFF[end..]);
+            let _ = before_and_after(FILE, "values.yaml", &DIFF[..end]);
+            let _ = before_and_after("", "values.yaml", &DIFF[end..]);
         }
-        let _ = both(FILE, "", "@@ -9999999999,1 +0,0 @@\n-a\n");
+        let _ = before_and_after(FILE, "", "@@ -9999999999,1 +0,0 @@\n-a\n");
     }
 }

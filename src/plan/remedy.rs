@@ -1,106 +1,121 @@
-//! A change of a line or two that takes the trouble away. Each one is tried out as a plan of its own before it is offered.
+//! Finds a change of a line or two that removes all concerns. Each candidate is evaluated as a plan of its
+//! own before it is offered.
 
 use serde::Serialize;
 
-use super::comparison::Compared;
-use super::deployment::{PERIOD, TIMEOUT};
-use super::report::format::time;
+use super::comparison::ClusterComparison;
+use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY};
+use super::report::format::format_duration;
 use super::report::table;
-use super::report::verdict::judge;
-use super::rollout::How;
-use super::{Verdict, concerns};
+use super::report::verdict::evaluate;
+use super::rollout::RolloutStrategy;
+use super::{PlanVerdict, concerns};
 use crate::doctor::config;
-use crate::doctor::config::{Finding, Fix, Origin, Severity, changes};
+use crate::doctor::config::{ConfigFinding, Fix, Severity, ValueOrigin, changes};
 
-/// The most to try out. Each may take a simulation.
-const MOST_TRIED: usize = 3;
-/// Rules whose fixes may help here.
-const RULES: [&str; 4] = ["ZONES-ROLLOUT", "RF-REPLICAS", "RF-SLACK", "ZONES-FEW"];
+/// Each candidate may need a simulation, so only a few are tried.
+const MAX_CANDIDATES: usize = 3;
+/// The rules whose fixes may help with an upgrade.
+const HELPFUL_RULES: [&str; 4] = ["ZONES-ROLLOUT", "RF-REPLICAS", "RF-SLACK", "ZONES-FEW"];
 
-/// A change of the new file with which nothing gets worse.
+/// A change to the new file that leaves no concerns.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Remedy {
     pub headline: String,
-    /// The values that it sets.
+    /// The values that the change sets.
     pub lines: Vec<String>,
-    /// The same as a unified diff.
+    /// The change as a unified diff.
     pub patch: String,
-    /// What has to be done beside it.
+    /// Manual steps that are also needed, in order.
     #[serde(skip)]
     pub order: Vec<String>,
 }
 
-/// The first change that helps.
-pub(super) fn find(compared: &Compared) -> Option<Remedy> {
-    let text = &compared.new.text;
-    candidates(compared).into_iter().take(MOST_TRIED).find_map(|fix| {
+/// The first candidate that removes all concerns.
+pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
+    let text = &comparison.new.text;
+    candidates(comparison).into_iter().take(MAX_CANDIDATES).find_map(|fix| {
         let changed = fix.apply(text);
-        let mut tried = compared.with_new(&changed)?;
-        let is_fine = judge(&tried, &concerns::find(&tried)).0 == Verdict::Safe;
-        let is_same = tried.old.is_some() && tried.changes.is_empty();
-        if is_same || !is_fine {
+        let mut with_fix = comparison.with_new_file(&changed)?;
+        let is_safe = evaluate(&with_fix, &concerns::find_concerns(&with_fix)).0 == PlanVerdict::Safe;
+        let reverts_change = with_fix.old.is_some() && with_fix.changes.is_empty();
+        if reverts_change || !is_safe {
             return None;
         }
-        tried.simulate();
-        concerns::find(&tried).is_empty().then(|| offered(compared, &tried, &fix))
+        with_fix.simulate();
+        concerns::find_concerns(&with_fix).is_empty().then(|| build_remedy(comparison, &with_fix, &fix))
     })
 }
 
-fn candidates(compared: &Compared) -> Vec<Fix> {
-    let (from, to) = compared.upgrade.counts;
-    if to + 1 < from && compared.upgrade.how == How::Stay && !compared.new.has_sets_of_zones() {
-        // Ingesters that leave one by one leave enough copies.
-        return config::set(&compared.new.text, compared.replicas(), &(from - 1).to_string())
+fn candidates(comparison: &ClusterComparison) -> Vec<Fix> {
+    let (from, to) = comparison.upgrade.ingester_counts;
+    if to + 1 < from
+        && comparison.upgrade.strategy == RolloutStrategy::NoRestart
+        && !comparison.new.has_set_per_zone()
+    {
+        // Removing ingesters one at a time leaves enough copies.
+        return config::set(&comparison.new.text, comparison.replicas_key(), &(from - 1).to_string())
             .into_iter()
             .collect();
     }
-    let helps = |found: &&Finding| found.severity == Severity::Act || RULES.contains(&found.rule);
+    let helps =
+        |finding: &&ConfigFinding| finding.severity == Severity::Act || HELPFUL_RULES.contains(&finding.rule);
     let mut fixes = Vec::new();
-    if let Some(period) = table::one_late_heartbeat(&compared.new).and(compared.new.get(PERIOD)) {
-        let wanted = match period.value {
-            // A few heartbeats may then be late.
-            config::Value::Span(period) => crate::base::go::duration::format(period * 4),
+    if let Some(period) =
+        table::too_short_pause(&comparison.new).and(comparison.new.get(HEARTBEAT_PERIOD_KEY))
+    {
+        let timeout_value = match period.value {
+            // Four periods allow a few heartbeats to be late.
+            config::ConfigValue::Span(period) => crate::base::go::duration::format(period * 4),
             _ => String::new(),
         };
-        let key = match compared.new.get(TIMEOUT).map(|timeout| &timeout.origin) {
-            Some(Origin::Derived { from, .. }) if from.starts_with("common.ring.") => from.as_str(),
-            _ => TIMEOUT,
+        let key = match comparison.new.get(HEARTBEAT_TIMEOUT_KEY).map(|timeout| &timeout.origin) {
+            Some(ValueOrigin::Derived { from, .. }) if from.starts_with("common.ring.") => from.as_str(),
+            _ => HEARTBEAT_TIMEOUT_KEY,
         };
-        fixes.extend(config::set(&compared.new.text, key, &wanted).filter(|_| !wanted.is_empty()));
+        fixes.extend(
+            config::set(&comparison.new.text, key, &timeout_value).filter(|_| !timeout_value.is_empty()),
+        );
     }
-    let found = compared.new.examined.findings.iter().filter(helps);
-    fixes.extend(found.filter_map(|found| found.fix.clone()));
+    let findings = comparison.new.report.findings.iter().filter(helps);
+    fixes.extend(findings.filter_map(|finding| finding.fix.clone()));
     fixes
 }
 
-fn offered(compared: &Compared, tried: &Compared, fix: &Fix) -> Remedy {
-    let (old, new) = (&compared.new, &tried.new);
-    let set = changes((&old.text, &old.examined), (&new.text, &new.examined));
-    let line =
+fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fix: &Fix) -> Remedy {
+    let (old, new) = (&comparison.new, &with_fix.new);
+    let fix_changes = changes((&old.text, &old.report), (&new.text, &new.report));
+    let format_change =
         |change: &config::Change| format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"));
-    let lines = Vec::from_iter(set.iter().map(line));
+    let lines = Vec::from_iter(fix_changes.iter().map(format_change));
     let patch = fix.diff(&old.name);
     // A value may take several lines of the file.
     let added = patch.lines().filter(|line| line.starts_with('+') && !line.starts_with("+++")).count();
-    let these = if added == 1 { "this line" } else { "this change" };
-    let fails = compared.simulated.as_ref().is_none_or(|run| !run.outcome.failing.is_empty());
-    let is_late = table::one_late_heartbeat(&compared.new).is_some_and(|pause| !pause.is_zero());
-    let pause = table::pause(&tried.new).filter(|_| is_late && !fails);
-    let headline = match (&tried.simulated, pause) {
+    let subject = if added == 1 { "this line" } else { "this change" };
+    let fails = comparison.simulation.as_ref().is_none_or(|run| !run.outcome.failing.is_empty());
+    let is_timeout_short = table::too_short_pause(&comparison.new).is_some_and(|pause| !pause.is_zero());
+    let pause = table::tolerated_pause(&with_fix.new).filter(|_| is_timeout_short && !fails);
+    let headline = match (&with_fix.simulation, pause) {
         (_, Some(pause)) => {
-            let pause = time(pause.as_secs());
-            format!("With {these}, an ingester may hang for {pause} before it counts as dead.")
+            let pause = format_duration(pause.as_secs());
+            format!("With {subject}, an ingester may hang for {pause} before it counts as dead.")
         }
         (Some(run), None) => {
-            let what = if fails { "nothing fails" } else { "nothing gets worse" };
-            format!("With {these} {what}, and the upgrade takes {}.", time(run.outcome.lasts.as_secs()))
+            let result = if fails { "nothing fails" } else { "nothing gets worse" };
+            format!(
+                "With {subject} {result}, and the upgrade takes {}.",
+                format_duration(run.outcome.lasts.as_secs())
+            )
         }
-        (None, None) => format!("With {these} nothing gets worse."),
+        (None, None) => format!("With {subject} nothing gets worse."),
     };
     let mut order = Vec::new();
-    let (from, to) = compared.upgrade.counts;
-    if compared.upgrade.how == How::Stay && to < tried.upgrade.counts.1 && to < from {
-        let flush = match compared.now().flushes() {
+    let (from, to) = comparison.upgrade.ingester_counts;
+    if comparison.upgrade.strategy == RolloutStrategy::NoRestart
+        && to < with_fix.upgrade.ingester_counts.1
+        && to < from
+    {
+        let flush = match comparison.current().flushes() {
             true => "",
             false => ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs",
         };
@@ -108,16 +123,18 @@ fn offered(compared: &Compared, tried: &Compared, fix: &Fix) -> Remedy {
             "Merge this first. Then remove the next ingesters in the same way, one at a time{flush}."
         ));
     }
-    if tried.upgrade.how == How::Operator && compared.upgrade.how != How::Operator {
+    if with_fix.upgrade.strategy == RolloutStrategy::Operator
+        && comparison.upgrade.strategy != RolloutStrategy::Operator
+    {
         order.push(
             "Apply the rollout operator\u{2019}s custom resource definitions before you merge: Helm doesn\u{2019}t do that in an upgrade."
                 .to_owned(),
         );
-        let zone = new.sets().next().map_or(1, |set| set.count);
-        let at_once = super::rollout::at_once(new, zone);
-        if zone > 1 {
+        let zone_size = new.stateful_sets().next().map_or(1, |set| set.count);
+        let batch_size = super::rollout::operator_batch_size(new, zone_size);
+        if zone_size > 1 {
             order.push(format!(
-            "The operator then restarts one zone after the other, {at_once} of {zone} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
+            "The operator then restarts one zone after the other, {batch_size} of {zone_size} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
         ));
         }
     }

@@ -1,23 +1,23 @@
-//! What the page asks its worker, as JSON.
+//! The JSON protocol between the web UI and its worker, for plans.
 //!
-//! | request | answer |
+//! | request | response |
 //! | --- | --- |
-//! | `{"plan": {"old", "new", …}, "address"?}` | the answer, with links to the site at this address |
-//! | the same with `"first": true` | what needs no simulation |
-//! | `{"plan": {"link": "…"}}` | the answer to what the link asks, which `asked` has |
-//! | an unusable input | `{"error"}` |
+//! | `{"plan": {"old", "new", …}, "address"?}` | the plan, with links to the site at `address` |
+//! | that request plus `"first": true` | the preliminary plan, which needs no simulation |
+//! | `{"plan": {"link": "…"}}` | the plan for the link's request, and that request in `asked` |
+//! | an invalid input | `{"error"}` |
 //!
-//! An answer also has the HTML of each part of the page, see [`html::parts`].
+//! A response with a plan also contains the HTML fragments from `html::render_fragments`.
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::report::html;
-use super::{Asked, PlanError};
+use super::{PlanError, PlanRequest};
 
 #[derive(Deserialize)]
-struct Request {
-    plan: Given,
+struct PlanWorkerRequest {
+    plan: PlanInput,
     #[serde(default)]
     first: bool,
     #[serde(default)]
@@ -26,33 +26,33 @@ struct Request {
 
 #[derive(Deserialize)]
 #[serde(untagged)]
-enum Given {
+enum PlanInput {
     Link { link: String },
-    Files(Asked),
+    Files(PlanRequest),
 }
 
-/// Answers a request.
+/// Handles a JSON request from the web UI, and returns the response as JSON.
 pub fn respond(request: &str) -> String {
-    let answer = match serde_json::from_str(request) {
-        Ok(request) => reply(request).unwrap_or_else(|error| json!({ "error": error.to_string() })),
+    let response = match serde_json::from_str(request) {
+        Ok(request) => handle_request(request).unwrap_or_else(|error| json!({ "error": error.to_string() })),
         Err(error) => json!({ "error": error.to_string() }),
     };
-    answer.to_string()
+    response.to_string()
 }
 
-fn reply(request: Request) -> Result<Value, PlanError> {
-    let Request { plan, first, address } = request;
-    let (asked, is_linked) = match plan {
-        Given::Link { link } => (Asked::from_link(&link)?, true),
-        Given::Files(asked) => (asked, false),
+fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
+    let PlanWorkerRequest { plan, first, address } = request;
+    let (plan_request, is_from_link) = match plan {
+        PlanInput::Link { link } => (PlanRequest::from_link(&link)?, true),
+        PlanInput::Files(plan_request) => (plan_request, false),
     };
-    let plan = if first { asked.first()? } else { asked.answer()? };
-    let mut answer = plan.to_json();
-    answer["markdown"] = plan.to_markdown(&address).into();
-    if is_linked {
-        answer["asked"] = serde_json::to_value(&asked).unwrap_or_default();
+    let plan = if first { plan_request.preliminary_plan()? } else { plan_request.plan()? };
+    let mut response = plan.to_json();
+    response["markdown"] = plan.to_markdown(&address).into();
+    if is_from_link {
+        response["asked"] = serde_json::to_value(&plan_request).unwrap_or_default();
     }
-    answer["html"] = html::parts(&answer, &address);
-    answer["error"] = Value::Null;
-    Ok(answer)
+    response["html"] = html::render_fragments(&response, &address);
+    response["error"] = Value::Null;
+    Ok(response)
 }

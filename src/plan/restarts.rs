@@ -1,21 +1,21 @@
-//! Which pods an upgrade of the chart restarts, by the keys of the values that differ. From the chart's templates: what a
-//! pod's specification or Loki's configuration takes from the values restarts it, everything else does not.
+//! Determines from the changed keys which pods a Helm upgrade restarts. This follows the chart's templates: a
+//! value restarts a pod only if it ends up in the pod's spec or in Loki's configuration.
 
 use crate::doctor::config::{Change, kind_of_pods};
 
 /// What a changed value does to running pods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Effect {
+pub(super) enum RestartEffect {
     Nothing,
-    /// Pods of this kind restart: `querier`.
+    /// The pods of this component restart, such as `querier`.
     Restarts(&'static str),
     RestartsAll,
-    /// Kubernetes refuses it for the existing StatefulSet of this kind.
-    Refused(&'static str),
+    /// Kubernetes rejects the change for this component's existing StatefulSet.
+    Rejected(&'static str),
 }
 
-/// Values of a kind of pods that are not part of its pods.
-const OUTSIDE: [&str; 20] = [
+/// A component's values that don't affect its pod spec.
+const NON_POD_KEYS: [&str; 20] = [
     "replicas",
     "autoscaling",
     "kedaAutoscaling",
@@ -38,8 +38,8 @@ const OUTSIDE: [&str; 20] = [
     "kind",
 ];
 
-/// Top-level values that have nothing to do with Loki's pods.
-const BESIDE: [&str; 22] = [
+/// Top-level values that don't affect Loki's pods.
+const UNRELATED_KEYS: [&str; 22] = [
     "rollout_operator",
     "gateway",
     "ingress",
@@ -64,8 +64,9 @@ const BESIDE: [&str; 22] = [
     "selfMonitoring",
 ];
 
-/// What a cache's client in Loki's configuration is made of. The rest is about the cache's own pods.
-const OF_CACHES: [&str; 10] = [
+/// The cache values that end up in Loki's configuration. The other cache values only affect the cache's own
+/// pods.
+const CACHE_CLIENT_KEYS: [&str; 10] = [
     "enabled",
     "addresses",
     "timeout",
@@ -78,61 +79,71 @@ const OF_CACHES: [&str; 10] = [
     "l2",
 ];
 
-/// What one changed value of the chart does.
-pub(super) fn of(key: &str) -> Effect {
+/// The effect of changing the chart value at `key`.
+pub(super) fn for_key(key: &str) -> RestartEffect {
     let mut path = key.split('.');
     let (first, second, third) =
         (path.next().unwrap_or_default(), path.next().unwrap_or_default(), path.next().unwrap_or_default());
-    if let Some(kind) = kind_of_pods(first) {
+    if let Some(component) = kind_of_pods(first) {
         return match (second, third) {
-            // Distributors and queriers have an argument for it.
-            ("zoneAwareReplication", "enabled") => Effect::Restarts("distributor"),
+            // Distributors and queriers get this as a command-line argument.
+            ("zoneAwareReplication", "enabled") => RestartEffect::Restarts("distributor"),
             ("zoneAwareReplication", "migration") => match path.next() {
-                Some("readPath") => Effect::Restarts("querier"),
-                _ => Effect::Restarts("distributor"),
+                Some("readPath") => RestartEffect::Restarts("querier"),
+                _ => RestartEffect::Restarts("distributor"),
             },
             ("zoneAwareReplication", "zoneA" | "zoneB" | "zoneC") if path.next() != Some("annotations") => {
-                Effect::Restarts(kind)
+                RestartEffect::Restarts(component)
             }
             ("persistence", "whenDeleted" | "whenScaled" | "enableStatefulSetAutoDeletePVC") => {
-                Effect::Nothing
+                RestartEffect::Nothing
             }
-            ("persistence", _) | ("podManagementPolicy", _) => Effect::Refused(kind),
-            // Rules and storage of the ruler are in the configuration that all have.
-            ("enabled" | "directories", _) if kind == "ruler" => Effect::RestartsAll,
-            (second, _) if OUTSIDE.contains(&second) => Effect::Nothing,
-            _ => Effect::Restarts(kind),
+            ("persistence", _) | ("podManagementPolicy", _) => RestartEffect::Rejected(component),
+            // The ruler's rules and storage are part of the configuration that all pods share.
+            ("enabled" | "directories", _) if component == "ruler" => RestartEffect::RestartsAll,
+            (second, _) if NON_POD_KEYS.contains(&second) => RestartEffect::Nothing,
+            _ => RestartEffect::Restarts(component),
         };
     }
     match (first, second) {
         ("loki", "runtimeConfig" | "service" | "serviceAnnotations" | "serviceLabels" | "annotations") => {
-            Effect::Nothing
+            RestartEffect::Nothing
         }
-        ("loki", "tenants" | "revisionHistoryLimit") => Effect::Nothing,
-        ("chunksCache" | "resultsCache", second) if !OF_CACHES.contains(&second) => Effect::Nothing,
-        ("deploymentMode" | "fullnameOverride" | "nameOverride" | "namespaceOverride", _) => Effect::Nothing,
-        ("sidecar", _) => Effect::Restarts("backend"),
-        ("defaults", "replicas" | "annotations" | "labels" | "service" | "strategy") => Effect::Nothing,
-        (first, _) if BESIDE.contains(&first) => Effect::Nothing,
-        _ => Effect::RestartsAll,
+        ("loki", "tenants" | "revisionHistoryLimit") => RestartEffect::Nothing,
+        ("chunksCache" | "resultsCache", second) if !CACHE_CLIENT_KEYS.contains(&second) => {
+            RestartEffect::Nothing
+        }
+        ("deploymentMode" | "fullnameOverride" | "nameOverride" | "namespaceOverride", _) => {
+            RestartEffect::Nothing
+        }
+        ("sidecar", _) => RestartEffect::Restarts("backend"),
+        ("defaults", "replicas" | "annotations" | "labels" | "service" | "strategy") => {
+            RestartEffect::Nothing
+        }
+        (first, _) if UNRELATED_KEYS.contains(&first) => RestartEffect::Nothing,
+        _ => RestartEffect::RestartsAll,
     }
 }
 
-/// Whether a value is part of Loki's configuration, which all its pods have.
+/// Whether a value is part of Loki's configuration, which all Loki pods share.
 pub(super) fn is_configuration(key: &str) -> bool {
-    const OTHERS: [&str; 3] = ["image", "podAnnotations", "podLabels"];
+    const NON_CONFIG_SECTIONS: [&str; 3] = ["image", "podAnnotations", "podLabels"];
 
     let section = key.strip_prefix("loki.").map(|rest| rest.split('.').next().unwrap_or(rest));
-    section.is_some_and(|section| !OTHERS.contains(&section)) && of(key) == Effect::RestartsAll
+    section.is_some_and(|section| !NON_CONFIG_SECTIONS.contains(&section))
+        && for_key(key) == RestartEffect::RestartsAll
 }
 
-/// The strongest effect of all changes on pods of a kind, such as `write`.
-pub(super) fn on<'a>(kind: &str, changes: impl IntoIterator<Item = &'a Change>) -> Effect {
-    let own = changes.into_iter().map(|change| of(&change.key)).filter(|effect| match effect {
-        Effect::Restarts(other) | Effect::Refused(other) => *other == kind,
-        Effect::Nothing | Effect::RestartsAll => true,
+/// The strongest effect that `changes` have on a component, such as `write`.
+pub(super) fn on_component<'a>(
+    component: &str,
+    changes: impl IntoIterator<Item = &'a Change>,
+) -> RestartEffect {
+    let effects = changes.into_iter().map(|change| for_key(&change.key)).filter(|effect| match effect {
+        RestartEffect::Restarts(other) | RestartEffect::Rejected(other) => *other == component,
+        RestartEffect::Nothing | RestartEffect::RestartsAll => true,
     });
-    own.max().unwrap_or(Effect::Nothing)
+    effects.max().unwrap_or(RestartEffect::Nothing)
 }
 
 #[cfg(test)]
@@ -142,21 +153,21 @@ mod tests {
     #[test]
     fn a_key_restarts_what_its_value_is_part_of() {
         for (key, effect) in [
-            ("loki.image.tag", Effect::RestartsAll),
-            ("loki.limits_config.retention_period", Effect::RestartsAll),
-            ("loki.runtimeConfig.overrides", Effect::Nothing),
-            ("ingester.replicas", Effect::Nothing),
-            ("ingester.zoneAwareReplication.migration.writePath", Effect::Restarts("distributor")),
-            ("ingester.zoneAwareReplication.zoneA.nodeSelector.disk", Effect::Restarts("ingester")),
-            ("ingester.zoneAwareReplication.maxUnavailablePct", Effect::Nothing),
-            ("ingester.resources.limits.memory", Effect::Restarts("ingester")),
-            ("ingester.persistence.enabled", Effect::Refused("ingester")),
-            ("chunksCache.allocatedMemory", Effect::Nothing),
-            ("chunksCache.enabled", Effect::RestartsAll),
-            ("global.image.registry", Effect::RestartsAll),
-            ("monitoring.dashboards.enabled", Effect::Nothing),
+            ("loki.image.tag", RestartEffect::RestartsAll),
+            ("loki.limits_config.retention_period", RestartEffect::RestartsAll),
+            ("loki.runtimeConfig.overrides", RestartEffect::Nothing),
+            ("ingester.replicas", RestartEffect::Nothing),
+            ("ingester.zoneAwareReplication.migration.writePath", RestartEffect::Restarts("distributor")),
+            ("ingester.zoneAwareReplication.zoneA.nodeSelector.disk", RestartEffect::Restarts("ingester")),
+            ("ingester.zoneAwareReplication.maxUnavailablePct", RestartEffect::Nothing),
+            ("ingester.resources.limits.memory", RestartEffect::Restarts("ingester")),
+            ("ingester.persistence.enabled", RestartEffect::Rejected("ingester")),
+            ("chunksCache.allocatedMemory", RestartEffect::Nothing),
+            ("chunksCache.enabled", RestartEffect::RestartsAll),
+            ("global.image.registry", RestartEffect::RestartsAll),
+            ("monitoring.dashboards.enabled", RestartEffect::Nothing),
         ] {
-            assert_eq!(of(key), effect, "{key}");
+            assert_eq!(for_key(key), effect, "{key}");
         }
     }
 
@@ -172,9 +183,9 @@ mod tests {
         let change = |key: &str| Change { key: key.into(), was: None, is: None, line: None };
         let changes = [change("querier.resources"), change("ingester.replicas")];
         assert_eq!(
-            (on("ingester", &changes), on("querier", &changes)),
-            (Effect::Nothing, Effect::Restarts("querier"))
+            (on_component("ingester", &changes), on_component("querier", &changes)),
+            (RestartEffect::Nothing, RestartEffect::Restarts("querier"))
         );
-        assert_eq!(on("write", &[change("loki.image.tag")]), Effect::RestartsAll);
+        assert_eq!(on_component("write", &[change("loki.image.tag")]), RestartEffect::RestartsAll);
     }
 }

@@ -1,135 +1,158 @@
-//! What an upgrade does with the ingesters' pods, simulated from its first restart until all are ready.
+//! Determines how an upgrade restarts the ingesters' pods, and simulates it from the first restart until all
+//! pods are ready.
 
 use std::time::Duration;
 
-use super::deployment::{Deployed, company};
+use super::deployment::{DeployedCluster, request_path_groups};
 use super::restarts;
-use super::restarts::Effect;
-use super::settings::Settings;
+use super::restarts::RestartEffect;
+use super::settings::PlanSettings;
 use crate::base::time::Instant;
-use crate::doctor::config::{Change, Flavour, Value};
-use crate::sim::experiment::rolling_update::{Failing, Outcome, Rolling, What};
-use crate::sim::{Command, Group, Options, Scenario, Span, TimedCommand, WorkloadChange};
-use crate::simulator::share::Shared;
+use crate::doctor::config::{Change, ConfigFlavour, ConfigValue};
+use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome, RolloutRun};
+use crate::sim::{Command, Options, PodGroup, Scenario, Span, TimedCommand, WorkloadChange};
+use crate::simulator::share::Permalink;
 
-/// When the upgrade begins in a run.
-const BEGINS: u64 = 5;
-/// More pods in a StatefulSet are slow to watch.
-const MOST_PODS: usize = 30;
-/// From the end of a pod until the next one runs: it is deleted, made again, scheduled, and may pull an image.
-const REPLACEMENT: u64 = 5;
-/// Longer links are cut off by some chats and mails.
-const LONGEST_LINK: usize = 4_000;
+/// When the upgrade starts in the simulation.
+const UPGRADE_START_SECS: u64 = 5;
+/// Larger StatefulSets make the simulation slow to watch.
+const MAX_PODS_PER_SET: usize = 30;
+/// The time from a pod's exit until its successor runs. The pod is deleted, recreated and scheduled, and may
+/// have to pull an image.
+const POD_REPLACEMENT_SECS: u64 = 5;
+/// Some chat and mail clients truncate longer links.
+const MAX_LINK_LEN: usize = 4_000;
 
 /// How ingesters restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum How {
-    /// They don't.
-    Stay,
+pub(super) enum RolloutStrategy {
+    /// The ingesters don't restart.
+    NoRestart,
     /// Kubernetes restarts one pod of each StatefulSet at a time.
     Rolling,
     /// The rollout operator restarts zone after zone.
     Operator,
-    /// Only when their pods are deleted by hand.
-    ByHand,
-    /// Others take their place.
+    /// The ingesters only restart when their pods are deleted manually.
+    Manual,
+    /// New StatefulSets replace the existing ones.
     Replaced,
 }
 
-/// What happens to the ingesters.
+/// How an upgrade affects the ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Upgrade {
-    pub(super) how: How,
-    /// How many there are before and after.
-    pub(super) counts: (usize, usize),
+    pub(super) strategy: RolloutStrategy,
+    /// The number of ingesters before and after.
+    pub(super) ingester_counts: (usize, usize),
 }
 
 impl Upgrade {
-    /// Without an old file, it is one that only restarts them.
-    pub(super) fn of(old: Option<&Deployed>, new: &Deployed, changes: &[Change]) -> Self {
+    /// Without an old file, the upgrade is assumed to only restart the ingesters.
+    pub(super) fn between(old: Option<&DeployedCluster>, new: &DeployedCluster, changes: &[Change]) -> Self {
         let counts = (old.unwrap_or(new).ingesters(), new.ingesters());
         let is_replaced = old.is_some_and(|old| {
-            let is_moving = old.migration().or(new.migration()).is_some();
-            !old.has_sets_of(new) && !is_moving && counts.0 > 0
+            let is_migrating = old.migration().or(new.migration()).is_some();
+            !old.has_same_sets(new) && !is_migrating && counts.0 > 0
         });
-        let has_other_chart = old.and_then(Deployed::updates).map(|updates| &updates.release)
+        let chart_changed = old.and_then(DeployedCluster::updates).map(|updates| &updates.release)
             != new.updates().map(|updates| &updates.release);
-        let restarts = match (old, new.examined.flavour) {
+        let restarts = match (old, new.report.flavour) {
             (None, _) => true,
-            // The chart's release is a label of every pod.
-            (Some(_), Flavour::Helm) => {
-                has_other_chart || restarts::on(new.kind(), changes) > Effect::Nothing
+            // The chart version is a label on every pod.
+            (Some(_), ConfigFlavour::Helm) => {
+                chart_changed || restarts::on_component(new.component(), changes) > RestartEffect::Nothing
             }
             (Some(_), _) => !changes.is_empty(),
         };
-        let is_text = |value: &Value, text: &str| matches!(value, Value::Text(own) if own == text);
-        let by_hand = new.updates().is_some_and(|updates| is_text(&updates.strategy.value, "OnDelete"));
-        let has_operator = new.updates().is_some_and(|updates| updates.operator.value == Value::Bool(true));
-        let how = match () {
-            () if is_replaced => How::Replaced,
-            () if !restarts => How::Stay,
-            () if by_hand && has_operator && new.has_sets_of_zones() => How::Operator,
-            () if by_hand => How::ByHand,
-            () => How::Rolling,
+        let is_text =
+            |value: &ConfigValue, text: &str| matches!(value, ConfigValue::Text(actual) if actual == text);
+        let is_on_delete = new.updates().is_some_and(|updates| is_text(&updates.strategy.value, "OnDelete"));
+        let has_operator =
+            new.updates().is_some_and(|updates| updates.operator.value == ConfigValue::Bool(true));
+        let strategy = match () {
+            () if is_replaced => RolloutStrategy::Replaced,
+            () if !restarts => RolloutStrategy::NoRestart,
+            () if is_on_delete && has_operator && new.has_set_per_zone() => RolloutStrategy::Operator,
+            () if is_on_delete => RolloutStrategy::Manual,
+            () => RolloutStrategy::Rolling,
         };
-        Self { how, counts }
+        Self { strategy, ingester_counts: counts }
     }
 
-    /// The ingesters that are away at the same time, by name and zone, at the worst moment.
-    pub(super) fn is_away<'a>(&self, new: &'a Deployed) -> impl Fn(&str, &str) -> bool + use<'a> {
-        let (how, sets) = (self.how, Vec::from_iter(new.sets()));
-        let at_once = at_once(new, sets.first().map_or(0, |set| set.count));
+    /// A predicate on name and zone that matches the ingesters that are down together at the worst point.
+    pub(super) fn down_at_worst<'a>(
+        &self,
+        new: &'a DeployedCluster,
+    ) -> impl Fn(&str, &str) -> bool + use<'a> {
+        let (strategy, sets) = (self.strategy, Vec::from_iter(new.stateful_sets()));
+        let batch_size = operator_batch_size(new, sets.first().map_or(0, |set| set.count));
         move |name: &str, _: &str| {
-            let is_in = |set: &Group, pods: std::ops::Range<usize>| {
+            let is_in = |set: &PodGroup, pods: std::ops::Range<usize>| {
                 name.strip_prefix(set.name.as_str())
                     .and_then(|rest| rest.strip_prefix('-')?.parse::<usize>().ok())
                     .is_some_and(|pod| pods.contains(&pod))
             };
-            match how {
-                How::Stay | How::ByHand => false,
-                How::Replaced => true,
-                How::Rolling => sets.iter().any(|set| is_in(set, set.count.saturating_sub(1)..set.count)),
-                How::Operator => sets.first().is_some_and(|set| is_in(set, 0..at_once)),
+            match strategy {
+                RolloutStrategy::NoRestart | RolloutStrategy::Manual => false,
+                RolloutStrategy::Replaced => true,
+                RolloutStrategy::Rolling => {
+                    sets.iter().any(|set| is_in(set, set.count.saturating_sub(1)..set.count))
+                }
+                RolloutStrategy::Operator => sets.first().is_some_and(|set| is_in(set, 0..batch_size)),
             }
         }
     }
 
-    /// The run that shows it, with at most so many pods in each StatefulSet; nothing if there is nothing to see, or if no
-    /// run would show the truth.
-    fn scenario(&self, old: &Deployed, new: &Deployed, settings: &Settings, most: usize) -> Option<Scenario> {
-        let (from, to) = self.counts;
-        let is_over = matches!(self.how, How::Stay | How::ByHand) && from == to;
-        if is_over || self.how == How::Replaced || from == 0 || !old.has_sets_of(new) {
+    /// The scenario for the upgrade, scaled down to at most `max_pods` pods per StatefulSet. `None` if
+    /// nothing happens, or if a simulation would be misleading.
+    fn scenario(
+        &self,
+        old: &DeployedCluster,
+        new: &DeployedCluster,
+        settings: &PlanSettings,
+        max_pods: usize,
+    ) -> Option<Scenario> {
+        let (from, to) = self.ingester_counts;
+        let nothing_happens =
+            matches!(self.strategy, RolloutStrategy::NoRestart | RolloutStrategy::Manual) && from == to;
+        if nothing_happens
+            || self.strategy == RolloutStrategy::Replaced
+            || from == 0
+            || !old.has_same_sets(new)
+        {
             return None;
         }
         let mut options = self.options(old, new, settings);
-        let largest = old.sets().chain(new.sets()).map(|set| set.count).max().unwrap_or(0);
-        let smaller = |count: usize| if largest > most { (count * most).div_ceil(largest) } else { count };
+        let largest = old.stateful_sets().chain(new.stateful_sets()).map(|set| set.count).max().unwrap_or(0);
+        let scale_down =
+            |count: usize| if largest > max_pods { (count * max_pods).div_ceil(largest) } else { count };
         let mut commands = Vec::new();
-        for (set, before) in new.sets().zip(old.sets()) {
-            let (group, before, count) = (set.name.clone(), smaller(before.count), smaller(set.count));
-            options.groups.push(Group { count: before, ..set.clone() });
+        for (set, before) in new.stateful_sets().zip(old.stateful_sets()) {
+            let (group, before, count) = (set.name.clone(), scale_down(before.count), scale_down(set.count));
+            options.groups.push(PodGroup { count: before, ..set.clone() });
             if before != count {
                 commands.push(Command::Scale { group, count });
             }
         }
-        options.groups.extend(company(new));
-        let names = new.sets().map(|set| set.name.clone());
-        match self.how {
-            How::Rolling => commands.extend(names.map(|group| Command::Rollout { group })),
-            How::Operator => commands.push(Command::OperatorRollout {
+        options.groups.extend(request_path_groups(new));
+        let names = new.stateful_sets().map(|set| set.name.clone());
+        match self.strategy {
+            RolloutStrategy::Rolling => commands.extend(names.map(|group| Command::Rollout { group })),
+            RolloutStrategy::Operator => commands.push(Command::OperatorRollout {
                 groups: names.collect(),
-                max_unavailable: Some(at_once(new, smaller(largest))),
+                max_unavailable: Some(operator_batch_size(new, scale_down(largest))),
             }),
             _ => {}
         }
-        let step = |command| TimedCommand { at: Span::secs(BEGINS), command, note: String::new() };
+        let step =
+            |command| TimedCommand { at: Span::secs(UPGRADE_START_SECS), command, note: String::new() };
         let mut steps = Vec::from_iter(commands.into_iter().map(step));
         if to < from {
-            // Ingesters that go away take requests until they have flushed, so the run has to last as long.
-            let flushed = BEGINS + seconds(settings, "flush", old) + 2;
+            // Removed ingesters take requests until they have flushed, so this no-op step keeps the run going
+            // until then.
+            let flushed_at = UPGRADE_START_SECS + assumed_seconds(settings, "flush", old) + 2;
             let command = Command::Workload(WorkloadChange::default());
-            steps.push(TimedCommand { at: Span::secs(flushed), ..step(command) });
+            steps.push(TimedCommand { at: Span::secs(flushed_at), ..step(command) });
         }
         Some(Scenario {
             name: "before-you-merge".into(),
@@ -144,104 +167,112 @@ impl Upgrade {
         })
     }
 
-    /// How often some pods restart while others wait, if each StatefulSet has this many.
-    fn steps(&self, new: &Deployed, count: usize) -> u32 {
-        let steps = match self.how {
-            How::Operator => new.sets().count() * count.div_ceil(at_once(new, count)),
-            How::Rolling => count,
+    /// The number of restart batches if each StatefulSet has `count` pods.
+    fn batch_count(&self, new: &DeployedCluster, count: usize) -> u32 {
+        let batches = match self.strategy {
+            RolloutStrategy::Operator => {
+                new.stateful_sets().count() * count.div_ceil(operator_batch_size(new, count))
+            }
+            RolloutStrategy::Rolling => count,
             _ => 1,
         };
-        u32::try_from(steps).unwrap_or(u32::MAX).max(1)
+        u32::try_from(batches).unwrap_or(u32::MAX).max(1)
     }
 
-    /// Simulates it. Every restart is like the one before, so a run has only a few, and the rest is added.
+    /// Simulates the upgrade. All restarts behave alike, so only a few are simulated and the rest is
+    /// extrapolated.
     pub(super) fn simulate(
         &self,
-        old: &Deployed,
-        new: &Deployed,
-        settings: &Settings,
-        streams: f64,
-    ) -> Option<Simulated> {
-        let most = match self.how {
-            How::Stay | How::ByHand => MOST_PODS,
-            _ if new.has_sets_of_zones() => 2,
-            // With fewer, a restart would hit requests that it doesn't hit in the whole cluster.
+        old: &DeployedCluster,
+        new: &DeployedCluster,
+        settings: &PlanSettings,
+        unwritable_share: f64,
+    ) -> Option<SimulatedUpgrade> {
+        let max_pods = match self.strategy {
+            RolloutStrategy::NoRestart | RolloutStrategy::Manual => MAX_PODS_PER_SET,
+            _ if new.has_set_per_zone() => 2,
+            // With fewer pods, a restart would fail requests that it doesn't fail in the full cluster.
             _ => 4.max(new.options.replication_factor + 1),
         };
-        let mut outcome = Rolling::new(self.scenario(old, new, settings, most)?).run(1).ok()?;
-        let count = new.sets().map(|set| set.count).max().unwrap_or(0);
-        if count > most {
-            repeat(&mut outcome, self.steps(new, count), self.steps(new, most));
-            let pushes = outcome.failing.iter_mut().filter(|one| one.what == What::Pushes);
-            pushes.for_each(|one| one.share = streams);
+        let mut outcome = RolloutRun::new(self.scenario(old, new, settings, max_pods)?).run(1).ok()?;
+        let count = new.stateful_sets().map(|set| set.count).max().unwrap_or(0);
+        if count > max_pods {
+            extrapolate(&mut outcome, self.batch_count(new, count), self.batch_count(new, max_pods));
+            let pushes = outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes);
+            pushes.for_each(|period| period.share = unwritable_share);
         }
-        let failing =
-            outcome.failing.iter().find(|one| one.what == What::Queries).or(outcome.failing.first());
-        let at = failing.map_or(Duration::from_secs(10), |one| one.from + (one.to - one.from) / 2);
-        let whole = self.scenario(old, new, settings, MOST_PODS)?;
-        let watch = link(whole, at, outcome.lasts);
-        Some(Simulated { outcome, watch })
+        let failing = outcome
+            .failing
+            .iter()
+            .find(|period| period.what == RequestKind::Queries)
+            .or(outcome.failing.first());
+        let at =
+            failing.map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
+        let full_scenario = self.scenario(old, new, settings, MAX_PODS_PER_SET)?;
+        let simulator_link = rollout_link(full_scenario, at, outcome.lasts);
+        Some(SimulatedUpgrade { outcome, simulator_link })
     }
 
-    fn options(&self, old: &Deployed, new: &Deployed, settings: &Settings) -> Options {
+    fn options(&self, old: &DeployedCluster, new: &DeployedCluster, settings: &PlanSettings) -> Options {
         let mut options = Options { groups: Vec::new(), settled: true, ..new.options.clone() };
-        // Pods that stop still have the old settings.
+        // The pods that stop still have the old settings.
         options.ingester.flush_on_shutdown = old.options.ingester.flush_on_shutdown;
-        options.ingester.flush_duration = Span::secs(seconds(settings, "flush", old));
-        options.ingester.wal_replay = Span::secs(seconds(settings, "wal_replay", new));
-        options.deployment.replacement = Span::secs(REPLACEMENT);
+        options.ingester.flush_duration = Span::secs(assumed_seconds(settings, "flush", old));
+        options.ingester.wal_replay = Span::secs(assumed_seconds(settings, "wal_replay", new));
+        options.deployment.replacement = Span::secs(POD_REPLACEMENT_SECS);
         // Only the ingesters' ring matters here.
         options.lifecycler.rings.clear();
         options
     }
 }
 
-/// How many pods of a zone with this many the rollout operator restarts at the same time.
-pub(super) fn at_once(new: &Deployed, count: usize) -> usize {
+/// How many pods the rollout operator restarts at once in a zone with `count` pods.
+pub(super) fn operator_batch_size(new: &DeployedCluster, count: usize) -> usize {
     let percent = match new.updates().map(|updates| &updates.percent_at_once.value) {
-        Some(Value::Int(percent)) => usize::try_from(*percent).unwrap_or(0).min(100),
+        Some(ConfigValue::Int(percent)) => usize::try_from(*percent).unwrap_or(0).min(100),
         _ => 33,
     };
     (count * percent).div_ceil(100).max(1)
 }
 
-/// How long a replay of the write-ahead log takes, or a flush, if it is not given.
-pub(super) fn seconds(settings: &Settings, name: &str, side: &Deployed) -> u64 {
-    let has_any = match name {
-        "flush" => side.flushes(),
-        // The log is gone with a volume that is deleted with its pod.
-        _ => side.options.ingester.wal && side.is_persistent(),
+/// The seconds that a flush or a WAL replay takes: the setting `name` if the user gave it, and otherwise a
+/// default.
+pub(super) fn assumed_seconds(settings: &PlanSettings, name: &str, cluster: &DeployedCluster) -> u64 {
+    let is_applicable = match name {
+        "flush" => cluster.flushes(),
+        // If the volume is deleted with its pod, there is no WAL to replay.
+        _ => cluster.options.ingester.wal && cluster.is_persistent(),
     };
-    settings.number(name).map_or(if has_any { 30 } else { 0 }, |seconds| seconds as u64)
+    settings.number(name).map_or(if is_applicable { 30 } else { 0 }, |seconds| seconds as u64)
 }
 
-/// What came of an upgrade.
+/// The result of simulating an upgrade.
 #[derive(Debug, Clone)]
-pub(super) struct Simulated {
-    pub(super) outcome: Outcome,
-    /// The run, as the query of a link to the simulator.
-    pub(super) watch: Option<String>,
+pub(super) struct SimulatedUpgrade {
+    pub(super) outcome: RolloutOutcome,
+    /// The query string of a link that opens the run in the simulator.
+    pub(super) simulator_link: Option<String>,
 }
 
-/// Makes a rollout longer: as many steps as the whole cluster takes, instead of those that were simulated.
-fn repeat(outcome: &mut Outcome, steps: u32, simulated: u32) {
-    let (round, lasts) = (outcome.lasts, outcome.lasts * steps / simulated);
-    let once = std::mem::take(&mut outcome.failing);
-    let mut begins = Duration::ZERO;
-    while begins < lasts && !round.is_zero() {
-        let later = once.iter().map(|one| Failing {
-            from: one.from + begins,
-            to: (one.to + begins).min(lasts),
-            ..*one
+/// Extends an outcome from `simulated_batches` restart batches to `total_batches` by repeating its failures.
+fn extrapolate(outcome: &mut RolloutOutcome, total_batches: u32, simulated_batches: u32) {
+    let (cycle, duration) = (outcome.lasts, outcome.lasts * total_batches / simulated_batches);
+    let first_cycle = std::mem::take(&mut outcome.failing);
+    let mut offset = Duration::ZERO;
+    while offset < duration && !cycle.is_zero() {
+        let shifted = first_cycle.iter().map(|period| FailurePeriod {
+            from: period.from + offset,
+            to: (period.to + offset).min(duration),
+            ..*period
         });
-        outcome.failing.extend(later.filter(|one| one.from < one.to));
-        begins += round;
+        outcome.failing.extend(shifted.filter(|period| period.from < period.to));
+        offset += cycle;
     }
-    outcome.lasts = lasts;
+    outcome.lasts = duration;
 }
 
-/// A link to a run with clients, at a time after its first restart.
-fn link(mut scenario: Scenario, at: Duration, lasts: Duration) -> Option<String> {
+/// A link to `scenario` with clients added. It opens `at` after the first restart.
+fn rollout_link(mut scenario: Scenario, at: Duration, duration: Duration) -> Option<String> {
     let clients = WorkloadChange {
         pushes_per_second: Some(5),
         queries_per_second: Some(2),
@@ -250,10 +281,10 @@ fn link(mut scenario: Scenario, at: Duration, lasts: Duration) -> Option<String>
     let at_start = Span::secs(1);
     let command = Command::Workload(clients);
     scenario.steps.insert(0, TimedCommand { at: at_start, command, note: String::new() });
-    let begins = Duration::from_secs(BEGINS);
-    scenario.until = Span(begins + lasts + Duration::from_secs(30));
-    let shared = Shared { at: Instant::START + begins + at, ..Shared::new(scenario) };
-    shared.to_link().ok().filter(|link| link.len() <= LONGEST_LINK)
+    let start = Duration::from_secs(UPGRADE_START_SECS);
+    scenario.until = Span(start + duration + Duration::from_secs(30));
+    let permalink = Permalink { at: Instant::START + start + at, ..Permalink::new(scenario) };
+    permalink.to_link().ok().filter(|link| link.len() <= MAX_LINK_LEN)
 }
 
 #[cfg(test)]
@@ -262,12 +293,12 @@ mod tests {
 
     #[test]
     fn a_longer_rollout_fails_as_often_as_it_has_steps() {
-        let second = Duration::from_secs;
-        let failing = Failing { what: What::Queries, from: second(5), to: second(45), share: 1.0 };
-        let mut outcome = Outcome { lasts: second(50), failing: vec![failing], finished: true };
-        repeat(&mut outcome, 5, 2);
-        assert_eq!(outcome.lasts, second(125));
-        let ends = outcome.failing.iter().map(|one| (one.from.as_secs(), one.to.as_secs()));
-        assert_eq!(Vec::from_iter(ends), [(5, 45), (55, 95), (105, 125)]);
+        let secs = Duration::from_secs;
+        let failing = FailurePeriod { what: RequestKind::Queries, from: secs(5), to: secs(45), share: 1.0 };
+        let mut outcome = RolloutOutcome { lasts: secs(50), failing: vec![failing], finished: true };
+        extrapolate(&mut outcome, 5, 2);
+        assert_eq!(outcome.lasts, secs(125));
+        let periods = outcome.failing.iter().map(|period| (period.from.as_secs(), period.to.as_secs()));
+        assert_eq!(Vec::from_iter(periods), [(5, 45), (55, 95), (105, 125)]);
     }
 }

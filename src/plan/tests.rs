@@ -4,7 +4,7 @@ use super::*;
 use crate::base::kept::assert_kept;
 use crate::base::time::Instant;
 use crate::sim::Simulation;
-use crate::simulator::share::Shared;
+use crate::simulator::share::Permalink;
 
 const SCALABLE: &str = "deploymentMode: SimpleScalable
 loki:
@@ -16,7 +16,7 @@ write:
 read: {replicas: 2}
 backend: {replicas: 3}
 ";
-/// Three zones that restart side by side.
+/// Three zones that restart in parallel.
 const ZONES: &str = "deploymentMode: Distributed
 loki:
   image: {tag: 3.7.2}
@@ -47,34 +47,34 @@ write: {replicas: 0}
 read: {replicas: 0}
 backend: {replicas: 0}
 ";
-const IMAGE: (&str, &str) = ("3.7.2", "3.7.6");
-const SMALL: (&str, &str) = ("replicas: 6", "replicas: 3");
+const NEW_IMAGE: (&str, &str) = ("3.7.2", "3.7.6");
+const THREE_REPLICAS: (&str, &str) = ("replicas: 6", "replicas: 3");
 const NO_ZONES: (&str, &str) =
     ("zoneAwareReplication: {enabled: true}", "zoneAwareReplication: {enabled: false}");
-const OPERATOR: [(&str, &str); 2] = [
+const ENABLE_OPERATOR: [(&str, &str); 2] = [
     ("operator:\n  enabled: false", "operator:\n  enabled: true"),
     ("ingester:", "ingester:\n  strategy: {type: OnDelete}"),
 ];
 
-fn with(text: &str, changes: &[(&str, &str)]) -> String {
+fn edited(text: &str, changes: &[(&str, &str)]) -> String {
     changes.iter().fold(text.to_owned(), |text, (from, to)| {
         assert!(text.contains(from), "{from}");
         text.replacen(from, to, 1)
     })
 }
 
-fn asked(old: &str, new: &str) -> Asked {
+fn plan_request(old: &str, new: &str) -> PlanRequest {
     // A short restart is quick to simulate.
     let settings =
         [("wal_replay", "5"), ("flush", "5")].map(|(key, value)| (key.to_owned(), value.to_owned()));
-    Asked { old: old.into(), new: new.into(), settings: settings.into(), ..Asked::default() }
+    PlanRequest { old: old.into(), new: new.into(), settings: settings.into(), ..PlanRequest::default() }
 }
 
-/// Everything that people read of an answer.
-fn said(name: &str, plan: &Plan) -> String {
+/// Renders the text of a plan for the snapshot.
+fn snapshot_text(name: &str, plan: &Plan) -> String {
     let Plan { verdict, headline, reason, rows, fix, order, .. } = plan;
     let mut text = format!("{name}\n  {verdict:?}: {headline}\n  {reason}\n");
-    for Row { what, now, after, is_worse, line, because, .. } in rows {
+    for PlanRow { what, now, after, is_worse, line, because, .. } in rows {
         let cell = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
         let (mark, line) = (
             if *is_worse { "!" } else { " " },
@@ -90,82 +90,103 @@ fn said(name: &str, plan: &Plan) -> String {
 }
 
 #[test]
-fn of_changes_the_same_is_said_as_before() {
-    let zones = |changes: &[(&str, &str)]| with(ZONES, changes);
-    let common = |setting: &'static str| ("  useTestSchema", setting);
-    let operated = zones(&OPERATOR);
-    let flat = format!(
+fn plan_texts_match_the_snapshot() {
+    let zones = |changes: &[(&str, &str)]| edited(ZONES, changes);
+    let insert_loki_setting = |setting: &'static str| ("  useTestSchema", setting);
+    let with_operator = zones(&ENABLE_OPERATOR);
+    let without_zones = format!(
         "# helm.sh/chart: loki-6.55.0\n{}",
         zones(&[NO_ZONES, ("{enabled: true}", "{enabled: false}")])
     );
-    let single_copy = with(&flat, &[common("  commonConfig: {replication_factor: 1}\n  useTestSchema")]);
-    let in_zones =
-        with(&flat, &[("zoneAwareReplication: {enabled: false}", "zoneAwareReplication: {enabled: true}")]);
-    let moving = |paths: &str| {
-        let moving = format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{paths}}}}}");
-        with(&flat, &[("zoneAwareReplication: {enabled: false}", &moving)])
+    let single_copy = edited(
+        &without_zones,
+        &[insert_loki_setting("  commonConfig: {replication_factor: 1}\n  useTestSchema")],
+    );
+    let in_zones = edited(
+        &without_zones,
+        &[("zoneAwareReplication: {enabled: false}", "zoneAwareReplication: {enabled: true}")],
+    );
+    let migrating = |paths: &str| {
+        let migration =
+            format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{paths}}}}}");
+        edited(&without_zones, &[("zoneAwareReplication: {enabled: false}", &migration)])
     };
-    // The ones with a restart, in small clusters, are simulated.
+    // These cases restart pods in small clusters, so they get the full simulation.
     let simulated = [
-        ("a new image, zones side by side", zones(&[SMALL]), zones(&[SMALL, IMAGE])),
-        ("a new image, zones and the operator", with(&operated, &[SMALL]), with(&operated, &[SMALL, IMAGE])),
-        ("a new image, simple scalable", SCALABLE.to_owned(), with(SCALABLE, &[IMAGE])),
-        ("a new image, a single binary", SINGLE.to_owned(), with(SINGLE, &[IMAGE])),
+        ("a new image, zones side by side", zones(&[THREE_REPLICAS]), zones(&[THREE_REPLICAS, NEW_IMAGE])),
+        (
+            "a new image, zones and the operator",
+            edited(&with_operator, &[THREE_REPLICAS]),
+            edited(&with_operator, &[THREE_REPLICAS, NEW_IMAGE]),
+        ),
+        ("a new image, simple scalable", SCALABLE.to_owned(), edited(SCALABLE, &[NEW_IMAGE])),
+        ("a new image, a single binary", SINGLE.to_owned(), edited(SINGLE, &[NEW_IMAGE])),
         (
             "replication factor 3 to 1",
             SCALABLE.to_owned(),
-            with(SCALABLE, &[common("  commonConfig: {replication_factor: 1}\n  useTestSchema")]),
+            edited(
+                SCALABLE,
+                &[insert_loki_setting("  commonConfig: {replication_factor: 1}\n  useTestSchema")],
+            ),
         ),
         (
             "6 ingesters to 3 without zones",
-            with(SCALABLE, &[("replicas: 3", "replicas: 6")]),
+            edited(SCALABLE, &[("replicas: 3", "replicas: 6")]),
             SCALABLE.to_owned(),
         ),
         (
             "the mode is not set, chart 6 to 18",
             "# helm.sh/chart: loki-6.55.0\n".to_owned()
-                + &with(SCALABLE, &[("deploymentMode: SimpleScalable\n", "")]),
+                + &edited(SCALABLE, &[("deploymentMode: SimpleScalable\n", "")]),
             "# helm.sh/chart: loki-18.11.0\n".to_owned()
-                + &with(SCALABLE, &[("deploymentMode: SimpleScalable\n", "")]),
+                + &edited(SCALABLE, &[("deploymentMode: SimpleScalable\n", "")]),
         ),
-        ("one file alone", String::new(), zones(&[SMALL])),
-        ("a new image while ingesters move to zones", moving(""), with(&moving(""), &[IMAGE])),
+        ("one file alone", String::new(), zones(&[THREE_REPLICAS])),
+        ("a new image while ingesters move to zones", migrating(""), edited(&migrating(""), &[NEW_IMAGE])),
         (
             "a new image while only pushes know the zones",
-            moving(", writePath: true"),
-            with(&moving(", writePath: true"), &[IMAGE]),
+            migrating(", writePath: true"),
+            edited(&migrating(", writePath: true"), &[NEW_IMAGE]),
         ),
     ];
-    let counted = [
-        ("3 ingesters to 2", SCALABLE.to_owned(), with(SCALABLE, &[("replicas: 3", "replicas: 2")])),
-        ("3 ingesters to 6", SCALABLE.to_owned(), with(SCALABLE, &[("replicas: 3", "replicas: 6")])),
-        ("6 ingesters to 3 in zones", ZONES.to_owned(), zones(&[SMALL])),
+    let preliminary_only = [
+        ("3 ingesters to 2", SCALABLE.to_owned(), edited(SCALABLE, &[("replicas: 3", "replicas: 2")])),
+        ("3 ingesters to 6", SCALABLE.to_owned(), edited(SCALABLE, &[("replicas: 3", "replicas: 6")])),
+        ("6 ingesters to 3 in zones", ZONES.to_owned(), zones(&[THREE_REPLICAS])),
         ("9 ingesters to 6 in zones", zones(&[("replicas: 6", "replicas: 9")]), ZONES.to_owned()),
         ("4 ingesters to 6 in zones", zones(&[("replicas: 6", "replicas: 4")]), ZONES.to_owned()),
         ("zones on", zones(&[NO_ZONES]), ZONES.to_owned()),
         ("zones off", ZONES.to_owned(), zones(&[NO_ZONES])),
         (
             "replication factor 1 to 3",
-            with(SCALABLE, &[common("  commonConfig: {replication_factor: 1}\n  useTestSchema")]),
+            edited(
+                SCALABLE,
+                &[insert_loki_setting("  commonConfig: {replication_factor: 1}\n  useTestSchema")],
+            ),
             SCALABLE.to_owned(),
         ),
         (
             "heartbeat_timeout 1m to 10s",
-            operated.clone(),
-            with(
-                &operated,
-                &[common("  ingester: {lifecycler: {ring: {heartbeat_timeout: 10s}}}\n  useTestSchema")],
+            with_operator.clone(),
+            edited(
+                &with_operator,
+                &[insert_loki_setting(
+                    "  ingester: {lifecycler: {ring: {heartbeat_timeout: 10s}}}\n  useTestSchema",
+                )],
             ),
         ),
         (
             "heartbeat_timeout 10s for all rings",
-            operated.clone(),
-            with(&operated, &[common("  commonConfig: {ring: {heartbeat_timeout: 10s}}\n  useTestSchema")]),
+            with_operator.clone(),
+            edited(
+                &with_operator,
+                &[insert_loki_setting("  commonConfig: {ring: {heartbeat_timeout: 10s}}\n  useTestSchema")],
+            ),
         ),
         (
             "a new image that waits for deleted pods",
-            zones(&OPERATOR[1..]),
-            with(&zones(&OPERATOR[1..]), &[IMAGE]),
+            zones(&ENABLE_OPERATOR[1..]),
+            edited(&zones(&ENABLE_OPERATOR[1..]), &[NEW_IMAGE]),
         ),
         (
             "chart 6.30 to 18.11, zones",
@@ -177,57 +198,84 @@ fn of_changes_the_same_is_said_as_before() {
             format!("# helm.sh/chart: loki-6.55.0\n{}", zones(&[("{enabled: true}", "{enabled: false}")])),
             format!(
                 "# helm.sh/chart: loki-6.55.0\n{}",
-                zones(&[("{enabled: true}", "{enabled: false}"), IMAGE])
+                zones(&[("{enabled: true}", "{enabled: false}"), NEW_IMAGE])
             ),
         ),
         (
             "6 ingesters to 5 with 1 copy, chart 6.55",
             single_copy.clone(),
-            with(&single_copy, &[("replicas: 6", "replicas: 5")]),
+            edited(&single_copy, &[("replicas: 6", "replicas: 5")]),
         ),
         (
             "6 ingesters to 5 with 3 copies, chart 6.55",
-            flat.clone(),
-            with(&flat, &[("replicas: 6", "replicas: 5")]),
+            without_zones.clone(),
+            edited(&without_zones, &[("replicas: 6", "replicas: 5")]),
         ),
-        ("6 ingesters to 3 with 3 copies, chart 6.55", flat.clone(), with(&flat, &[SMALL])),
-        ("zones, step 1: new ingesters beside the old ones", with(&flat, &[]), moving("")),
-        ("zones, step 2: writePath", moving(""), moving(", writePath: true")),
-        ("zones, step 3: readPath", moving(", writePath: true"), moving(", writePath: true, readPath: true")),
-        ("zones, step 4: only those in zones", moving(", writePath: true, readPath: true"), in_zones.clone()),
-        ("zones, from step 1 to the end", moving(""), in_zones.clone()),
+        (
+            "6 ingesters to 3 with 3 copies, chart 6.55",
+            without_zones.clone(),
+            edited(&without_zones, &[THREE_REPLICAS]),
+        ),
+        ("zones, step 1: new ingesters beside the old ones", edited(&without_zones, &[]), migrating("")),
+        ("zones, step 2: writePath", migrating(""), migrating(", writePath: true")),
+        (
+            "zones, step 3: readPath",
+            migrating(", writePath: true"),
+            migrating(", writePath: true, readPath: true"),
+        ),
+        (
+            "zones, step 4: only those in zones",
+            migrating(", writePath: true, readPath: true"),
+            in_zones.clone(),
+        ),
+        ("zones, from step 1 to the end", migrating(""), in_zones.clone()),
         ("only a comment", ZONES.to_owned(), format!("# Ask before you change this.\n{ZONES}")),
         (
             "runtime configuration",
             ZONES.to_owned(),
-            zones(&[common("  runtimeConfig: {overrides: {a: {retention_period: 24h}}}\n  useTestSchema")]),
+            zones(&[insert_loki_setting(
+                "  runtimeConfig: {overrides: {a: {retention_period: 24h}}}\n  useTestSchema",
+            )]),
         ),
         (
             "limits",
-            operated.clone(),
-            with(&operated, &[common("  limits_config: {retention_period: 744h}\n  useTestSchema")]),
+            with_operator.clone(),
+            edited(
+                &with_operator,
+                &[insert_loki_setting("  limits_config: {retention_period: 744h}\n  useTestSchema")],
+            ),
         ),
         (
             "memberlist to Consul",
-            operated.clone(),
-            with(
-                &operated,
-                &[common(
+            with_operator.clone(),
+            edited(
+                &with_operator,
+                &[insert_loki_setting(
                     "  commonConfig: {ring: {kvstore: {store: consul, consul: {host: consul}}}}\n  useTestSchema",
                 )],
             ),
         ),
         (
             "a cluster label",
-            operated.clone(),
-            with(&operated, &[common("  extraMemberlistConfig: {cluster_label: prod}\n  useTestSchema")]),
+            with_operator.clone(),
+            edited(
+                &with_operator,
+                &[insert_loki_setting("  extraMemberlistConfig: {cluster_label: prod}\n  useTestSchema")],
+            ),
         ),
         (
             "autoforget",
             SCALABLE.to_owned(),
-            with(SCALABLE, &[common("  ingester: {autoforget_unhealthy: true}\n  useTestSchema")]),
+            edited(
+                SCALABLE,
+                &[insert_loki_setting("  ingester: {autoforget_unhealthy: true}\n  useTestSchema")],
+            ),
         ),
-        ("persistence off", operated.clone(), with(&operated, &[("{enabled: true}", "{enabled: false}")])),
+        (
+            "persistence off",
+            with_operator.clone(),
+            edited(&with_operator, &[("{enabled: true}", "{enabled: false}")]),
+        ),
         (
             "more memory for queriers",
             ZONES.to_owned(),
@@ -236,160 +284,186 @@ fn of_changes_the_same_is_said_as_before() {
         (
             "a template",
             SCALABLE.to_owned(),
-            with(SCALABLE, &[common("  commonConfig: {replication_factor: \"${FACTOR}\"}\n  useTestSchema")]),
+            edited(
+                SCALABLE,
+                &[insert_loki_setting(
+                    "  commonConfig: {replication_factor: \"${FACTOR}\"}\n  useTestSchema",
+                )],
+            ),
         ),
     ];
     let mut text = String::new();
     for (name, old, new) in simulated {
-        text += &said(name, &asked(&old, &new).answer().unwrap());
+        text += &snapshot_text(name, &plan_request(&old, &new).plan().unwrap());
     }
-    for (name, old, new) in counted {
-        text += &said(&format!("{name} (counted only)"), &asked(&old, &new).first().unwrap());
+    for (name, old, new) in preliminary_only {
+        text += &snapshot_text(
+            &format!("{name} (counted only)"),
+            &plan_request(&old, &new).preliminary_plan().unwrap(),
+        );
     }
     assert_kept(&text, "said/before-you-merge", "RINGSIDE_WRITE_SAID", "same_is_said");
 }
 
 #[test]
-fn a_diff_gives_the_answer_of_two_files() {
-    let new = with(SCALABLE, &[("replicas: 3", "replicas: 2")]);
+fn a_diff_gives_the_same_plan_as_two_files() {
+    let new = edited(SCALABLE, &[("replicas: 3", "replicas: 2")]);
     let diff =
         "--- a/values.yaml\n+++ b/values.yaml\n@@ -6,2 +6,2 @@\n write:\n-  replicas: 3\n+  replicas: 2\n";
-    let whole = asked(SCALABLE, &new).first().unwrap();
-    assert_eq!(whole.verdict, Verdict::Worse);
+    let expected = plan_request(SCALABLE, &new).preliminary_plan().unwrap();
+    assert_eq!(expected.verdict, PlanVerdict::Worse);
     for (old, new) in [(SCALABLE, diff), (&*new, diff), (diff, SCALABLE)] {
-        assert_eq!(asked(old, new).first().unwrap(), whole);
+        assert_eq!(plan_request(old, new).preliminary_plan().unwrap(), expected);
     }
 }
 
 #[test]
-fn an_unusable_input_is_named_with_what_to_do() {
-    let error = |old: &str, new: &str| asked(old, new).first().unwrap_err().to_string();
+fn invalid_input_gives_an_error_with_advice() {
+    let error = |old: &str, new: &str| plan_request(old, new).preliminary_plan().unwrap_err().to_string();
     assert!(error(SCALABLE, "a: [1").starts_with("new: "));
     assert!(error("groups: []\n", SCALABLE).starts_with("old: "));
     assert!(error("", "@@ -1 +1 @@\n-a\n+b\n").contains("the whole file"));
     assert!(error(SCALABLE, "common: {replication_factor: 3}\n").contains("one kind"));
-    let with = |key: &str, value: &str| {
+    let setting_error = |key: &str, value: &str| {
         let settings = [(key.to_owned(), value.to_owned())].into();
-        Asked { settings, ..asked(SCALABLE, SCALABLE) }.first().unwrap_err().to_string()
+        PlanRequest { settings, ..plan_request(SCALABLE, SCALABLE) }
+            .preliminary_plan()
+            .unwrap_err()
+            .to_string()
     };
-    assert!(with("wal_replay", "soon").starts_with("wal_replay: \"soon\" is not allowed; it takes a number"));
-    assert!(with("replicas", "3").contains("there are wal_replay"));
-    assert!(with("chart", "newest").contains("18.11.0"));
+    assert!(
+        setting_error("wal_replay", "soon")
+            .starts_with("wal_replay: \"soon\" is not allowed; it takes a number")
+    );
+    assert!(setting_error("replicas", "3").contains("there are wal_replay"));
+    assert!(setting_error("chart", "newest").contains("18.11.0"));
 }
 
 #[test]
-fn damaged_files_are_answered_or_refused_and_nothing_panics() {
+fn damaged_files_do_not_cause_a_panic() {
     for end in (0..ZONES.len()).step_by(41) {
-        let _ = asked(&ZONES[..end], ZONES).first();
-        let _ = asked(SCALABLE, &ZONES[end..]).first();
-        let _ = asked(&ZONES[end..], &ZONES.replace("replicas: 6", "replicas: 99999999")).first();
+        let _ = plan_request(&ZONES[..end], ZONES).preliminary_plan();
+        let _ = plan_request(SCALABLE, &ZONES[end..]).preliminary_plan();
+        let _ = plan_request(&ZONES[end..], &ZONES.replace("replicas: 6", "replicas: 99999999"))
+            .preliminary_plan();
     }
     let _ = respond(r#"{"plan": {"link": "x"}}"#);
 }
 
 #[test]
-fn a_store_that_changes_nothing_is_told() {
-    let new = with(
+fn an_ineffective_store_change_is_reported() {
+    let new = edited(
         SCALABLE,
         &[("  useTestSchema", "  commonConfig: {ring: {kvstore: {store: consul}}}\n  useTestSchema")],
     );
-    let plan = asked(SCALABLE, &new).first().unwrap();
+    let plan = plan_request(SCALABLE, &new).preliminary_plan().unwrap();
     assert!(plan.reason.contains("the ring stays in memberlist"), "{}", plan.reason);
 }
 
 #[test]
-fn a_ring_page_shows_who_is_missing_and_gives_its_tokens() {
+fn a_ring_page_reveals_unhealthy_ingesters_and_a_size_mismatch() {
     let entry = |pod: usize, state: &str| {
         let tokens = Vec::from_iter((0..8_u32).map(|token| token * 500_000_007 + pod as u32 * 90_000_007));
         format!(
             r#"{{"id":"write-{pod}","state":"{state}","address":"10.0.0.{pod}:9095","timestamp":"2026-01-01T00:00:00Z","zone":"","tokens":{tokens:?}}}"#
         )
     };
-    let page = |last: &str| {
-        let entries = [entry(0, "ACTIVE"), entry(1, "ACTIVE"), entry(2, last)].join(",");
+    let page = |last_state: &str| {
+        let entries = [entry(0, "ACTIVE"), entry(1, "ACTIVE"), entry(2, last_state)].join(",");
         Some(format!(r#"{{"shards":[{entries}],"now":"2026-01-01T00:00:01Z"}}"#))
     };
-    let image = with(SCALABLE, &[IMAGE]);
-    let plan = |last: &str| Asked { ring: page(last), ..asked(SCALABLE, &image) }.first().unwrap();
-    assert_eq!(plan("ACTIVE").verdict, Verdict::Safe);
+    let image = edited(SCALABLE, &[NEW_IMAGE]);
+    let plan = |last_state: &str| {
+        PlanRequest { ring: page(last_state), ..plan_request(SCALABLE, &image) }.preliminary_plan().unwrap()
+    };
+    assert_eq!(plan("ACTIVE").verdict, PlanVerdict::Safe);
     let missing = plan("UNHEALTHY");
     assert!(missing.headline.contains("write-2 is not ACTIVE"), "{}", missing.headline);
-    let larger = with(SCALABLE, &[("replicas: 3", "replicas: 6")]);
-    let other = Asked { ring: page("ACTIVE"), ..asked(&larger, &with(&larger, &[IMAGE])) }.first().unwrap();
-    assert_eq!(other.verdict, Verdict::Unknown, "{}", other.headline);
+    let larger = edited(SCALABLE, &[("replicas: 3", "replicas: 6")]);
+    let mismatched =
+        PlanRequest { ring: page("ACTIVE"), ..plan_request(&larger, &edited(&larger, &[NEW_IMAGE])) }
+            .preliminary_plan()
+            .unwrap();
+    assert_eq!(mismatched.verdict, PlanVerdict::Unknown, "{}", mismatched.headline);
 }
 
 #[test]
 fn a_ring_page_shows_whether_new_zones_are_ready_for_pushes() {
-    let moving = |paths: &str| {
-        let moving = format!("{{enabled: true, migration: {{enabled: true{paths}}}}}");
-        with(
+    let migrating = |paths: &str| {
+        let migration = format!("{{enabled: true, migration: {{enabled: true{paths}}}}}");
+        edited(
             ZONES,
-            &[SMALL, ("zoneAwareReplication: {enabled: true}", &format!("zoneAwareReplication: {moving}"))],
+            &[
+                THREE_REPLICAS,
+                ("zoneAwareReplication: {enabled: true}", &format!("zoneAwareReplication: {migration}")),
+            ],
         )
     };
     let names = ["0", "1", "2", "zone-a-0", "zone-b-0", "zone-c-0"];
-    let headline = |last: &str| {
-        let entry = |(place, name): (usize, &str)| {
-            let state = if place == 5 { last } else { "ACTIVE" };
+    let headline = |last_state: &str| {
+        let entry = |(index, name): (usize, &str)| {
+            let state = if index == 5 { last_state } else { "ACTIVE" };
             let tokens =
-                Vec::from_iter((0..8_u32).map(|token| token * 500_000_007 + place as u32 * 90_000_007));
+                Vec::from_iter((0..8_u32).map(|token| token * 500_000_007 + index as u32 * 90_000_007));
             format!(
-                r#"{{"id":"loki-ingester-{name}","state":"{state}","address":"10.0.0.{place}:9095","timestamp":"2026-01-01T00:00:00Z","zone":"","tokens":{tokens:?}}}"#
+                r#"{{"id":"loki-ingester-{name}","state":"{state}","address":"10.0.0.{index}:9095","timestamp":"2026-01-01T00:00:00Z","zone":"","tokens":{tokens:?}}}"#
             )
         };
         let entries = Vec::from_iter(names.into_iter().enumerate().map(entry)).join(",");
         let ring = Some(format!(r#"{{"shards":[{entries}],"now":"2026-01-01T00:00:01Z"}}"#));
-        Asked { ring, ..asked(&moving(""), &moving(", writePath: true")) }.first().unwrap().headline
+        PlanRequest { ring, ..plan_request(&migrating(""), &migrating(", writePath: true")) }
+            .preliminary_plan()
+            .unwrap()
+            .headline
     };
     assert!(headline("JOINING").contains("whether the new ingesters are ACTIVE"), "{}", headline("JOINING"));
     assert!(!headline("ACTIVE").contains("ACTIVE"), "{}", headline("ACTIVE"));
 }
 
 #[test]
-fn what_others_wrote_stays_text_in_markdown_and_no_secret_gets_into_a_link() {
-    let new = with(SCALABLE, &[IMAGE, ("ruler: b", "ruler: \"<img src=x> @team hunter2\"")]);
-    let asked = Asked { new_name: "](http://evil) <b>.yaml".into(), ..asked(SCALABLE, &new) };
-    let plan = asked.first().unwrap();
+fn untrusted_text_is_escaped_in_markdown_and_links_have_no_secrets() {
+    let new = edited(SCALABLE, &[NEW_IMAGE, ("ruler: b", "ruler: \"<img src=x> @team hunter2\"")]);
+    let request = PlanRequest { new_name: "](http://evil) <b>.yaml".into(), ..plan_request(SCALABLE, &new) };
+    let plan = request.preliminary_plan().unwrap();
     let markdown = plan.to_markdown("https://ringside.example/");
     assert!(
         !markdown.contains("<img") && !markdown.contains("<b>") && !markdown.contains("hunter2"),
         "{markdown}"
     );
-    let whole = asked.answer().unwrap().to_markdown("https://ringside.example/");
-    assert!(whole.contains("(https://ringside.example/whatif/plan.html#"), "{whole}");
-    let linked = Asked::from_link(&asked.to_link().unwrap()).unwrap();
+    let full_markdown = request.plan().unwrap().to_markdown("https://ringside.example/");
+    assert!(full_markdown.contains("(https://ringside.example/whatif/plan.html#"), "{full_markdown}");
+    let linked = PlanRequest::from_link(&request.to_link().unwrap()).unwrap();
     assert!(!linked.new.contains("hunter2") && linked.new.contains("3.7.6"), "{}", linked.new);
-    assert_eq!(linked.first().unwrap().headline, plan.headline);
-    assert!(Asked::from_link("AAAA").unwrap_err().to_string().contains("damaged"));
+    assert_eq!(linked.preliminary_plan().unwrap().headline, plan.headline);
+    assert!(PlanRequest::from_link("AAAA").unwrap_err().to_string().contains("damaged"));
 }
 
 #[test]
-fn the_page_gets_the_answer_of_the_terminal_as_json() {
-    let new = with(SCALABLE, &[("replicas: 3", "replicas: 2")]);
+fn the_web_ui_gets_the_plan_as_json() {
+    let new = edited(SCALABLE, &[("replicas: 3", "replicas: 2")]);
     let plan = serde_json::json!({ "old": SCALABLE, "new": new });
     let request = serde_json::json!({ "plan": plan, "first": true, "address": "https://ringside.example/" });
-    let answer: serde_json::Value =
+    let response: serde_json::Value =
         serde_json::from_str(&crate::whatif::respond(&request.to_string())).unwrap();
     let keys =
-        Vec::from_iter(answer["rows"].as_array().unwrap().iter().map(|row| row["key"].as_str().unwrap()));
+        Vec::from_iter(response["rows"].as_array().unwrap().iter().map(|row| row["key"].as_str().unwrap()));
     let order =
         ["lose_pushes", "lose_queries", "lose_zone", "rollout", "failing", "moved", "load", "noticed"];
     assert_eq!(keys, order);
-    assert_eq!((&answer["verdict"], &answer["error"]), (&"worse".into(), &serde_json::Value::Null));
-    let wrong = crate::whatif::respond(r#"{"plan": {"old": "a", "new": ""}}"#);
-    assert!(wrong.contains("error"), "{wrong}");
+    assert_eq!((&response["verdict"], &response["error"]), (&"worse".into(), &serde_json::Value::Null));
+    let error_response = crate::whatif::respond(r#"{"plan": {"old": "a", "new": ""}}"#);
+    assert!(error_response.contains("error"), "{error_response}");
 }
 
 #[test]
-fn the_runs_behind_the_rows_show_what_the_rows_say() {
-    let plan = asked(ZONES, &with(ZONES, &[IMAGE])).first().unwrap();
+fn linked_simulations_match_their_rows() {
+    let plan = plan_request(ZONES, &edited(ZONES, &[NEW_IMAGE])).preliminary_plan().unwrap();
     for row in plan.rows.iter().filter(|row| row.key.starts_with("lose")) {
-        let shared = Shared::from_link(row.watch.as_ref().unwrap()).unwrap().unwrap();
-        let mut simulation = Simulation::of(&shared.scenario).unwrap();
-        simulation.run_until(Instant::from_nanos(shared.at.nanos() + 5_000_000_000));
+        let permalink = Permalink::from_link(row.watch.as_ref().unwrap()).unwrap().unwrap();
+        let mut simulation = Simulation::from_scenario(&permalink.scenario).unwrap();
+        simulation.run_until(Instant::from_nanos(permalink.at.nanos() + 5_000_000_000));
         let tally = simulation.world.ledger.tally;
-        // A zone may be lost. One more may not.
+        // Losing one zone is tolerated. The other links lose one more than the cluster tolerates.
         let fails = tally.pushes_failed + tally.queries_failed > 0;
         assert_eq!(fails, row.key != "lose_zone", "{}: {tally:?}", row.key);
         assert!(tally.queries_ok > 0, "{}", row.key);
@@ -421,19 +495,19 @@ fn a_difference_that_was_not_read_is_named_and_never_safe() {
         (format!("{SCALABLE}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"), ("if .a", "if .b"), "line 10"),
         (format!("{SCALABLE}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
     ] {
-        let new = with(&old, &[change]);
-        for new in [with(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
-            let plan = asked(&old, &new).first().unwrap();
-            assert_eq!(plan.verdict, Verdict::Unknown, "{new}");
+        let new = edited(&old, &[change]);
+        for new in [edited(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
+            let plan = plan_request(&old, &new).preliminary_plan().unwrap();
+            assert_eq!(plan.verdict, PlanVerdict::Unknown, "{new}");
             assert!(plan.headline.contains("the files differ in"), "{}", plan.headline);
         }
-        let plan = asked(&old, &with(&old, &[change])).first().unwrap();
+        let plan = plan_request(&old, &edited(&old, &[change])).preliminary_plan().unwrap();
         assert!(plan.headline.contains(part), "{part}: {}", plan.headline);
     }
     let command =
         "helm upgrade loki grafana/loki --set deploymentMode=SimpleScalable,write.replicas=3,write.kind=A\n";
-    let new = with(command, &[("=3", "=4"), ("=A", "=B")]);
-    assert_eq!(asked(command, &new).first().unwrap().verdict, Verdict::Unknown);
+    let new = edited(command, &[("=3", "=4"), ("=A", "=B")]);
+    assert_eq!(plan_request(command, &new).preliminary_plan().unwrap().verdict, PlanVerdict::Unknown);
 }
 
 #[test]
@@ -445,11 +519,11 @@ fn comments_layout_and_a_version_that_was_read_are_not_unread() {
         (format!("{release}---\n{secret}"), format!("---\n{reordered}---\n{release}---\n")),
         (release.clone(), format!("\u{feff}{}", release.replace('\n', "\r\n"))),
         (release, flux("loki", "6.55.0")),
-        (terraform(), with(&terraform(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")])),
-        (terraform(), with(&terraform(), &[("6.54.0", "6.55.0")])),
+        (terraform(), edited(&terraform(), &[("  chart = \"loki\"", "  # Why\n  chart   = \"loki\"")])),
+        (terraform(), edited(&terraform(), &[("6.54.0", "6.55.0")])),
     ] {
-        let plan = asked(&old, &new).first().unwrap();
-        assert_eq!(plan.verdict, Verdict::Safe, "{new}: {}", plan.headline);
+        let plan = plan_request(&old, &new).preliminary_plan().unwrap();
+        assert_eq!(plan.verdict, PlanVerdict::Safe, "{new}: {}", plan.headline);
     }
 }
 
@@ -458,18 +532,20 @@ fn values_of_loki_are_read_beside_keys_and_releases_of_other_charts() {
     let tempo = flux("tempo-distributed", "1.0.0")
         .replace("    write:\n      replicas: 3\n", "    ingester: {replicas: 2}\n");
     let compactor =
-        with(SCALABLE, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
+        edited(SCALABLE, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
     for old in [format!("{tempo}---\n{}", flux("loki", "6.55.0")), compactor + "compactor: {enabled: true}\n"]
     {
-        let plan = asked(&old, &with(&old, &[("  replicas: 3", "  replicas: 1")])).first().unwrap();
-        assert_eq!(plan.verdict, Verdict::Worse, "{old}: {}", plan.headline);
+        let plan = plan_request(&old, &edited(&old, &[("  replicas: 3", "  replicas: 1")]))
+            .preliminary_plan()
+            .unwrap();
+        assert_eq!(plan.verdict, PlanVerdict::Worse, "{old}: {}", plan.headline);
     }
 }
 
 #[test]
 fn a_name_that_a_shell_would_interpret_is_in_no_command() {
     let old = format!("{ZONES}fullnameOverride: a$(b)\n");
-    let new = with(&old, &[("persistence: {", "persistence: {size: 20Gi, ")]);
-    let order = asked(&old, &new).first().unwrap().order;
+    let new = edited(&old, &[("persistence: {", "persistence: {size: 20Gi, ")]);
+    let order = plan_request(&old, &new).preliminary_plan().unwrap().order;
     assert!(order[0].contains("--cascade=orphan STATEFULSET"), "{order:?}");
 }

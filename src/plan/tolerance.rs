@@ -1,4 +1,5 @@
-//! What a ring can bear, and who gets how much, counted over all its tokens with dskit's rules.
+//! Computes how many losses a ring tolerates and how its load is spread, by applying dskit's rules across the
+//! ring's tokens.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -9,63 +10,64 @@ use crate::dskit::ring::{
     Desc, HeartbeatHealth, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens,
     token_distance,
 };
-use crate::loki::tally::{ALL_KEYS, estimated_writes};
+use crate::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
-/// Lookups for one number. In a ring with more tokens, each one stands for all keys up to the next.
-const LOOKUPS: usize = 8_000;
-/// The time of all heartbeats.
+/// The maximum number of lookups per result. In a ring with more tokens, each lookup stands for all keys up
+/// to the next lookup.
+const MAX_LOOKUPS: usize = 8_000;
+/// The timestamp of all healthy heartbeats.
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
-/// An ingester of a ring to count.
+/// An ingester from which a ring is built.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) struct Member {
+pub(super) struct RingMember {
     pub(super) name: String,
     pub(super) zone: String,
-    /// Drawn at random if there are none.
+    /// If empty, tokens are generated at random.
     pub(super) tokens: Tokens,
-    /// Decides which ones.
-    seed: u64,
-    /// Whether it is ACTIVE, with a recent heartbeat.
+    /// The seed for the random tokens.
+    token_seed: u64,
+    /// Whether the ingester is ACTIVE and has a recent heartbeat.
     pub(super) is_healthy: bool,
 }
 
-impl Member {
+impl RingMember {
     pub(super) fn new(name: String, zone: String) -> Self {
-        Self { name, zone, tokens: Tokens::default(), seed: 1, is_healthy: true }
+        Self { name, zone, tokens: Tokens::default(), token_seed: 1, is_healthy: true }
     }
 
-    /// One that a ring page shows.
-    pub(super) fn known(name: String, zone: String, tokens: Tokens, is_healthy: bool) -> Self {
-        Self { name, zone, tokens, seed: 1, is_healthy }
+    /// An ingester from a real ring, with its own tokens.
+    pub(super) fn with_tokens(name: String, zone: String, tokens: Tokens, is_healthy: bool) -> Self {
+        Self { name, zone, tokens, token_seed: 1, is_healthy }
     }
 
-    /// Gives it new tokens, as a restart does without a file that keeps them.
-    pub(super) fn draw_again(&mut self) {
-        (self.tokens, self.seed) = (Tokens::default(), self.seed + 1);
+    /// Gives the ingester new tokens, as a restart without a tokens file does.
+    pub(super) fn regenerate_tokens(&mut self) {
+        (self.tokens, self.token_seed) = (Tokens::default(), self.token_seed + 1);
     }
 }
 
-/// The ingesters' ring, and how queriers see it if that differs.
+/// The ingesters' ring as distributors see it and, if that differs, as queriers see it.
 #[derive(Debug)]
-pub(super) struct Exact(Ring, Option<Ring>);
+pub(super) struct Rings(Ring, Option<Ring>);
 
-/// What fails while some ingesters are away.
+/// What fails while some ingesters are down.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Loss {
+pub(super) struct LossImpact {
     /// The share of streams that can't be written.
-    pub(super) streams: f64,
+    pub(super) unwritable_share: f64,
     /// Whether queries for recent logs fail.
-    pub(super) queries: bool,
+    pub(super) queries_fail: bool,
 }
 
-impl Exact {
-    pub(super) fn new(members: &[Member], config: RingConfig, tokens: usize) -> Self {
-        let instance = |member: &Member| {
-            let drawn = || {
-                let mut prng = Prng::stream(member.seed, &member.name, 0);
-                (0..tokens).map(|_| prng.next_u64() as u32).collect()
+impl Rings {
+    pub(super) fn new(members: &[RingMember], config: RingConfig, token_count: usize) -> Self {
+        let instance = |member: &RingMember| {
+            let random_tokens = || {
+                let mut prng = Prng::stream(member.token_seed, &member.name, 0);
+                (0..token_count).map(|_| prng.next_u64() as u32).collect()
             };
-            let tokens = if member.tokens.is_empty() { drawn() } else { member.tokens.clone() };
+            let tokens = if member.tokens.is_empty() { random_tokens() } else { member.tokens.clone() };
             let desc = InstanceDesc {
                 state: InstanceState::Active,
                 timestamp: if member.is_healthy { NOW.unix_secs() } else { 0 },
@@ -78,14 +80,14 @@ impl Exact {
         Self(Ring::new(&members.iter().map(instance).collect::<Desc>(), config), None)
     }
 
-    /// The same for queriers that know of zones, or don't, unlike distributors.
-    pub(super) fn queried(self, zone_awareness_enabled: bool) -> Self {
+    /// Adds a separate view for queriers, whose zone awareness differs from that of distributors.
+    pub(super) fn with_querier_view(self, zone_awareness_enabled: bool) -> Self {
         let config = RingConfig { zone_awareness_enabled, ..self.0.config().clone() };
-        let queried = Ring::new(&self.0.instances().iter().cloned().collect(), config);
-        Self(self.0, Some(queried))
+        let read_ring = Ring::new(&self.0.instances().iter().cloned().collect(), config);
+        Self(self.0, Some(read_ring))
     }
 
-    fn queriers(&self) -> &Ring {
+    fn read_ring(&self) -> &Ring {
         self.1.as_ref().unwrap_or(&self.0)
     }
 
@@ -93,128 +95,132 @@ impl Exact {
         self.0.health_at(NOW)
     }
 
-    /// Where replicas change: each key with the share of all keys from there on.
-    fn parts(&self) -> Vec<u32> {
+    /// The keys at which replicas change, thinned out to at most `MAX_LOOKUPS`.
+    fn boundary_keys(&self) -> Vec<u32> {
         let tokens = self.0.topology().tokens();
-        tokens.iter().copied().step_by(tokens.len().div_ceil(LOOKUPS).max(1)).collect()
+        tokens.iter().copied().step_by(tokens.len().div_ceil(MAX_LOOKUPS).max(1)).collect()
     }
 
-    /// How many ingesters, or zones where they count, may go away before a push fails. Nothing if pushes fail already.
-    pub(super) fn spare_of_pushes(&self) -> Option<usize> {
+    /// How many ingesters (or zones, with zone awareness) may be lost before a push fails. `None` if pushes
+    /// already fail.
+    pub(super) fn push_tolerance(&self) -> Option<usize> {
         let (health, mut buffer) = (self.health(), LookupBuffer::default());
-        let mut errors = |key: &u32| {
+        let mut max_errors = |key: &u32| {
             self.0.get(*key, Operation::WRITE_NO_EXTEND, health, &mut buffer).map(|set| set.max_errors)
         };
-        let spare = self.parts().iter().map(&mut errors).collect::<Result<Vec<_>, _>>().ok()?;
-        spare.into_iter().min()
+        let tolerances =
+            self.boundary_keys().iter().map(&mut max_errors).collect::<Result<Vec<_>, _>>().ok()?;
+        tolerances.into_iter().min()
     }
 
-    /// The same for queries of recent logs.
-    pub(super) fn spare_of_queries(&self) -> Option<usize> {
+    /// How many ingesters (or zones) may be lost before queries of recent logs fail. `None` if they already
+    /// fail.
+    pub(super) fn query_tolerance(&self) -> Option<usize> {
         let mut buffer = LookupBuffer::default();
         let set = self
-            .queriers()
+            .read_ring()
             .replication_set_for_operation(Operation::READ, self.health(), &mut buffer)
             .ok()?;
         Some(if set.zone_awareness_enabled { set.max_unavailable_zones } else { set.max_errors })
     }
 
-    /// What fails while these don't answer.
-    pub(super) fn without(&self, is_lost: impl Fn(&str, &str) -> bool) -> Loss {
-        let lost = |one: u32| is_lost(self.0.id(one), &self.0.instance(one).zone);
-        let failing = estimated_writes(&self.0, NOW, LOOKUPS, |one| !lost(one)).failing_keys;
+    /// What fails while the ingesters that match `is_lost(name, zone)` don't respond.
+    pub(super) fn impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
+        let is_down = |index: u32| is_lost(self.0.id(index), &self.0.instance(index).zone);
+        let failing = estimate_write_stats(&self.0, NOW, MAX_LOOKUPS, |index| !is_down(index)).failing_keys;
         let mut buffer = LookupBuffer::default();
-        let set = self.queriers().replication_set_for_operation(Operation::READ, self.health(), &mut buffer);
-        let queries = set.map_or(true, |set| {
-            let lost = set.instances.iter().copied().filter(|one| lost(*one));
+        let set = self.read_ring().replication_set_for_operation(Operation::READ, self.health(), &mut buffer);
+        let queries_fail = set.map_or(true, |set| {
+            let lost = set.instances.iter().copied().filter(|index| is_down(*index));
             if set.zone_awareness_enabled {
-                BTreeSet::from_iter(lost.map(|one| &self.0.instance(one).zone)).len()
+                BTreeSet::from_iter(lost.map(|index| &self.0.instance(index).zone)).len()
                     > set.max_unavailable_zones
             } else {
                 lost.count() > set.max_errors
             }
         });
-        Loss { streams: failing as f64 / ALL_KEYS as f64, queries }
+        LossImpact { unwritable_share: failing as f64 / KEY_SPACE_SIZE as f64, queries_fail }
     }
 
-    /// The share of streams whose copies are all on these ingesters.
-    pub(super) fn only_on(&self, is_one: impl Fn(&str) -> bool) -> f64 {
-        let (parts, mut buffer) = (self.parts(), LookupBuffer::default());
-        let own = shares(&parts).filter(|(key, _)| {
-            let holders = self.0.trace(*key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-            holders.into_iter().all(|one| is_one(self.0.id(one)))
+    /// The share of streams whose copies are all on ingesters that match `is_selected`.
+    pub(super) fn share_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
+        let (sample_keys, mut buffer) = (self.boundary_keys(), LookupBuffer::default());
+        let exclusive = key_shares(&sample_keys).filter(|(key, _)| {
+            let replicas = self.0.trace(*key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
+            replicas.into_iter().all(|index| is_selected(self.0.id(index)))
         });
-        own.fold(0.0, |sum, (_, share)| sum + share)
+        exclusive.fold(0.0, |sum, (_, share)| sum + share)
     }
 
-    /// The part of all pushed logs that the busiest ingester gets.
-    pub(super) fn busiest(&self) -> f64 {
+    /// The share of all pushed logs that the busiest ingester gets.
+    pub(super) fn busiest_share(&self) -> f64 {
         let mut load = vec![0.0; self.0.instances().len()];
-        let (parts, mut buffer) = (self.parts(), LookupBuffer::default());
-        for (key, share) in shares(&parts) {
-            for one in self.0.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken {
-                load[one as usize] += share;
+        let (sample_keys, mut buffer) = (self.boundary_keys(), LookupBuffer::default());
+        for (key, share) in key_shares(&sample_keys) {
+            for index in self.0.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken {
+                load[index as usize] += share;
             }
         }
         load.into_iter().fold(0.0, f64::max)
     }
 
-    /// The part of new logs that goes to other ingesters than in the ring before.
-    pub(super) fn moved_from(&self, before: &Self) -> f64 {
-        let parts = BTreeSet::from_iter(self.parts().into_iter().chain(before.parts()));
-        let (parts, mut buffer) = (Vec::from_iter(parts), LookupBuffer::default());
+    /// The share of new logs that goes to different ingesters than in the ring `before`.
+    pub(super) fn moved_share(&self, before: &Self) -> f64 {
+        let sample_keys = BTreeSet::from_iter(self.boundary_keys().into_iter().chain(before.boundary_keys()));
+        let (sample_keys, mut buffer) = (Vec::from_iter(sample_keys), LookupBuffer::default());
         let mut moved = 0.0;
-        for (key, share) in shares(&parts) {
-            let mut holders = |ring: &Ring| {
+        for (key, share) in key_shares(&sample_keys) {
+            let mut replica_ids = |ring: &Ring| {
                 let taken = ring.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-                Vec::from_iter(taken.into_iter().map(|one| Arc::clone(ring.id(one))))
+                Vec::from_iter(taken.into_iter().map(|index| Arc::clone(ring.id(index))))
             };
-            let (old, new) = (holders(&before.0), holders(&self.0));
-            let others = new.iter().filter(|one| !old.contains(one)).count();
-            moved += share * others as f64 / new.len().max(1) as f64;
+            let (old, new) = (replica_ids(&before.0), replica_ids(&self.0));
+            let added = new.iter().filter(|id| !old.contains(id)).count();
+            moved += share * added as f64 / new.len().max(1) as f64;
         }
         moved
     }
 }
 
-/// Keys at which something changes, each with its share of all keys.
-fn shares(parts: &[u32]) -> impl Iterator<Item = (u32, f64)> {
-    let next = parts.iter().cycle().skip(1);
+/// Pairs each key with the share of the key space between it and the next key.
+fn key_shares(sample_keys: &[u32]) -> impl Iterator<Item = (u32, f64)> {
+    let next = sample_keys.iter().cycle().skip(1);
     let share = |(key, next): (&u32, &u32)| {
-        let keys = if parts.len() == 1 { ALL_KEYS } else { token_distance(*key, *next) };
-        (*key, keys as f64 / ALL_KEYS as f64)
+        let range_size = if sample_keys.len() == 1 { KEY_SPACE_SIZE } else { token_distance(*key, *next) };
+        (*key, range_size as f64 / KEY_SPACE_SIZE as f64)
     };
-    parts.iter().zip(next).map(share)
+    sample_keys.iter().zip(next).map(share)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn ring(ingesters: usize, zones: usize, replication_factor: usize) -> Exact {
-        let zone = |one: usize| if zones == 0 { String::new() } else { format!("zone-{}", one % zones) };
-        let members = Vec::from_iter((0..ingesters).map(|one| Member::new(format!("loki-{one}"), zone(one))));
+    fn ring(ingesters: usize, zones: usize, replication_factor: usize) -> Rings {
+        let zone = |index: usize| if zones == 0 { String::new() } else { format!("zone-{}", index % zones) };
+        let members =
+            Vec::from_iter((0..ingesters).map(|index| RingMember::new(format!("loki-{index}"), zone(index))));
         let config =
             RingConfig { replication_factor, zone_awareness_enabled: zones > 0, ..RingConfig::default() };
-        Exact::new(&members, config, 16)
+        Rings::new(&members, config, 16)
     }
 
-    /// Whether some way to lose so many ingesters or zones makes requests fail: pushes, queries.
-    fn fails(ring: &Exact, units: usize, lost: usize, is_zone: bool) -> (bool, bool) {
-        let ways = (0_u32..1 << units).filter(|set| set.count_ones() as usize == lost);
-        ways.fold((false, false), |(pushes, queries), set| {
+    /// Returns whether pushes, and whether queries, fail for any way to lose `lost` ingesters or zones.
+    fn any_loss_fails(ring: &Rings, units: usize, lost: usize, is_zone: bool) -> (bool, bool) {
+        let loss_sets = (0_u32..1 << units).filter(|set| set.count_ones() as usize == lost);
+        loss_sets.fold((false, false), |(pushes, queries), set| {
             let is_lost = |name: &str, zone: &str| {
                 let unit = if is_zone { zone } else { name };
                 let number = unit.rsplit('-').next().and_then(|number| number.parse::<u32>().ok());
                 set >> number.unwrap() & 1 == 1
             };
-            let loss = ring.without(is_lost);
-            (pushes || loss.streams > 0.0, queries || loss.queries)
+            let loss = ring.impact_of_losing(is_lost);
+            (pushes || loss.unwritable_share > 0.0, queries || loss.queries_fail)
         })
     }
 
     #[test]
-    fn the_spare_is_what_trying_every_loss_finds() {
+    fn tolerance_matches_exhaustive_search() {
         for (ingesters, zones, factor) in [
             (1, 0, 1),
             (1, 0, 3),
@@ -232,21 +238,26 @@ mod tests {
         ] {
             let ring = ring(ingesters, zones, factor);
             let units = if zones == 0 { ingesters } else { zones };
-            let most = |which: fn((bool, bool)) -> bool| {
-                let fine = (0..=units).take_while(|lost| !which(fails(&ring, units, *lost, zones > 0)));
-                fine.last()
+            let max_tolerated = |select: fn((bool, bool)) -> bool| {
+                let tolerated =
+                    (0..=units).take_while(|lost| !select(any_loss_fails(&ring, units, *lost, zones > 0)));
+                tolerated.last()
             };
-            let found = (ring.spare_of_pushes(), ring.spare_of_queries());
-            assert_eq!(found, (most(|fails| fails.0), most(|fails| fails.1)), "{ingesters} {zones} {factor}");
+            let found = (ring.push_tolerance(), ring.query_tolerance());
+            assert_eq!(
+                found,
+                (max_tolerated(|fails| fails.0), max_tolerated(|fails| fails.1)),
+                "{ingesters} {zones} {factor}"
+            );
         }
     }
 
     #[test]
     fn new_ingesters_take_their_share_and_the_others_keep_theirs() {
         let (three, six) = (ring(3, 0, 3), ring(6, 0, 3));
-        assert!((six.moved_from(&three) - 0.5).abs() < 0.05);
-        assert!(three.moved_from(&three) < 1e-9);
-        assert!((three.busiest() - 1.0).abs() < 1e-9, "each of 3 gets everything");
-        assert!((0.5..0.75).contains(&six.busiest()));
+        assert!((six.moved_share(&three) - 0.5).abs() < 0.05);
+        assert!(three.moved_share(&three) < 1e-9);
+        assert!((three.busiest_share() - 1.0).abs() < 1e-9, "each of 3 gets everything");
+        assert!((0.5..0.75).contains(&six.busiest_share()));
     }
 }

@@ -1,50 +1,48 @@
 //! A key-value store outside the cluster (Consul, etcd), or in one process's own memory.
 //!
-//! Models dskit kv/{consul/client,etcd/etcd,consul/mock}.go: read, change, and write unless the value has changed in
-//! between. Differs: the store is a single machine that answers in order; Consul's rate limit on watches is not
-//! modelled.
+//! Models dskit kv/{consul/client,etcd/etcd,consul/mock}.go: read, modify, and write unless the value has
+//! changed in between. Differs: the store is a single machine that responds in order; Consul's rate limit on
+//! watches is not modelled.
 
 use std::sync::Arc;
 
 use litemap::LiteMap;
 
 use super::StoreKind;
-use crate::dskit::kv::{Edit, Key};
+use crate::dskit::kv::{Key, RingEdit};
 use crate::dskit::ring::{Desc, InstanceState};
 
 #[derive(Debug, Clone, Default)]
-pub struct Central {
+pub struct CentralStore {
     values: LiteMap<(u32, Key), (u64, Arc<Desc>)>,
-    index: u64,
-    down: bool,
+    last_version: u64,
+    is_down: bool,
 }
 
-/// The answer to a read: the version, and the ring if there is one.
-pub(super) type Versioned = (u64, Option<Arc<Desc>>);
+/// The result of a read: the version, and the ring if the key exists.
+pub(super) type VersionedRing = (u64, Option<Arc<Desc>>);
 
-impl Central {
-    /// Whether the store is down.
+impl CentralStore {
     pub fn is_down(&self) -> bool {
-        self.down
+        self.is_down
     }
 
-    /// Takes the store down or brings it back.
     pub fn set_down(&mut self, down: bool) {
-        self.down = down;
+        self.is_down = down;
     }
 
-    /// Reads a key of `owner`'s store; 0 is the store that all share.
-    pub fn get(&self, owner: u32, key: Key) -> Versioned {
+    /// Reads a key from `owner`'s in-memory store. Owner 0 is the shared store.
+    pub fn get(&self, owner: u32, key: Key) -> VersionedRing {
         match self.values.get(&(owner, key)) {
             Some((version, desc)) => (*version, Some(Arc::clone(desc))),
             None => (0, None),
         }
     }
 
-    /// Writes `edit` if the value still has the version that was read. Returns whether it did.
-    pub fn cas(&mut self, owner: u32, key: Key, seen: u64, edit: &Edit) -> bool {
+    /// Applies `edit` if the value is still at `expected_version`. Returns whether the write succeeded.
+    pub fn cas(&mut self, owner: u32, key: Key, expected_version: u64, edit: &RingEdit) -> bool {
         let (version, desc) = self.get(owner, key);
-        if version != seen {
+        if version != expected_version {
             return false;
         }
         let mut desc = desc.map_or_else(Desc::default, |desc| Desc::clone(&desc));
@@ -54,32 +52,32 @@ impl Central {
         desc.ingesters.retain(|id, entry| {
             entry.state != InstanceState::Left && !edit.remove.iter().any(|removed| **removed == *id)
         });
-        self.index += 1;
-        self.values.insert((owner, key), (self.index, Arc::new(desc)));
+        self.last_version += 1;
+        self.values.insert((owner, key), (self.last_version, Arc::new(desc)));
         true
     }
 
-    /// Puts a ring there that came about by so many writes before the run began.
-    pub(super) fn put(&mut self, owner: u32, key: Key, writes: u64, desc: Arc<Desc>) {
-        self.index += writes;
-        self.values.insert((owner, key), (self.index, desc));
+    /// Stores an initial ring, as if `writes` writes had built it before the run began.
+    pub(super) fn preload(&mut self, owner: u32, key: Key, writes: u64, desc: Arc<Desc>) {
+        self.last_version += writes;
+        self.values.insert((owner, key), (self.last_version, desc));
     }
 
-    /// Deletes the in-memory rings of a process that is gone.
+    /// Deletes the in-memory rings of a process that has exited.
     pub fn drop_owner(&mut self, owner: u32) {
-        self.values.retain(|(held, _), _| *held != owner);
+        self.values.retain(|(entry_owner, _), _| *entry_owner != owner);
     }
 }
 
 impl StoreKind {
     /// The error of a compare-and-swap that lost every race (dskit kv/consul/client.go:201,
     /// kv/etcd/etcd.go:200).
-    pub fn exhausted(self, key: &str) -> String {
+    pub fn cas_exhausted_error(self, key: &str) -> String {
         format!("failed to CAS {key}")
     }
 
     /// The error of a client that can't reach the store.
-    pub const fn unreachable(self) -> &'static str {
+    pub const fn unreachable_error(self) -> &'static str {
         match self {
             Self::Consul => "Get \"http://consul:8500/v1/kv\": dial tcp: connect: connection refused",
             Self::Etcd => "context deadline exceeded",
@@ -95,23 +93,23 @@ mod tests {
 
     #[test]
     fn a_write_on_an_old_version_is_refused_and_changes_nothing() {
-        let mut central = Central::default();
+        let mut store = CentralStore::default();
         let key = Key(0);
-        let edit = |id: &str| Edit::put(&id.into(), InstanceDesc::default());
-        assert!(central.cas(0, key, 0, &edit("a")));
-        assert!(!central.cas(0, key, 0, &edit("b")));
-        let (version, desc) = central.get(0, key);
+        let edit = |id: &str| RingEdit::put(&id.into(), InstanceDesc::default());
+        assert!(store.cas(0, key, 0, &edit("a")));
+        assert!(!store.cas(0, key, 0, &edit("b")));
+        let (version, desc) = store.get(0, key);
         assert_eq!(desc.unwrap().ingesters.len(), 1);
-        assert!(central.cas(0, key, version, &Edit::remove(&"a".into())));
-        assert!(central.get(0, key).1.unwrap().ingesters.is_empty());
+        assert!(store.cas(0, key, version, &RingEdit::remove(&"a".into())));
+        assert!(store.get(0, key).1.unwrap().ingesters.is_empty());
     }
 
     #[test]
     fn no_process_sees_the_memory_of_another() {
-        let mut central = Central::default();
-        assert!(central.cas(1, Key(0), 0, &Edit::put(&"a".into(), InstanceDesc::default())));
-        assert_eq!(central.get(2, Key(0)), (0, None));
-        central.drop_owner(1);
-        assert_eq!(central.get(1, Key(0)), (0, None));
+        let mut store = CentralStore::default();
+        assert!(store.cas(1, Key(0), 0, &RingEdit::put(&"a".into(), InstanceDesc::default())));
+        assert_eq!(store.get(2, Key(0)), (0, None));
+        store.drop_owner(1);
+        assert_eq!(store.get(1, Key(0)), (0, None));
     }
 }

@@ -1,11 +1,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::clients::workload::Stream;
+use super::clients::workload::PushStream;
 use super::events::event::{EventKind, WORLD};
-use super::events::journal::{Exit, JournalEvent};
-use super::kubernetes::pod_names::names_several;
-use super::scenario::validate::MOST_PODS;
+use super::events::journal::{ExitReason, JournalEvent};
+use super::kubernetes::pod_names::is_multi_pod_selector;
+use super::scenario::validate::MAX_PODS;
 use super::simulation::deliver;
 use super::{Command, CommandError, Options, Simulation, Span, TimedCommand};
 use crate::base::prng::Ratio;
@@ -13,47 +13,47 @@ use crate::base::sort;
 use crate::loki::Labels;
 
 impl Simulation {
-    /// Takes a command a nanosecond from now.
+    /// Schedules a command for one nanosecond from now.
     pub fn apply(&mut self, command: Command) -> Result<(), CommandError> {
         self.check_now(&command)?;
         let at = Span(Duration::from_nanos(self.world.now.nanos().saturating_add(1)));
-        self.plan_command(TimedCommand { at, command, note: String::new() })
+        self.schedule_command(TimedCommand { at, command, note: String::new() })
     }
 
-    /// Plans a future command. At its instant it comes before everything else, so it doesn't matter when it was
-    /// planned.
-    pub fn plan_command(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
+    /// Schedules a future command. It runs before all other events at its instant, so the result doesn't
+    /// depend on when it was scheduled.
+    pub fn schedule_command(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
         self.check(&timed.command)?;
         let at = crate::base::time::Instant::START + timed.at.0;
         if at < self.world.now || at == self.world.now && self.steps() > 0 {
             return Err(CommandError::Past { at: timed.at });
         }
         self.commands.push(timed);
-        self.put_command(self.commands.len() - 1);
+        self.enqueue_command(self.commands.len() - 1);
         Ok(())
     }
 
-    fn put_command(&mut self, index: usize) {
+    fn enqueue_command(&mut self, index: usize) {
         let at = crate::base::time::Instant::START + self.commands[index].at.0;
         let rank = index as u32;
         let event = super::events::event::Event { pod: WORLD, epoch: 0, what: EventKind::Command(rank) };
-        self.world.scheduler.plan_first(at, rank, event);
+        self.world.scheduler.schedule_first(at, rank, event);
     }
 
-    /// All commands, past and planned.
+    /// All commands, past and scheduled.
     pub fn commands(&self) -> &[TimedCommand] {
         &self.commands
     }
 
-    /// Replaces the commands. The past ones stay and are the first of `commands`, by their times.
+    /// Replaces the command list. Commands that have already run must stay, as the earliest of `commands`.
     pub(super) fn replace_commands(&mut self, commands: &[TimedCommand]) {
         self.world.scheduler.remove(|event| matches!(event.what, EventKind::Command(_)));
         self.commands = commands.to_vec();
-        let pending = Vec::from_iter(in_order(commands).into_iter().skip(self.commands_done));
-        pending.into_iter().for_each(|index| self.put_command(index));
+        let pending = Vec::from_iter(execution_order(commands).into_iter().skip(self.commands_done));
+        pending.into_iter().for_each(|index| self.enqueue_command(index));
     }
 
-    /// Whether everything that a command names exists, or will exist because of earlier commands.
+    /// Checks that everything a command names exists, or will exist because of earlier commands.
     pub fn check(&self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Kill { pod, .. }
@@ -62,37 +62,37 @@ impl Simulation {
             | Command::Resume { pod }
             | Command::Clock { pod, .. }
             | Command::BlockPort { pod, .. }
-            | Command::Disk { pod, .. } => self.known_selection(pod),
+            | Command::Disk { pod, .. } => self.check_selector(pod),
             Command::WalReplay { pod, .. }
             | Command::Init { pod, .. }
             | Command::FinalSleep { pod, .. }
             | Command::Bind { pod, .. }
             | Command::Ready { pod }
-            | Command::Query { via: pod } => self.known_name(pod),
-            Command::Start { pod, rename: None, address: None } => self.known_selection(pod),
+            | Command::Query { via: pod } => self.check_pod_name(pod),
+            Command::Start { pod, rename: None, address: None } => self.check_selector(pod),
             Command::Start { pod, rename, address } => {
-                if names_several(pod) {
-                    let what = if rename.is_some() { "rename" } else { "address" };
+                if is_multi_pod_selector(pod) {
+                    let field = if rename.is_some() { "rename" } else { "address" };
                     let value = rename.as_ref().or(address.as_ref()).cloned().unwrap_or_default();
                     return Err(CommandError::Value {
-                        what,
+                        what: field,
                         value,
                         allowed: "with the name of one pod".into(),
                     });
                 }
-                self.known_name(pod)?;
+                self.check_pod_name(pod)?;
                 address.as_deref().map_or(Ok(()), |address| parse_address(address).map(drop))
             }
             Command::Partition { parts } => {
-                parts.iter().flatten().try_for_each(|name| self.known_selection(name))
+                parts.iter().flatten().try_for_each(|name| self.check_selector(name))
             }
             Command::Cut { from, to } | Command::Clog { from, to, .. } | Command::Mend { from, to } => {
-                self.known_selection(from)?;
-                self.known_selection(to)
+                self.check_selector(from)?;
+                self.check_selector(to)
             }
             Command::LinkLoss { from, to, millionths } => {
-                self.known_selection(from)?;
-                self.known_selection(to)?;
+                self.check_selector(from)?;
+                self.check_selector(to)?;
                 check_loss(*millionths)
             }
             Command::Loss { millionths } => check_loss(*millionths),
@@ -103,85 +103,86 @@ impl Simulation {
             | Command::Delay { .. } => Ok(()),
             Command::Network { .. } | Command::Workload(_) => {
                 let mut options = Options::default();
-                command.change(&mut options);
+                command.update_options(&mut options);
                 Ok(options.check()?)
             }
             Command::Forget { via, ring, .. } => {
-                self.known_name(via)?;
-                self.known_ring(ring).map(drop)
+                self.check_pod_name(via)?;
+                self.find_ring(ring).map(drop)
             }
             Command::Push { via, labels, .. } => {
-                self.known_name(via)?;
+                self.check_pod_name(via)?;
                 parse_labels(labels).map(drop)
             }
-            Command::Rollout { group } => self.known_group(group).map(drop),
+            Command::Rollout { group } => self.find_group(group).map(drop),
             Command::OperatorRollout { groups, max_unavailable } => {
-                groups.iter().try_for_each(|group| self.known_group(group).map(drop))?;
-                let wrong = |what, value, allowed: &str| {
-                    Err(CommandError::Value { what, value, allowed: allowed.into() })
+                groups.iter().try_for_each(|group| self.find_group(group).map(drop))?;
+                let invalid = |field, value, allowed: &str| {
+                    Err(CommandError::Value { what: field, value, allowed: allowed.into() })
                 };
-                let again = (1..groups.len()).find(|place| groups[..*place].contains(&groups[*place]));
-                match (again, max_unavailable) {
-                    _ if groups.is_empty() => wrong("groups", "[]".into(), "at least one group"),
-                    (Some(place), _) => wrong("groups", groups[place].clone(), "once"),
-                    (None, Some(0)) => wrong("max_unavailable", "0".into(), "at least 1"),
+                let duplicate = (1..groups.len()).find(|index| groups[..*index].contains(&groups[*index]));
+                match (duplicate, max_unavailable) {
+                    _ if groups.is_empty() => invalid("groups", "[]".into(), "at least one group"),
+                    (Some(index), _) => invalid("groups", groups[index].clone(), "once"),
+                    (None, Some(0)) => invalid("max_unavailable", "0".into(), "at least 1"),
                     (None, _) => Ok(()),
                 }
             }
             Command::Scale { group, count } => {
-                self.known_group(group)?;
+                self.find_group(group)?;
                 match *count {
-                    0..=MOST_PODS => Ok(()),
+                    0..=MAX_PODS => Ok(()),
                     _ => Err(CommandError::Value {
                         what: "count",
                         value: count.to_string(),
-                        allowed: format!("0 to {MOST_PODS}"),
+                        allowed: format!("0 to {MAX_PODS}"),
                     }),
                 }
             }
         }
     }
 
-    /// Whether a command is possible at this very moment, as far as that can change.
+    /// Checks the preconditions of a command that depend on the current state.
     pub fn check_now(&self, command: &Command) -> Result<(), CommandError> {
         match command {
-            Command::Start { address: Some(address), .. } => self.free_address(address).map(drop),
+            Command::Start { address: Some(address), .. } => self.parse_free_address(address).map(drop),
             Command::Drop { message } | Command::Delay { message, .. } => {
-                let is_it =
-                    |(_, event): (_, &super::events::event::Event)| event.what.message() == Some(*message);
-                let under_way = self.world.scheduler.iter().any(is_it);
-                if under_way { Ok(()) } else { Err(CommandError::NoSuchMessage { message: *message }) }
+                let is_target =
+                    |(_, event): (_, &super::events::event::Event)| event.what.message_id() == Some(*message);
+                let is_in_flight = self.world.scheduler.iter().any(is_target);
+                if is_in_flight { Ok(()) } else { Err(CommandError::NoSuchMessage { message: *message }) }
             }
             _ => Ok(()),
         }
     }
 
     pub(super) fn apply_now(&mut self, command: &Command) -> Result<(), CommandError> {
-        self.world.note(None, JournalEvent::Fault { text: command.describe(), hurts: command.hurts() });
-        self.world.mix(command.describe().len() as u64);
+        self.world
+            .record(None, JournalEvent::Fault { text: command.describe(), hurts: command.is_harmful() });
+        self.world.add_to_fingerprint(command.describe().len() as u64);
         match command {
             Command::Kill { pod, dark } => {
-                for pod in self.selected(pod)? {
-                    self.pods[pod as usize].exit(Exit::Killed, &mut self.world);
+                for pod in self.select_pods(pod)? {
+                    self.pods[pod as usize].exit(ExitReason::Killed, &mut self.world);
                     self.world.hosts[pod as usize].dark = *dark;
                 }
             }
             Command::Terminate { pod } => {
-                self.selected(pod)?.into_iter().for_each(|pod| self.terminate(pod));
+                self.select_pods(pod)?.into_iter().for_each(|pod| self.terminate(pod));
             }
             Command::Start { pod, rename, address } => {
-                for pod in self.selected(pod)? {
+                for pod in self.select_pods(pod)? {
                     self.start(pod, rename.as_deref(), address.as_deref())?;
                 }
             }
             Command::Pause { pod } => {
-                for pod in self.selected(pod)? {
+                for pod in self.select_pods(pod)? {
                     self.pods[pod as usize].paused = self.pods[pod as usize].is_up();
                 }
             }
-            Command::Resume { pod } => self.selected(pod)?.into_iter().for_each(|pod| self.resume(pod)),
+            Command::Resume { pod } => self.select_pods(pod)?.into_iter().for_each(|pod| self.resume(pod)),
             Command::Clock { pod, step_ms } => {
-                for index in self.selected(pod)? {
+                for index in self.select_pods(pod)? {
                     let pod = &mut self.pods[index as usize];
                     pod.clock_offset = pod.clock_offset.saturating_add(step_ms.saturating_mul(1_000_000));
                     if let Some(process) = &mut pod.process {
@@ -190,123 +191,129 @@ impl Simulation {
                 }
             }
             Command::Partition { parts } => {
-                let mut part = vec![0; self.pods.len()];
-                for (number, names) in parts.iter().enumerate() {
+                let mut part_of_pod = vec![0; self.pods.len()];
+                for (part_index, names) in parts.iter().enumerate() {
                     for name in names {
-                        self.selected(name)?.into_iter().for_each(|pod| part[pod as usize] = number as u16);
+                        self.select_pods(name)?
+                            .into_iter()
+                            .for_each(|pod| part_of_pod[pod as usize] = part_index as u16);
                     }
                 }
-                self.world.network.partition(part);
+                self.world.network.partition(part_of_pod);
             }
             Command::Cut { from, to } => {
-                self.each_pair(from, to, |network, from, to| network.cut(from, to))?
+                self.for_each_link(from, to, |network, from, to| network.cut(from, to))?
             }
             Command::Clog { from, to, delay } => {
-                self.each_pair(from, to, |network, from, to| network.clog(from, to, delay.0))?;
+                self.for_each_link(from, to, |network, from, to| network.set_link_delay(from, to, delay.0))?;
             }
             Command::LinkLoss { from, to, millionths } => {
                 let loss = Ratio::from_millionths(*millionths);
-                self.each_pair(from, to, |network, from, to| network.lose(from, to, loss))?;
+                self.for_each_link(from, to, |network, from, to| network.set_link_loss(from, to, loss))?;
             }
             Command::Mend { from, to } => {
-                self.each_pair(from, to, |network, from, to| network.mend(from, to))?;
+                self.for_each_link(from, to, |network, from, to| network.heal_link(from, to))?;
             }
             Command::BlockPort { pod, blocked } => {
-                for pod in self.selected(pod)? {
+                for pod in self.select_pods(pod)? {
                     self.world.network.block_port(pod, *blocked);
                 }
             }
             Command::Loss { millionths } => self.world.network.set_loss(Ratio::from_millionths(*millionths)),
             Command::Heal {} => self.world.network.heal(),
             Command::Drop { message } => {
-                let is_it = |event: &super::events::event::Event| event.what.message() == Some(*message);
-                if self.world.scheduler.remove(is_it) == 0 {
+                let is_target =
+                    |event: &super::events::event::Event| event.what.message_id() == Some(*message);
+                if self.world.scheduler.remove(is_target) == 0 {
                     return Err(CommandError::NoSuchMessage { message: *message });
                 }
             }
             Command::Delay { message, by } => {
-                let is_it = |event: &super::events::event::Event| event.what.message() == Some(*message);
-                if self.world.scheduler.postpone(is_it, by.0) == 0 {
+                let is_target =
+                    |event: &super::events::event::Event| event.what.message_id() == Some(*message);
+                if self.world.scheduler.postpone(is_target, by.0) == 0 {
                     return Err(CommandError::NoSuchMessage { message: *message });
                 }
             }
             Command::Network { .. } => {
-                command.change(Arc::make_mut(&mut self.world.options));
+                command.update_options(Arc::make_mut(&mut self.world.options));
                 self.world.network.set_options(&self.world.options.network);
             }
             Command::Workload(_) => {
-                command.change(Arc::make_mut(&mut self.world.options));
+                command.update_options(Arc::make_mut(&mut self.world.options));
                 self.start_clients();
             }
             Command::Dns { down } => self.world.dns.set_down(*down),
             Command::Store { down } => self.world.central.set_down(*down),
             Command::Disk { pod, full } => {
-                for pod in self.selected(pod)? {
+                for pod in self.select_pods(pod)? {
                     self.pods[pod as usize].disk_full = *full;
                 }
             }
             Command::WalReplay { pod, takes } => {
-                let pod = self.known_pod(pod)?;
+                let pod = self.find_pod(pod)?;
                 self.pods[pod as usize].wal_replay = Some(*takes);
             }
             Command::Init { pod, takes, modules } => {
-                let pod = self.known_pod(pod)?;
-                self.pods[pod as usize].next_init =
-                    super::kubernetes::pod::NextInit { takes: Some(*takes), modules: Some(*modules) };
+                let pod = self.find_pod(pod)?;
+                self.pods[pod as usize].next_init = super::kubernetes::pod::InitOverride {
+                    memberlist_delay: Some(*takes),
+                    modules_delay: Some(*modules),
+                };
             }
             Command::FinalSleep { pod, takes } => {
-                let pod = self.known_pod(pod)?;
+                let pod = self.find_pod(pod)?;
                 self.pods[pod as usize].final_sleep = Some(*takes);
             }
             Command::Bind { pod, bind, advertise, taken } => {
-                let pod = self.known_pod(pod)?;
-                self.pods[pod as usize].bind = super::kubernetes::pod::Bind {
-                    bind: bind.clone(),
-                    advertise: advertise.clone(),
-                    taken: *taken,
+                let pod = self.find_pod(pod)?;
+                self.pods[pod as usize].bind = super::kubernetes::pod::BindConfig {
+                    bind_addr: bind.clone(),
+                    advertise_addr: advertise.clone(),
+                    is_port_taken: *taken,
                 };
             }
             Command::Forget { via, ring, id } => {
-                let ring = self.known_ring(ring)?;
-                self.in_process(via, |process, pod, world| {
+                let ring = self.find_ring(ring)?;
+                self.with_process(via, |process, pod, world| {
                     process.forget(ring, id, pod, world);
                 })?;
             }
             Command::Push { via, labels, lines } => {
                 let lines = u32::try_from(*lines).unwrap_or(u32::MAX);
-                let streams = [Stream { labels: parse_labels(labels)?, lines }];
-                self.in_process(via, |process, _, world| process.push(&streams, world))?;
+                let streams = [PushStream { labels: parse_labels(labels)?, lines }];
+                self.with_process(via, |process, _, world| process.push(&streams, world))?;
             }
-            Command::Query { via } => self.in_process(via, |process, _, world| process.query(world))?,
-            Command::Ready { pod } => self.in_process(pod, |process, pod, world| {
+            Command::Query { via } => self.with_process(via, |process, _, world| process.query(world))?,
+            Command::Ready { pod } => self.with_process(pod, |process, pod, world| {
                 let (status, body) = process.ready(world);
-                world.note(Some(pod.index), JournalEvent::Readiness { ready: status == 200, body });
+                world.record(Some(pod.index), JournalEvent::Readiness { ready: status == 200, body });
             })?,
             Command::Rollout { group } => {
-                let group = self.known_group(group)?;
+                let group = self.find_group(group)?;
                 self.begin_rollout(group);
             }
             Command::OperatorRollout { groups, max_unavailable } => {
-                let groups = groups.iter().map(|group| self.known_group(group));
+                let groups = groups.iter().map(|group| self.find_group(group));
                 let groups = groups.collect::<Result<Vec<_>, _>>()?;
                 self.begin_operator_rollout(&groups, *max_unavailable);
             }
             Command::Scale { group, count } => {
-                let group = self.known_group(group)?;
+                let group = self.find_group(group)?;
                 self.scale(group, *count);
             }
         }
         Ok(())
     }
 
-    /// SIGTERM, and SIGKILL when the grace period is over.
+    /// Sends SIGTERM, then SIGKILL when the grace period ends.
     pub(super) fn terminate(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
         if !pod.is_up() {
             return;
         }
-        let grace = self.world.now + self.world.options.deployment.termination_grace_period.0;
-        self.world.plan(grace, index, pod.epoch, EventKind::GraceOver);
+        let deadline = self.world.now + self.world.options.deployment.termination_grace_period.0;
+        self.world.schedule(deadline, index, pod.epoch, EventKind::GraceOver);
         if pod.paused {
             // A paused process gets the signal when it resumes.
             pod.backlog.push(EventKind::Terminate);
@@ -317,31 +324,31 @@ impl Simulation {
 
     fn start(&mut self, index: u32, rename: Option<&str>, address: Option<&str>) -> Result<(), CommandError> {
         let group = self.pods[index as usize].group;
-        self.groups[group as usize].away.retain(|away| *away != index);
+        self.groups[group as usize].scaled_down.retain(|pod| *pod != index);
         if self.pods[index as usize].is_up() {
             return Ok(());
         }
         if let Some(address) = address {
-            let ip = self.free_address(address)?;
+            let ip = self.parse_free_address(address)?;
             self.world.move_host(index, ip);
         }
         if let Some(name) = rename {
             self.rename(index, name);
             let pod = &mut self.pods[index as usize];
             pod.tokens.clear();
-            self.world.ledger.abandon(&std::mem::take(&mut pod.wal));
+            self.world.ledger.discard_wal(&std::mem::take(&mut pod.wal));
         }
         self.pods[index as usize].start(&mut self.world);
         Ok(())
     }
 
-    /// A paused process gets everything that it missed at once.
+    /// Unpauses a process and delivers all the events that it missed at once.
     fn resume(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
         pod.paused = false;
-        for what in std::mem::take(&mut pod.backlog) {
+        for event in std::mem::take(&mut pod.backlog) {
             if pod.process.is_some() {
-                deliver(pod, what, &mut self.world);
+                deliver(pod, event, &mut self.world);
             }
         }
     }
@@ -352,24 +359,24 @@ impl Simulation {
             self.add_pod(group, ordinal);
         }
         let pods = self.groups[group].pods.clone();
-        self.groups[group].wanted = count;
-        self.groups[group].away = pods.iter().skip(count).copied().collect();
+        self.groups[group].desired = count;
+        self.groups[group].scaled_down = pods.iter().skip(count).copied().collect();
         for (ordinal, pod) in pods.into_iter().enumerate() {
-            let up = self.pods[pod as usize].is_up();
-            if ordinal < count && !up {
-                self.world.plan(self.world.now, pod, 0, EventKind::Start);
-            } else if ordinal >= count && up {
+            let is_up = self.pods[pod as usize].is_up();
+            if ordinal < count && !is_up {
+                self.world.schedule(self.world.now, pod, 0, EventKind::Start);
+            } else if ordinal >= count && is_up {
                 self.terminate(pod);
             }
         }
     }
 
-    fn in_process(
+    fn with_process(
         &mut self,
         name: &str,
-        act: impl FnOnce(&mut super::process::Process, &mut super::kubernetes::pod::Pod, &mut super::World),
+        action: impl FnOnce(&mut super::process::Process, &mut super::kubernetes::pod::Pod, &mut super::World),
     ) -> Result<(), CommandError> {
-        let index = self.known_pod(name)?;
+        let index = self.find_pod(name)?;
         let pod = &mut self.pods[index as usize];
         if pod.paused {
             return Err(CommandError::Paused { pod: name.into() });
@@ -377,25 +384,25 @@ impl Simulation {
         let Some(mut process) = pod.process.take() else {
             return Err(CommandError::Down { pod: name.into() });
         };
-        act(&mut process, pod, &mut self.world);
+        action(&mut process, pod, &mut self.world);
         pod.process = Some(process);
         Ok(())
     }
 
-    fn each_pair(
+    fn for_each_link(
         &mut self,
         from: &str,
         to: &str,
-        mut act: impl FnMut(&mut super::Network, u32, u32),
+        mut action: impl FnMut(&mut super::Network, u32, u32),
     ) -> Result<(), CommandError> {
-        let (from, to) = (self.selected(from)?, self.selected(to)?);
+        let (from, to) = (self.select_pods(from)?, self.select_pods(to)?);
         for from in from {
-            to.iter().filter(|to| **to != from).for_each(|to| act(&mut self.world.network, from, *to));
+            to.iter().filter(|to| **to != from).for_each(|to| action(&mut self.world.network, from, *to));
         }
         Ok(())
     }
 
-    fn free_address(&self, address: &str) -> Result<u32, CommandError> {
+    fn parse_free_address(&self, address: &str) -> Result<u32, CommandError> {
         let free = parse_address(address).ok().filter(|ip| !self.world.is_up_at(*ip));
         free.ok_or_else(|| CommandError::Address { address: address.into() })
     }
@@ -403,7 +410,7 @@ impl Simulation {
 
 impl Command {
     /// Applies the command to `options`, if it changes settings.
-    pub fn change(&self, options: &mut Options) {
+    pub fn update_options(&self, options: &mut Options) {
         fn set<T: Copy>(setting: &mut T, value: Option<T>) {
             *setting = value.unwrap_or(*setting);
         }
@@ -435,11 +442,11 @@ impl Command {
     }
 }
 
-/// The places of commands in the order in which they are carried out.
-pub(super) fn in_order(commands: &[TimedCommand]) -> Vec<usize> {
-    let mut places = Vec::from_iter(0..commands.len());
-    sort::by_key(&mut places, |place| commands[*place].at);
-    places
+/// The indices of `commands` in execution order.
+pub(super) fn execution_order(commands: &[TimedCommand]) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..commands.len());
+    sort::by_key(&mut indices, |index| commands[*index].at);
+    indices
 }
 
 fn check_loss(millionths: u32) -> Result<(), CommandError> {

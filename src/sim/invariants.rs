@@ -8,12 +8,12 @@ use std::time::Duration;
 
 use super::{Pod, ServiceState, Simulation, StoreKind};
 use crate::base::time::{Instant, WallTime};
-use crate::dskit::kv::View;
+use crate::dskit::kv::DescView;
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::State;
+use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
-/// A rule that did not hold.
+/// A broken invariant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("after {seconds:.9} s: {rule}: {detail}", seconds = .at.nanos() as f64 / 1e9)]
 pub struct Violation {
@@ -22,29 +22,29 @@ pub struct Violation {
     pub detail: String,
 }
 
-/// The last seen state of each pod.
+/// Checks invariants by comparing each pod with its last observed state.
 #[derive(Debug, Clone, Default)]
 pub struct Checker {
-    pods: Vec<Seen>,
+    pods: Vec<PodSnapshot>,
 }
 
 #[derive(Debug, Clone, Default)]
-struct Seen {
+struct PodSnapshot {
     epoch: u32,
     versions: Vec<u64>,
-    rings: BTreeMap<RingKind, BTreeMap<Arc<str>, Head>>,
+    rings: BTreeMap<RingKind, BTreeMap<Arc<str>, EntrySummary>>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Head {
+struct EntrySummary {
     precedence: i64,
     state: InstanceState,
 }
 
-type Rule = Result<(), (&'static str, String)>;
+type RuleResult = Result<(), (&'static str, String)>;
 
 impl Checker {
-    /// Runs everything up to `until`, and checks every event.
+    /// Runs the simulation up to `until`, and checks the invariants after every event.
     pub fn run(&mut self, simulation: &mut Simulation, until: Instant) -> Result<(), Violation> {
         while let Some(next) = simulation.next_at().filter(|at| *at <= until) {
             if next < simulation.now() {
@@ -53,7 +53,7 @@ impl Checker {
             }
             let Some(pod) = simulation.step() else { break };
             if let Some(pod) = simulation.pods.get(pod as usize) {
-                self.look(pod, simulation).map_err(|(rule, detail)| Violation {
+                self.check_pod(pod, simulation).map_err(|(rule, detail)| Violation {
                     at: simulation.now(),
                     rule,
                     detail,
@@ -68,26 +68,26 @@ impl Checker {
         })
     }
 
-    fn look(&mut self, pod: &Pod, simulation: &Simulation) -> Rule {
+    fn check_pod(&mut self, pod: &Pod, simulation: &Simulation) -> RuleResult {
         if self.pods.len() <= pod.index as usize {
-            self.pods.resize_with(simulation.pods.len(), Seen::default);
+            self.pods.resize_with(simulation.pods.len(), PodSnapshot::default);
         }
-        let seen = &mut self.pods[pod.index as usize];
+        let snapshot = &mut self.pods[pod.index as usize];
         let Some(process) = &pod.process else {
-            *seen = Seen::default();
+            *snapshot = PodSnapshot::default();
             return Ok(());
         };
-        if seen.epoch != pod.epoch {
-            *seen = Seen { epoch: pod.epoch, ..Seen::default() };
+        if snapshot.epoch != pod.epoch {
+            *snapshot = PodSnapshot { epoch: pod.epoch, ..PodSnapshot::default() };
         }
         if let Some(swim) = &process.swim
             && process.kv_state != ServiceState::Stopping
-            && let Some(own) = swim.member(swim.name())
-            && own.state != State::Alive
+            && let Some(local_member) = swim.member(swim.name())
+            && local_member.state != MemberState::Alive
         {
             return Err((
                 "a node that is not leaving is alive to itself",
-                format!("{}: {:?}", pod.name, own.state),
+                format!("{}: {:?}", pod.name, local_member.state),
             ));
         }
         if simulation.world.options.store != StoreKind::Memberlist {
@@ -96,46 +96,49 @@ impl Checker {
         let versions = Vec::from_iter(
             process.rings.iter().map(|slot| process.kv.store.get(slot.key).map_or(0, |value| value.version)),
         );
-        if versions == seen.versions {
+        if versions == snapshot.versions {
             return Ok(());
         }
-        if versions.iter().zip(&seen.versions).any(|(now, before)| now < before) {
+        if versions.iter().zip(&snapshot.versions).any(|(current, previous)| current < previous) {
             return Err(("versions count up", format!("{}: {versions:?}", pod.name)));
         }
-        seen.versions = versions;
+        snapshot.versions = versions;
         for slot in &process.rings {
             let Some(desc) = process.desc(slot.kind) else { continue };
-            let heads = seen.rings.entry(slot.kind).or_default();
+            let summaries = snapshot.rings.entry(slot.kind).or_default();
             for (id, entry) in &desc.ingesters {
-                entry_is_sound(id, entry)?;
-                let head = Head { precedence: entry.precedence(), state: entry.state };
-                if let Some(before) = heads.insert(Arc::clone(id), head)
-                    && head.precedence < before.precedence
-                    && head.state != InstanceState::Left
+                check_entry(id, entry)?;
+                let summary = EntrySummary { precedence: entry.precedence(), state: entry.state };
+                if let Some(previous) = summaries.insert(Arc::clone(id), summary)
+                    && summary.precedence < previous.precedence
+                    && summary.state != InstanceState::Left
                 {
-                    let detail =
-                        format!("{} has {id} of {} after {}", pod.name, head.precedence, before.precedence);
+                    let detail = format!(
+                        "{} has {id} of {} after {}",
+                        pod.name, summary.precedence, previous.precedence
+                    );
                     return Err(("an entry never gets older on a node", detail));
                 }
             }
-            // A tombstone that comes after its time takes the entry with it at once, so it need not have been seen.
+            // An already expired tombstone removes the entry on arrival, so the checker may never observe the
+            // tombstone.
             let timeout = simulation.world.options.memberlist.left_ingesters_timeout.0;
-            let wall = process.wall(&simulation.world);
-            for (id, head) in heads.iter().filter(|(id, _)| !desc.ingesters.contains_key(id)) {
-                let age = wall.since(WallTime::from_unix_secs(head.precedence / 2)).unwrap_or_default();
+            let wall = process.wall_time(&simulation.world);
+            for (id, summary) in summaries.iter().filter(|(id, _)| !desc.ingesters.contains_key(id)) {
+                let age = wall.since(WallTime::from_unix_secs(summary.precedence / 2)).unwrap_or_default();
                 if age <= timeout {
-                    let detail = format!("{} dropped {id}, {} of {age:?} ago", pod.name, head.state);
+                    let detail = format!("{} dropped {id}, {} of {age:?} ago", pod.name, summary.state);
                     return Err(("only what is older than a tombstone's time is dropped", detail));
                 }
             }
-            heads.retain(|id, _| desc.ingesters.contains_key(id));
+            summaries.retain(|id, _| desc.ingesters.contains_key(id));
         }
         Ok(())
     }
 }
 
-/// Rules for every entry of every ring.
-fn entry_is_sound(id: &str, entry: &InstanceDesc) -> Rule {
+/// Checks the invariants that hold for every entry of every ring.
+fn check_entry(id: &str, entry: &InstanceDesc) -> RuleResult {
     let tokens = &entry.tokens;
     if entry.state == InstanceState::Left && !tokens.is_empty() {
         return Err(("a tombstone owns nothing", format!("{id} has {} tokens", tokens.len())));
@@ -147,43 +150,44 @@ fn entry_is_sound(id: &str, entry: &InstanceDesc) -> Rule {
 }
 
 impl Simulation {
-    /// Whether all processes that can reach each other agree on the ingesters' ring, and every instance that
-    /// is in it knows that. Only meaningful once all faults are repaired and updates have had time to spread.
+    /// Checks that all processes that can reach each other agree on the ingester ring, and that every active
+    /// instance finds itself in that ring. Only meaningful once all faults are fixed and updates have had
+    /// time to spread.
     pub fn check_liveness(&self) -> Result<(), String> {
-        for component in self.components() {
-            self.knows_all(&component)?;
+        for component in self.connected_components() {
+            self.check_component(&component)?;
             let empty = Desc::default();
             let view = |pod: &u32| {
                 let process = self.pods[*pod as usize].process.as_ref();
-                process.and_then(|process| process.view(RingKind::Ingester)).unwrap_or(View::new(&empty))
+                process.and_then(|process| process.view(RingKind::Ingester)).unwrap_or(DescView::new(&empty))
             };
             let mut views = component.iter().map(|pod| (pod, view(pod)));
-            let Some((first, mine)) = views.next() else { continue };
-            for (other, theirs) in views {
-                if mine.first_difference(theirs).is_some() {
+            let Some((first, first_view)) = views.next() else { continue };
+            for (other, other_view) in views {
+                if first_view.first_difference(other_view).is_some() {
                     let (first, other) = (&self.pods[*first as usize].name, &self.pods[*other as usize].name);
                     return Err(format!(
                         "{first} and {other} see different rings: {}",
-                        difference(mine, theirs)
+                        format_difference(first_view, other_view)
                     ));
                 }
             }
         }
-        self.pods.iter().filter(|pod| pod.responds()).try_for_each(|pod| self.knows_itself(pod))
+        self.pods.iter().filter(|pod| pod.is_responsive()).try_for_each(|pod| self.check_own_entry(pod))
     }
 
-    /// Whether the ledger accounts for every line.
+    /// Checks that the ledger accounts for every log line.
     fn check_accounting(&self) -> Result<(), String> {
-        let logs = self.pods.iter().flat_map(|pod| pod.wal.iter().map(|(_, record)| *record));
+        let wal_records = self.pods.iter().flat_map(|pod| pod.wal.iter().map(|(_, record)| *record));
         let processes = self.pods.iter().filter_map(|pod| pod.process.as_ref());
-        let memories = processes.flat_map(|process| process.requests.held());
-        self.world.ledger.check_accounting(logs.chain(memories))
+        let memory_records = processes.flat_map(|process| process.requests.records());
+        self.world.ledger.check_accounting(wal_records.chain(memory_records))
     }
 
-    /// The processes of a component must know each other as members and have each other's heartbeats, and no two may
-    /// own the same token.
-    fn knows_all(&self, component: &[u32]) -> Result<(), String> {
-        const OLD: Duration = Duration::from_secs(60);
+    /// The processes of a component must know each other as members and have each other's recent heartbeats,
+    /// and no two instances may own the same token.
+    fn check_component(&self, component: &[u32]) -> Result<(), String> {
+        const MAX_HEARTBEAT_AGE: Duration = Duration::from_secs(60);
 
         let name = |pod: u32| &self.pods[pod as usize].name;
         let processes = component.iter().filter_map(|pod| self.pods[*pod as usize].process.as_ref());
@@ -198,18 +202,18 @@ impl Simulation {
                 }
             }
             for other in component {
-                let Some(theirs) = self.pods[*other as usize].process.as_ref() else { continue };
-                if let (Some(mine), Some(theirs)) = (&process.swim, &theirs.swim)
-                    && mine.member(theirs.name()).is_none_or(|member| member.dead_or_left())
+                let Some(peer) = self.pods[*other as usize].process.as_ref() else { continue };
+                if let (Some(own_swim), Some(peer_swim)) = (&process.swim, &peer.swim)
+                    && own_swim.member(peer_swim.name()).is_none_or(|member| member.dead_or_left())
                 {
                     return Err(format!("{} does not know {}", name(process.pod), name(*other)));
                 }
                 let entry = desc.ingesters.get(name(*other));
                 if self.is_active(*other)
                     && let Some(entry) = entry
-                    && let wall = theirs.wall(&self.world)
+                    && let wall = peer.wall_time(&self.world)
                     && let age = wall.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default()
-                    && age > OLD
+                    && age > MAX_HEARTBEAT_AGE
                 {
                     let (reader, writer) = (name(process.pod), name(*other));
                     return Err(format!("{reader} heard of {writer} {age:?} ago"));
@@ -219,15 +223,16 @@ impl Simulation {
         Ok(())
     }
 
-    /// Whether a pod's instance is going to stay in the ingesters' ring.
+    /// Whether a pod's instance is ACTIVE and is going to stay in the ingester ring.
     fn is_active(&self, pod: u32) -> bool {
         let process = self.pods[pod as usize].process.as_ref();
         let slot = process.and_then(|process| process.slot(RingKind::Ingester));
         let lifecycler = slot.and_then(|slot| slot.lifecycler.as_ref());
-        lifecycler.is_some_and(|it| it.is_running() && it.state() == InstanceState::Active)
+        lifecycler
+            .is_some_and(|lifecycler| lifecycler.is_running() && lifecycler.state() == InstanceState::Active)
     }
 
-    fn knows_itself(&self, pod: &Pod) -> Result<(), String> {
+    fn check_own_entry(&self, pod: &Pod) -> Result<(), String> {
         let Some(process) = &pod.process else { return Ok(()) };
         if process.stop_received || !self.is_active(pod.index) {
             return Ok(());
@@ -239,15 +244,17 @@ impl Simulation {
         }
     }
 
-    /// Groups of live processes that hear of each other, by memberlist's tables or through a shared store.
-    fn components(&self) -> Vec<Vec<u32>> {
-        let live = |pod: &&Pod| {
+    /// Groups of live processes that receive each other's updates, through memberlist or a shared store.
+    fn connected_components(&self) -> Vec<Vec<u32>> {
+        let is_live = |pod: &&Pod| {
             let process = pod.process.as_ref();
-            let runs = process
+            let is_running = process
                 .is_some_and(|process| process.kv_state == ServiceState::Running && !process.stop_received);
-            runs && !pod.paused && process.is_some_and(|process| process.slot(RingKind::Ingester).is_some())
+            is_running
+                && !pod.paused
+                && process.is_some_and(|process| process.slot(RingKind::Ingester).is_some())
         };
-        let pods = Vec::from_iter(self.pods.iter().filter(live).map(|pod| pod.index));
+        let pods = Vec::from_iter(self.pods.iter().filter(is_live).map(|pod| pod.index));
         match self.world.options.store {
             StoreKind::Memberlist => {}
             StoreKind::Inmemory => return pods.into_iter().map(|pod| vec![pod]).collect(),
@@ -255,43 +262,43 @@ impl Simulation {
         }
         let mut components: Vec<Vec<u32>> = Vec::new();
         for pod in pods {
-            let (mut joined, apart): (Vec<_>, Vec<_>) = components
+            let (mut connected, unconnected): (Vec<_>, Vec<_>) = components
                 .into_iter()
-                .partition(|known| known.iter().any(|other| self.hear_each_other(pod, *other)));
-            joined.push(vec![pod]);
-            components = apart;
-            let mut merged = joined.concat();
+                .partition(|component| component.iter().any(|other| self.are_connected(pod, *other)));
+            connected.push(vec![pod]);
+            components = unconnected;
+            let mut merged = connected.concat();
             merged.sort_unstable();
             components.push(merged);
         }
         components
     }
 
-    fn hear_each_other(&self, a: u32, b: u32) -> bool {
-        let lists = |a: u32, b: u32| {
+    fn are_connected(&self, a: u32, b: u32) -> bool {
+        let sees_alive = |a: u32, b: u32| {
             let swim =
                 |pod: u32| self.pods[pod as usize].process.as_ref().and_then(|process| process.swim.as_ref());
-            swim(a).zip(swim(b)).is_some_and(|(mine, theirs)| {
-                mine.member(theirs.name()).is_some_and(|member| member.state == State::Alive)
+            swim(a).zip(swim(b)).is_some_and(|(swim_a, swim_b)| {
+                swim_a.member(swim_b.name()).is_some_and(|member| member.state == MemberState::Alive)
             })
         };
-        lists(a, b) || lists(b, a)
+        sees_alive(a, b) || sees_alive(b, a)
     }
 }
 
-fn difference(mine: View<'_>, theirs: View<'_>) -> String {
-    let only = |one: View<'_>, other: View<'_>| {
-        let entries = one.iter().filter(|(id, _)| !one.agrees_on(other, id));
-        let show = |(id, entry): (&Arc<str>, &InstanceDesc)| {
+fn format_difference(left: DescView<'_>, right: DescView<'_>) -> String {
+    let only_in = |view: DescView<'_>, other: DescView<'_>| {
+        let entries = view.iter().filter(|(id, _)| !view.agrees_on(other, id));
+        let format_entry = |(id, entry): (&Arc<str>, &InstanceDesc)| {
             format!("{id} {} with {} tokens", entry.state, entry.tokens.len())
         };
-        Vec::from_iter(entries.map(show)).join(", ")
+        Vec::from_iter(entries.map(format_entry)).join(", ")
     };
-    format!("[{}] against [{}]", only(mine, theirs), only(theirs, mine))
+    format!("[{}] against [{}]", only_in(left, right), only_in(right, left))
 }
 
-/// How long news may take without faults: a few rounds of full exchanges.
-pub const SETTLING: Duration = Duration::from_secs(240);
+/// How long updates may take to spread without faults: a few rounds of full state exchanges.
+pub const SETTLE_TIME: Duration = Duration::from_secs(240);
 
 #[cfg(test)]
 mod tests {
@@ -302,7 +309,7 @@ mod tests {
     fn a_checked_run_ends_at_the_given_time_and_not_at_its_last_event() {
         let scenario: Scenario =
             serde_json::from_str(include_str!("../../public/scenarios/healthy-3.json")).unwrap();
-        let mut simulation = Simulation::of(&scenario).unwrap();
+        let mut simulation = Simulation::from_scenario(&scenario).unwrap();
         let until = Instant::START + Duration::from_millis(10_123);
         Checker::default().run(&mut simulation, until).unwrap();
         assert_eq!(simulation.now(), until);

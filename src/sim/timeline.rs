@@ -1,74 +1,77 @@
-//! A run that can be viewed at any instant. It keeps checkpoints, and reruns what lies between them.
+//! A run that can be viewed at any instant, by keeping checkpoints and replaying the events between them.
 //!
 //! Branches share checkpoints, whose number is limited by memory.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::commands::in_order;
-use super::{Advance, Command, CommandError, Scenario, Simulation, SimulationError, Span, TimedCommand};
+use super::commands::execution_order;
+use super::{
+    AdvanceResult, Command, CommandError, Scenario, Simulation, SimulationError, Span, TimedCommand,
+};
 use crate::base::time::Instant;
 
-/// A simulation with its past.
+/// A simulation with its checkpoints.
 #[derive(Debug, Clone)]
 pub struct Timeline {
-    /// Its steps are the current commands, which older checkpoints may not have.
+    /// `scenario.steps` holds the current commands, which older checkpoints may lack.
     scenario: Scenario,
     present: Simulation,
-    /// Copies of the past, oldest first; the first is the beginning.
+    /// Clones of the simulation, oldest first. The first is the start of the run.
     checkpoints: Vec<Arc<Simulation>>,
-    /// What one more takes, and what it takes besides for tables that have changed since the one before, as a running mean. To
-    /// count them takes longer than a slice of a large run, so that is only done for a new checkpoint.
-    bytes: u64,
+    /// The size of one more checkpoint, and a running mean of its extra size for tables that changed since
+    /// the previous one. Measuring these takes longer than a slice of a large run, so they are only updated
+    /// with each new checkpoint.
+    checkpoint_bytes: u64,
     changed_bytes: u64,
 }
 
-/// How many checkpoints of so many bytes are kept: as many as take up to 256 MB, two at least, 256 at most.
-fn most_checkpoints(bytes: u64) -> usize {
-    const MEMORY: u64 = 256 << 20;
+/// How many checkpoints of size `bytes` to keep: as many as fit in 256 MB, but at least 2 and at most 256.
+fn max_checkpoints(bytes: u64) -> usize {
+    const MEMORY_BUDGET: u64 = 256 << 20;
 
-    (MEMORY / bytes.max(1)).clamp(2, 256) as usize
+    (MEMORY_BUDGET / bytes.max(1)).clamp(2, 256) as usize
 }
 
-/// The work of copying a cluster of so many bytes.
-const fn copying(bytes: u64) -> u64 {
-    /// About how many bytes are copied in a microsecond, as a checkpoint is also work.
-    const COPIED: u64 = 500;
+/// The work of cloning a cluster of size `bytes`.
+const fn clone_work(bytes: u64) -> u64 {
+    const BYTES_PER_MICRO: u64 = 500;
 
-    bytes / COPIED
+    bytes / BYTES_PER_MICRO
 }
 
-/// The least work between two checkpoints of so many bytes.
-fn least_spacing(bytes: u64) -> u64 {
-    /// In copies of one.
-    const COPIES: u64 = 25;
-    /// Of a cluster as large as this only a few are kept, and each holds up the page.
-    const LARGE: u64 = 4 << 20;
-    const COPIES_OF_LARGE: u64 = 40;
+/// The minimum work between two checkpoints of size `bytes`.
+fn min_spacing(bytes: u64) -> u64 {
+    /// The spacing as a multiple of the work of one clone.
+    const SPACING_FACTOR: u64 = 25;
+    /// A cluster this large gets only a few checkpoints, and each one stalls the web UI.
+    const LARGE_BYTES: u64 = 4 << 20;
+    const LARGE_SPACING_FACTOR: u64 = 40;
 
-    (copying(bytes) * if bytes < LARGE { COPIES } else { COPIES_OF_LARGE }).max(1_000)
+    (clone_work(bytes) * if bytes < LARGE_BYTES { SPACING_FACTOR } else { LARGE_SPACING_FACTOR }).max(1_000)
 }
 
-/// How much of the journal a checkpoint keeps. No message is in flight for longer, and the rest has already been
-/// read.
-const REMEMBERED: Duration = Duration::from_secs(4);
-/// A checkpoint is kept this many events before the one that a reader goes back to, for further steps back.
-const CLOSE: u64 = 300;
+/// How much of the journal a checkpoint keeps. No message is in flight for longer, and older entries have
+/// already been read.
+const JOURNAL_RETENTION: Duration = Duration::from_secs(4);
+/// When stepping back, a checkpoint is saved this many events before the target, to make further steps back
+/// cheap.
+const STEP_BACK_MARGIN: u64 = 300;
 
 impl Timeline {
-    /// A scenario at its beginning.
+    /// Creates a timeline at the start of `scenario`.
     pub fn new(scenario: Scenario) -> Result<Self, SimulationError> {
-        let present = Simulation::of(&scenario)?;
-        let (bytes, checkpoints) = (present.bytes_of_a_copy(), vec![Arc::new(present.clone())]);
-        Ok(Self { scenario, present, checkpoints, bytes, changed_bytes: 0 })
+        let present = Simulation::from_scenario(&scenario)?;
+        let (bytes, checkpoints) = (present.bytes_per_clone(), vec![Arc::new(present.clone())]);
+        Ok(Self { scenario, present, checkpoints, checkpoint_bytes: bytes, changed_bytes: 0 })
     }
 
-    /// The cluster as it is now.
+    /// The cluster at the current position.
     pub fn present(&self) -> &Simulation {
         &self.present
     }
 
-    /// The present cluster, for requests that only change the process that answers.
+    /// The present cluster, for requests that only change the responding process.
     pub fn present_mut(&mut self) -> &mut Simulation {
         &mut self.present
     }
@@ -77,29 +80,30 @@ impl Timeline {
         self.present.now()
     }
 
-    /// All commands, done and planned, in the order in which they were given.
+    /// All commands, past and scheduled, in the order in which they were added.
     pub fn steps(&self) -> &[TimedCommand] {
         &self.scenario.steps
     }
 
-    /// Length of the scenario.
+    /// The length of the scenario.
     pub fn until(&self) -> Span {
         self.scenario.until
     }
 
-    /// Runs up to `until`, but for no more than a `budget` of [`Simulation::work`], and keeps checkpoints on the way.
-    pub fn advance(&mut self, until: Instant, budget: u64) -> Advance {
-        let mut left = budget;
+    /// Runs up to `until`, using at most a `budget` of [`Simulation::work`], and saves checkpoints along the
+    /// way.
+    pub fn advance(&mut self, until: Instant, budget: u64) -> AdvanceResult {
+        let mut remaining = budget;
         loop {
             let due = self.next_checkpoint();
             let before = self.present.work();
-            let result = self.present.advance(until, left.min(due.saturating_sub(before)));
-            left -= (self.present.work() - before).min(left);
+            let result = self.present.advance(until, remaining.min(due.saturating_sub(before)));
+            remaining -= (self.present.work() - before).min(remaining);
             if self.next_checkpoint() <= self.present.work() {
-                self.keep();
-                left = left.saturating_sub(copying(self.bytes));
+                self.save_checkpoint();
+                remaining = remaining.saturating_sub(clone_work(self.checkpoint_bytes));
             }
-            if result == Advance::Reached || left == 0 {
+            if result == AdvanceResult::Reached || remaining == 0 {
                 return result;
             }
         }
@@ -108,32 +112,32 @@ impl Timeline {
     /// Executes exactly one event.
     pub fn step(&mut self) {
         if self.next_checkpoint() <= self.present.work() {
-            self.keep();
+            self.save_checkpoint();
         }
         self.present.step();
     }
 
     /// Goes back by one event.
     pub fn step_back(&mut self) {
-        let wanted = self.present.steps().saturating_sub(1);
-        self.rewind_to_step(wanted);
-        while !self.advance_to_step(wanted, u64::MAX) {}
+        let target = self.present.steps().saturating_sub(1);
+        self.rewind_to_step(target);
+        while !self.advance_to_step(target, u64::MAX) {}
     }
 
-    /// Goes back to the nearest place with no more than so many events that takes no running:
+    /// Restores the newest checkpoint with at most `steps` events, without running anything.
     /// [`Self::advance_to_step`] does the rest.
     pub fn rewind_to_step(&mut self, steps: u64) {
-        self.restore(|past| past.steps() <= steps);
+        self.restore(|checkpoint| checkpoint.steps() <= steps);
     }
 
-    /// Lets events happen until there were so many, but for no more than a `budget` of [`Simulation::work`]; whether
-    /// there were.
+    /// Runs until the event count reaches `steps`, using at most a `budget` of [`Simulation::work`]. Returns
+    /// whether it finished.
     pub fn advance_to_step(&mut self, steps: u64, budget: u64) -> bool {
-        let enough = self.present.work().saturating_add(budget);
-        while self.present.steps() < steps && self.present.work() < enough {
-            // A reader who goes back by one event often continues, so a copy pays off soon.
-            if self.present.steps() + CLOSE == steps {
-                self.keep_after(copying(self.bytes) / 2);
+        let work_limit = self.present.work().saturating_add(budget);
+        while self.present.steps() < steps && self.present.work() < work_limit {
+            // A user who steps back once often steps back again, so a checkpoint here soon pays off.
+            if self.present.steps() + STEP_BACK_MARGIN == steps {
+                self.save_checkpoint_after(clone_work(self.checkpoint_bytes) / 2);
             }
             if self.present.step().is_none() {
                 return true;
@@ -142,135 +146,149 @@ impl Timeline {
         self.present.steps() >= steps
     }
 
-    /// Goes to an instant, in the past or ahead.
+    /// Moves to an instant in the past or the future.
     pub fn seek(&mut self, to: Instant) {
         self.rewind(to);
-        while self.advance(to, u64::MAX) == Advance::OutOfBudget {}
+        while self.advance(to, u64::MAX) == AdvanceResult::OutOfBudget {}
     }
 
-    /// Goes to the nearest instant up to `to` that takes no running: [`Self::advance`] does the rest.
+    /// Moves as close to `to` as checkpoints allow, without passing it or running anything. [`Self::advance`]
+    /// does the rest.
     pub fn rewind(&mut self, to: Instant) {
-        let worth = self.present.work() + copying(self.bytes);
-        let kept_on_the_way = self.checkpoints.iter().any(|past| past.work() > worth && past.now() <= to);
-        if to < self.present.now() || kept_on_the_way {
-            self.restore(|past| past.now() <= to);
+        let break_even = self.present.work() + clone_work(self.checkpoint_bytes);
+        let has_shortcut = self
+            .checkpoints
+            .iter()
+            .any(|checkpoint| checkpoint.work() > break_even && checkpoint.now() <= to);
+        if to < self.present.now() || has_shortcut {
+            self.restore(|checkpoint| checkpoint.now() <= to);
         }
     }
 
-    /// Takes a command a nanosecond from now. Commands that were planned for later stay planned.
+    /// Schedules a command for one nanosecond from now. Later commands stay scheduled.
     pub fn apply(&mut self, command: Command) -> Result<(), CommandError> {
         self.present.check_now(&command)?;
         let at = Span(Duration::from_nanos(self.present.now().nanos().saturating_add(1)));
-        self.plan(TimedCommand { at, command, note: String::new() })
+        self.schedule(TimedCommand { at, command, note: String::new() })
     }
 
-    /// Plans a command that lies ahead. What was run beyond it is forgotten.
-    pub fn plan(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
-        let more = std::slice::from_ref(&timed);
-        self.scenario.check_with(more).map_err(CommandError::Options)?;
-        self.present.plan_command(timed.clone())?;
+    /// Schedules a future command, and drops the checkpoints that it invalidates.
+    pub fn schedule(&mut self, timed: TimedCommand) -> Result<(), CommandError> {
+        let extra = std::slice::from_ref(&timed);
+        self.scenario.check_with(extra).map_err(CommandError::Options)?;
+        self.present.schedule_command(timed.clone())?;
         let at = Instant::START + timed.at.0;
-        self.checkpoints.retain(|past| past.steps() == 0 || past.now() < at);
+        self.checkpoints.retain(|checkpoint| checkpoint.steps() == 0 || checkpoint.now() < at);
         self.scenario.steps.push(timed);
         Ok(())
     }
 
-    /// The same run with other commands: at the present if all differences lie ahead, else at the last checkpoint
-    /// before them. The common part is not run again.
+    /// The same run with different commands, without rerunning the common part. The result is at the present
+    /// if all differences lie in the future, and otherwise at the last checkpoint before them.
     pub fn with_steps(&self, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
         let scenario = Scenario { steps, ..self.scenario.clone() };
-        // A command is refused here if it were in a scenario's file.
-        Simulation::of(&scenario)?;
+        // Reject the commands that a scenario file would be rejected for.
+        Simulation::from_scenario(&scenario)?;
         let differs_at = first_difference(&self.scenario.steps, &scenario.steps);
-        let stays = |past: &Simulation| past.steps() == 0 || differs_at.is_none_or(|at| past.now() < at);
-        let checkpoints = Vec::from_iter(self.checkpoints.iter().filter(|past| stays(past)).map(Arc::clone));
-        let newest = checkpoints.last().map_or(&self.present, |past| &**past);
-        let mut present = if stays(&self.present) { &self.present } else { newest }.clone();
+        let is_still_valid = |checkpoint: &Simulation| {
+            checkpoint.steps() == 0 || differs_at.is_none_or(|at| checkpoint.now() < at)
+        };
+        let checkpoints = Vec::from_iter(
+            self.checkpoints.iter().filter(|checkpoint| is_still_valid(checkpoint)).map(Arc::clone),
+        );
+        let newest = checkpoints.last().map_or(&self.present, |checkpoint| &**checkpoint);
+        let mut present = if is_still_valid(&self.present) { &self.present } else { newest }.clone();
         present.replace_commands(&scenario.steps);
-        present.world.watch_as(&self.present.world);
+        present.world.copy_viewer_settings(&self.present.world);
         Ok(Self { scenario, present, checkpoints, ..*self })
     }
 
-    /// A branch from here.
+    /// Branches off at the present.
     pub fn fork(&self) -> Self {
         self.clone()
     }
 
-    /// The run so far as a scenario, which gives the same run again.
+    /// The run so far, as a scenario that reproduces it.
     pub fn export(&self) -> Scenario {
         self.scenario.clone()
     }
 
-    /// After how much work since the beginning the next checkpoint is due. They are evenly spread over the
-    /// work, not over time: a cluster that starts does in a second what it does in a minute later.
+    /// The total work at which the next checkpoint is due. Checkpoints are spread evenly over work rather
+    /// than time, because a cluster does as much in one second of startup as in a minute later on.
     fn next_checkpoint(&self) -> u64 {
-        let most = self.most_checkpoints() as u64;
-        let spacing = (self.present.work() / most).max(least_spacing(self.bytes));
-        let place = self.place();
-        let before = self.checkpoints[place - 1].work();
-        match self.checkpoints.get(place) {
+        let max_count = self.max_checkpoints() as u64;
+        let spacing = (self.present.work() / max_count).max(min_spacing(self.checkpoint_bytes));
+        let index = self.past_checkpoint_count();
+        let before = self.checkpoints[index - 1].work();
+        match self.checkpoints.get(index) {
             Some(next) if next.work() <= before + 2 * spacing => next.work() + 1,
             _ => before + spacing,
         }
     }
 
-    /// The number of checkpoints in the past.
-    fn place(&self) -> usize {
-        self.checkpoints.partition_point(|past| past.steps() <= self.present.steps()).max(1)
+    /// The number of checkpoints at or before the present.
+    fn past_checkpoint_count(&self) -> usize {
+        self.checkpoints.partition_point(|checkpoint| checkpoint.steps() <= self.present.steps()).max(1)
     }
 
-    /// Keeps a checkpoint here unless the last one is close, for a reader who is about to go back and forth.
-    pub fn keep_close(&mut self) {
-        self.keep_after(least_spacing(self.bytes));
+    /// Saves a checkpoint unless there is a recent one, for a user who is about to move back and forth.
+    pub fn save_checkpoint_if_far(&mut self) {
+        self.save_checkpoint_after(min_spacing(self.checkpoint_bytes));
     }
 
-    /// Keeps a checkpoint here if there was so much work since the last one.
-    fn keep_after(&mut self, work: u64) {
-        if self.present.work() - self.checkpoints[self.place() - 1].work() >= work {
-            self.keep();
+    /// Saves a checkpoint if at least `work` has been done since the last one.
+    fn save_checkpoint_after(&mut self, work: u64) {
+        if self.present.work() - self.checkpoints[self.past_checkpoint_count() - 1].work() >= work {
+            self.save_checkpoint();
         }
     }
 
-    fn keep(&mut self) {
-        let mut past = self.present.clone();
-        past.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()).for_each(|it| it.kv.store.shrink());
-        past.world.journal.forget_before(past.now().before(REMEMBERED));
-        let mut new = self.place();
-        self.bytes = past.bytes_of_a_copy();
+    fn save_checkpoint(&mut self) {
+        let mut checkpoint = self.present.clone();
+        checkpoint
+            .pods
+            .iter_mut()
+            .filter_map(|pod| pod.process.as_deref_mut())
+            .for_each(|process| process.kv.store.shrink());
+        checkpoint.world.journal.drop_before(checkpoint.now().saturating_sub(JOURNAL_RETENTION));
+        let mut new_index = self.past_checkpoint_count();
+        self.checkpoint_bytes = checkpoint.bytes_per_clone();
         self.changed_bytes =
-            (3 * self.changed_bytes + past.bytes_of_tables(Some(&self.checkpoints[new - 1]))) / 4;
-        self.checkpoints.insert(new, Arc::new(past));
-        while self.checkpoints.len() > self.most_checkpoints() {
-            let gap = |place: &usize| self.checkpoints[place + 1].work() - self.checkpoints[place - 1].work();
+            (3 * self.changed_bytes + checkpoint.table_bytes(Some(&self.checkpoints[new_index - 1]))) / 4;
+        self.checkpoints.insert(new_index, Arc::new(checkpoint));
+        while self.checkpoints.len() > self.max_checkpoints() {
+            let gap = |index: &usize| self.checkpoints[index + 1].work() - self.checkpoints[index - 1].work();
             let last = self.checkpoints.len() - 1;
-            let least_missed = (1..last).filter(|place| *place != new).min_by_key(gap);
-            let goes = least_missed.unwrap_or(last);
-            self.checkpoints.remove(goes);
-            new -= usize::from(goes < new);
+            let most_redundant = (1..last).filter(|index| *index != new_index).min_by_key(gap);
+            let evicted = most_redundant.unwrap_or(last);
+            self.checkpoints.remove(evicted);
+            new_index -= usize::from(evicted < new_index);
         }
     }
 
-    fn most_checkpoints(&self) -> usize {
-        most_checkpoints(self.bytes + self.changed_bytes)
+    fn max_checkpoints(&self) -> usize {
+        max_checkpoints(self.checkpoint_bytes + self.changed_bytes)
     }
 
-    /// Goes back to the newest checkpoint that `fits`, with the current commands.
-    fn restore(&mut self, fits: impl Fn(&Simulation) -> bool) {
-        let Some(past) = self.checkpoints.iter().rev().find(|past| fits(past)) else { return };
-        let before = std::mem::replace(&mut self.present, Simulation::clone(past));
+    /// Restores the newest checkpoint that matches `predicate`, with the current commands.
+    fn restore(&mut self, predicate: impl Fn(&Simulation) -> bool) {
+        let Some(checkpoint) = self.checkpoints.iter().rev().find(|checkpoint| predicate(checkpoint)) else {
+            return;
+        };
+        let previous = std::mem::replace(&mut self.present, Simulation::clone(checkpoint));
         self.present.replace_commands(&self.scenario.steps);
-        self.present.world.watch_as(&before.world);
+        self.present.world.copy_viewer_settings(&previous.world);
     }
 }
 
-/// When two lists of commands first differ, ignoring notes; `None` if never.
+/// The time at which two lists of commands first differ, ignoring notes.
 pub fn first_difference(old: &[TimedCommand], new: &[TimedCommand]) -> Option<Instant> {
-    let (mut old_order, mut new_order) = (in_order(old).into_iter(), in_order(new).into_iter());
+    let (mut old_order, mut new_order) = (execution_order(old).into_iter(), execution_order(new).into_iter());
     loop {
-        let pair = (old_order.next().map(|place| &old[place]), new_order.next().map(|place| &new[place]));
+        let pair = (old_order.next().map(|index| &old[index]), new_order.next().map(|index| &new[index]));
         let at = match pair {
-            (Some(one), Some(other)) if (one.at, &one.command) == (other.at, &other.command) => continue,
-            (Some(one), Some(other)) => one.at.min(other.at),
+            (Some(a), Some(b)) if (a.at, &a.command) == (b.at, &b.command) => continue,
+            (Some(a), Some(b)) => a.at.min(b.at),
             (Some(only), None) | (None, Some(only)) => only.at,
             (None, None) => return None,
         };
@@ -290,19 +308,19 @@ mod tests {
         Instant::START + Duration::from_secs(secs)
     }
 
-    fn print_at(timeline: &mut Timeline, secs: u64) -> u64 {
+    fn fingerprint_at(timeline: &mut Timeline, secs: u64) -> u64 {
         timeline.seek(at(secs));
         timeline.present().fingerprint()
     }
 
     #[test]
-    fn going_back_and_forth_ends_where_going_straight_ends() {
-        let straight = print_at(&mut timeline(), 60);
+    fn seeking_back_and_forth_matches_a_straight_run() {
+        let straight = fingerprint_at(&mut timeline(), 60);
         let mut wandering = timeline();
         for secs in [45, 7, 59, 0, 33] {
             wandering.seek(at(secs));
         }
-        assert_eq!(print_at(&mut wandering, 60), straight);
+        assert_eq!(fingerprint_at(&mut wandering, 60), straight);
     }
 
     #[test]
@@ -310,33 +328,33 @@ mod tests {
         let mut timeline = timeline();
         timeline.seek(at(25));
         timeline.step();
-        let (steps, print) = (timeline.present().steps(), timeline.present().fingerprint());
+        let (steps, fingerprint) = (timeline.present().steps(), timeline.present().fingerprint());
         timeline.step_back();
         assert_eq!(timeline.present().steps(), steps - 1);
         timeline.step();
-        assert_eq!(timeline.present().fingerprint(), print);
+        assert_eq!(timeline.present().fingerprint(), fingerprint);
     }
 
     #[test]
-    fn a_command_given_on_the_way_is_the_same_as_one_known_from_the_beginning() {
+    fn a_live_command_matches_a_scripted_one() {
         let mut live = timeline();
         live.seek(at(20));
         live.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
-        let print = print_at(&mut live, 50);
-        let mut again = Timeline::new(live.export()).unwrap();
-        assert_eq!(print_at(&mut again, 50), print);
+        let fingerprint = fingerprint_at(&mut live, 50);
+        let mut replay = Timeline::new(live.export()).unwrap();
+        assert_eq!(fingerprint_at(&mut replay, 50), fingerprint);
         live.seek(at(10));
-        assert_eq!(print_at(&mut live, 50), print);
+        assert_eq!(fingerprint_at(&mut live, 50), fingerprint);
     }
 
     #[test]
     fn a_fork_has_its_own_future() {
-        let mut one = timeline();
-        one.seek(at(20));
-        let mut other = one.fork();
-        other.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
-        assert_ne!(print_at(&mut other, 25), print_at(&mut one, 25));
-        assert!(one.present().pods[1].is_up() && !other.present().pods[1].is_up());
+        let mut original = timeline();
+        original.seek(at(20));
+        let mut fork = original.fork();
+        fork.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
+        assert_ne!(fingerprint_at(&mut fork, 25), fingerprint_at(&mut original, 25));
+        assert!(original.present().pods[1].is_up() && !fork.present().pods[1].is_up());
     }
 
     #[test]
@@ -344,36 +362,40 @@ mod tests {
         let mut timeline = timeline();
         timeline.seek(at(20));
         let late = TimedCommand { at: Span::secs(5), command: Command::Heal {}, note: String::new() };
-        assert!(matches!(timeline.plan(late), Err(CommandError::Past { .. })));
+        assert!(matches!(timeline.schedule(late), Err(CommandError::Past { .. })));
     }
 
     #[test]
-    fn checkpoints_are_spread_over_the_work_and_do_not_grow_without_end() {
+    fn checkpoints_are_evenly_spread_and_bounded() {
         let mut timeline = timeline();
         timeline.seek(at(3 * 3_600));
-        let most = timeline.most_checkpoints();
-        assert!((most / 2..=most).contains(&timeline.checkpoints.len()), "{}", timeline.checkpoints.len());
-        let works = Vec::from_iter(timeline.checkpoints.iter().map(|past| past.work()));
-        let widest = works.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
-        let even = timeline.present().work() / most as u64;
-        assert!(widest <= 4 * even, "{widest} instead of {even}");
+        let max_count = timeline.max_checkpoints();
+        assert!(
+            (max_count / 2..=max_count).contains(&timeline.checkpoints.len()),
+            "{}",
+            timeline.checkpoints.len()
+        );
+        let work_marks = Vec::from_iter(timeline.checkpoints.iter().map(|checkpoint| checkpoint.work()));
+        let max_gap = work_marks.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
+        let even_gap = timeline.present().work() / max_count as u64;
+        assert!(max_gap <= 4 * even_gap, "{max_gap} instead of {even_gap}");
     }
 
     #[test]
-    fn a_reader_who_goes_back_event_by_event_finds_a_checkpoint_close_by() {
+    fn stepping_back_saves_a_nearby_checkpoint() {
         let mut timeline = timeline();
         timeline.seek(at(600));
         timeline.step_back();
-        let wanted = timeline.present().steps() - 1;
-        timeline.rewind_to_step(wanted);
-        assert!(wanted - timeline.present().steps() <= 2 * CLOSE);
+        let target = timeline.present().steps() - 1;
+        timeline.rewind_to_step(target);
+        assert!(target - timeline.present().steps() <= 2 * STEP_BACK_MARGIN);
     }
 
     #[test]
     fn the_larger_a_run_the_fewer_checkpoints() {
-        let most = [20 << 10, 3 << 20, 12 << 20, 80 << 20, 1 << 30].map(most_checkpoints);
-        assert_eq!((most[0], most[4]), (256, 2));
-        assert!(most.is_sorted_by(|a, b| a >= b), "{most:?}");
+        let counts = [20 << 10, 3 << 20, 12 << 20, 80 << 20, 1 << 30].map(max_checkpoints);
+        assert_eq!((counts[0], counts[4]), (256, 2));
+        assert!(counts.is_sorted_by(|a, b| a >= b), "{counts:?}");
     }
 
     fn kill(secs: u64, pod: &str) -> TimedCommand {
@@ -382,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn other_commands_make_the_run_that_had_them_from_the_beginning() {
+    fn edited_commands_match_a_fresh_run() {
         let steps = vec![kill(20, "loki-1"), kill(70, "loki-2")];
         let mut old = timeline().with_steps(steps.clone()).unwrap();
         old.seek(at(100));
@@ -394,18 +416,18 @@ mod tests {
             vec![kill(0, "loki-0"), steps[1].clone()],
             vec![steps[0].clone(), steps[1].clone(), kill(100, "loki-0"), kill(101, "loki-0")],
         ];
-        for (number, steps) in edits.into_iter().enumerate() {
+        for (case, steps) in edits.into_iter().enumerate() {
             let mut edited = old.with_steps(steps.clone()).unwrap();
             let mut fresh = timeline().with_steps(steps.clone()).unwrap();
-            assert_eq!(print_at(&mut edited, 110), print_at(&mut fresh, 110), "{number}");
+            assert_eq!(fingerprint_at(&mut edited, 110), fingerprint_at(&mut fresh, 110), "{case}");
             edited.seek(at(50));
-            assert_eq!(print_at(&mut edited, 110), fresh.present().fingerprint(), "{number}");
+            assert_eq!(fingerprint_at(&mut edited, 110), fresh.present().fingerprint(), "{case}");
             assert_eq!(edited.export().steps, steps);
         }
     }
 
     #[test]
-    fn what_two_lists_of_commands_have_in_common_is_not_run_again() {
+    fn the_common_prefix_is_not_rerun() {
         let mut old = timeline().with_steps(vec![kill(95, "loki-1")]).unwrap();
         old.seek(at(100));
         let ahead = old.with_steps(vec![kill(95, "loki-1"), kill(200, "loki-2")]).unwrap();
@@ -417,61 +439,62 @@ mod tests {
     }
 
     #[test]
-    fn rewinding_takes_no_running_and_the_rest_can_be_run_in_slices() {
+    fn rewind_only_restores_and_the_rest_runs_in_slices() {
         let mut timeline = timeline();
-        let print = print_at(&mut timeline, 80);
+        let fingerprint = fingerprint_at(&mut timeline, 80);
         timeline.seek(at(200));
         timeline.present_mut().world.watch_packets = true;
         timeline.rewind(at(80));
         assert!(timeline.now() > at(30) && timeline.now() < at(80), "{:?}", timeline.now());
         assert!(timeline.present().world.watch_packets, "who watches goes on watching");
         let mut slices = 0;
-        while timeline.advance(at(80), 100) == Advance::OutOfBudget {
+        while timeline.advance(at(80), 100) == AdvanceResult::OutOfBudget {
             slices += 1;
         }
         assert!(slices > 1);
-        assert_eq!(timeline.present().fingerprint(), print);
+        assert_eq!(timeline.present().fingerprint(), fingerprint);
         timeline.rewind(at(190));
         assert!(timeline.now() > at(100), "a checkpoint ahead is nearer than {:?}", timeline.now());
     }
 
     #[test]
-    fn a_pod_that_came_by_scaling_is_known_wherever_one_goes() {
+    fn a_scaled_up_pod_can_be_named_after_seeking() {
         let mut timeline = timeline();
         timeline.seek(at(20));
         timeline.apply(Command::Scale { group: "loki".into(), count: 4 }).unwrap();
         timeline.seek(at(40));
         timeline.apply(Command::Kill { pod: "loki-3".into(), dark: false }).unwrap();
-        let print = print_at(&mut timeline, 60);
+        let fingerprint = fingerprint_at(&mut timeline, 60);
         timeline.seek(at(10));
-        assert_eq!(print_at(&mut timeline, 60), print);
+        assert_eq!(fingerprint_at(&mut timeline, 60), fingerprint);
         assert_eq!(timeline.present().pods[3].epoch, 2, "killed, and started again");
-        let mut again = Timeline::new(timeline.export()).unwrap();
-        assert_eq!(print_at(&mut again, 60), print);
+        let mut replay = Timeline::new(timeline.export()).unwrap();
+        assert_eq!(fingerprint_at(&mut replay, 60), fingerprint);
     }
 
     #[test]
-    fn a_message_under_way_can_be_lost_or_late_and_only_then() {
+    fn only_messages_in_flight_can_be_dropped_or_delayed() {
         let mut scenario = Scenario::parse(r#"{"name": "t", "until": "5m"}"#).unwrap();
         scenario.options.network.latency_min = Span::millis(200);
         scenario.options.network.latency_max = Span::millis(200);
         let mut timeline = Timeline::new(scenario).unwrap();
         timeline.seek(at(20));
-        let under_way = timeline.present().world.traffic.messages() - 1;
-        let mut other = timeline.fork();
-        timeline.apply(Command::Drop { message: under_way }).unwrap();
+        let in_flight = timeline.present().world.traffic.messages() - 1;
+        let mut fork = timeline.fork();
+        timeline.apply(Command::Drop { message: in_flight }).unwrap();
         timeline.seek(at(21));
-        let again = timeline.apply(Command::Drop { message: under_way });
-        assert_eq!(again, Err(CommandError::NoSuchMessage { message: under_way }));
-        other.apply(Command::Delay { message: under_way, by: Span::secs(1) }).unwrap();
-        other.seek(Instant::START + Duration::from_millis(21_100));
-        other.apply(Command::Drop { message: under_way }).unwrap();
-        let (print, other_print) = (print_at(&mut timeline, 40), print_at(&mut other, 40));
-        assert_ne!(print, other_print);
-        for (live, print) in [(&mut timeline, print), (&mut other, other_print)] {
+        let second_drop = timeline.apply(Command::Drop { message: in_flight });
+        assert_eq!(second_drop, Err(CommandError::NoSuchMessage { message: in_flight }));
+        fork.apply(Command::Delay { message: in_flight, by: Span::secs(1) }).unwrap();
+        fork.seek(Instant::START + Duration::from_millis(21_100));
+        fork.apply(Command::Drop { message: in_flight }).unwrap();
+        let (fingerprint, other_fingerprint) =
+            (fingerprint_at(&mut timeline, 40), fingerprint_at(&mut fork, 40));
+        assert_ne!(fingerprint, other_fingerprint);
+        for (live, fingerprint) in [(&mut timeline, fingerprint), (&mut fork, other_fingerprint)] {
             live.seek(at(5));
-            assert_eq!(print_at(live, 40), print);
-            assert_eq!(print_at(&mut Timeline::new(live.export()).unwrap(), 40), print);
+            assert_eq!(fingerprint_at(live, 40), fingerprint);
+            assert_eq!(fingerprint_at(&mut Timeline::new(live.export()).unwrap(), 40), fingerprint);
         }
     }
 }

@@ -1,22 +1,23 @@
 use std::sync::Arc;
 
-use super::events::event::{Arrival, Event, EventKind};
-use super::events::heartbeat_trace::Carrier;
-use super::events::journal::{Heartbeat, JournalEvent};
-use super::network::addresses::Addresses;
-use super::network::{Failure, Way};
-use super::process::token_claims::Claims;
-use super::{Central, Dns, Journal, Ledger, Network, News, Options, Scheduler, StoreKind, Traffic};
+use super::events::event::{Event, EventKind, PacketArrival};
+use super::events::heartbeat_trace::GossipPayload;
+use super::events::journal::{JournalEvent, TracedHeartbeat};
+use super::network::addresses::AddressTable;
+use super::network::{DialFailure, DialTiming};
+use super::process::token_claims::TokenClaims;
+use super::{
+    CentralStore, Dns, HeartbeatDelivery, Journal, Ledger, Network, Options, Scheduler, StoreKind, Traffic,
+};
 use crate::base::logfmt::LogLine;
 use crate::base::time::{Instant, WallTime};
-use crate::dskit::kv::{Clock, Contested, Key, MemberlistKv, Updates};
+use crate::dskit::kv::{ContestedTokens, Key, MemberlistKv, MessageRegistry, ProcessClock};
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::{Address, Config, Name, Output};
+use crate::dskit::memberlist::{Address, Config, NodeName, NodeOutput};
 
-/// What all pods share: time, order, randomness, network and accounting.
+/// The state that all pods share: time, the event queue, randomness, the network and accounting.
 #[derive(Debug, Clone)]
 pub struct World {
-    /// The options of the scenario.
     pub options: Arc<Options>,
     /// The seed of all random streams.
     pub seed: u64,
@@ -24,114 +25,115 @@ pub struct World {
     pub scheduler: Scheduler<Event>,
     pub network: Network,
     pub dns: Dns,
-    pub central: Central,
-    /// The journal of events.
+    pub central: CentralStore,
     pub journal: Journal,
-    /// The pods' machines, by number.
+    /// The pods' machines, by pod index.
     pub hosts: Vec<Host>,
-    /// All pushes and queries.
+    /// Accounts for all pushes and queries.
     pub ledger: Ledger,
-    /// All traffic between memberlists.
+    /// Counts all traffic between memberlist nodes.
     pub traffic: Traffic,
-    /// The messages about rings that are passed on.
-    pub updates: Box<Updates>,
-    /// Whether the journal has every packet and every full exchange from now on. It changes nothing else.
+    /// The ring updates that are being gossiped.
+    pub updates: Box<MessageRegistry>,
+    /// Whether the journal records every packet and full state exchange. This has no effect on the run.
     pub watch_packets: bool,
-    /// The heartbeat whose messages the journal marks. It is not part of the run: the viewer sets it.
-    pub followed: Option<Heartbeat>,
-    /// Who has heard it, in the order in which they did.
-    pub news: Vec<News>,
-    /// Memberlist's names, by number.
+    /// The traced heartbeat, whose messages the journal marks. The viewer sets it, and it is not part of the
+    /// run.
+    pub followed: Option<TracedHeartbeat>,
+    /// The deliveries of the traced heartbeat, in chronological order.
+    pub news: Vec<HeartbeatDelivery>,
+    /// The memberlist node names, indexed by `Name`.
     pub names: Vec<Arc<str>>,
-    /// Zones by number; the first is the empty one.
+    /// The zone names, by index. The first is the empty zone.
     pub zones: Vec<Arc<str>>,
-    /// The rings that are kept, in the order of their keys.
+    /// The enabled rings, in the order of their keys.
     pub rings: Arc<[RingKind]>,
-    pub(super) outbox: Outbox,
+    pub(super) buffers: PacketBuffers,
     /// Tokens that two instances claim.
-    pub contested: Contested,
-    claims: Arc<Claims>,
-    /// The different configurations of memberlist.
+    pub contested: ContestedTokens,
+    claims: Arc<TokenClaims>,
+    /// The distinct memberlist configurations, for sharing between nodes.
     configs: Vec<Arc<Config>>,
-    by_ip: Addresses,
-    /// The pod and process of each name.
-    owners: Vec<(u32, u32)>,
+    by_ip: AddressTable,
+    /// The pod and epoch that own each node name.
+    name_owners: Vec<(u32, u32)>,
     fingerprint: u64,
 }
 
-/// Memory that every packet uses for a moment; a copy of the world starts without it.
+/// Buffers that are reused for every packet. A clone of the world starts with empty ones.
 #[derive(Default)]
-pub(super) struct Outbox {
-    /// Empty, for the outputs of memberlist.
-    pub(super) outputs: Vec<Output<MemberlistKv>>,
-    /// Of packets that have arrived.
+pub(super) struct PacketBuffers {
+    /// An empty vector for memberlist's outputs.
+    pub(super) outputs: Vec<NodeOutput<MemberlistKv>>,
+    /// The boxes of packets that have already arrived.
     #[expect(clippy::vec_box, reason = "the boxes are what is used again")]
-    pub(super) envelopes: Vec<Box<Arrival>>,
+    pub(super) envelopes: Vec<Box<PacketArrival>>,
 }
 
-impl Clone for Outbox {
+impl Clone for PacketBuffers {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-impl std::fmt::Debug for Outbox {
+impl std::fmt::Debug for PacketBuffers {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Outbox")
     }
 }
 
-/// The part of a pod's machine that others can see.
+/// The externally visible state of a pod's machine.
 #[derive(Debug, Clone)]
 pub struct Host {
     pub ip: u32,
-    /// The process that runs there; 0 when none.
+    /// The epoch of the running process, or 0 if there is none.
     pub epoch: u32,
-    /// Whether memberlist listens.
+    /// Whether memberlist is listening.
     pub gossips: bool,
-    /// The one address that it listens at, if that is not the machine's own.
+    /// The IP that memberlist is bound to, if that is not the machine's own.
     pub listens: Option<u32>,
     /// Whether gRPC is served.
     pub serves: bool,
-    /// Whether the address swallows packets.
+    /// Whether the machine silently drops all packets.
     pub dark: bool,
-    /// The cluster label of its memberlist.
+    /// The memberlist cluster label.
     pub label: Arc<str>,
 }
 
 impl World {
-    /// Keeps the settings of the viewer after the run has moved in time.
-    pub(super) fn watch_as(&mut self, before: &Self) {
-        self.watch_packets = before.watch_packets;
-        let which = |world: &Self| {
+    /// Carries the viewer's settings over from `previous` after a jump in time.
+    pub(super) fn copy_viewer_settings(&mut self, previous: &Self) {
+        self.watch_packets = previous.watch_packets;
+        let trace_id = |world: &Self| {
             world
                 .followed
                 .as_ref()
                 .map(|heartbeat| (heartbeat.key, Arc::clone(&heartbeat.id), heartbeat.after))
         };
-        // A checkpoint of the same watch knows how far the heartbeat had come.
-        if which(self) == which(before) {
+        // A checkpoint that traced the same heartbeat already knows how far it had spread.
+        if trace_id(self) == trace_id(previous) {
             return;
         }
-        self.followed.clone_from(&before.followed);
-        self.news.clone_from(&before.news);
+        self.followed.clone_from(&previous.followed);
+        self.news.clone_from(&previous.news);
         if let Some(heartbeat) = &mut self.followed {
             heartbeat.sent = heartbeat.sent.filter(|sent| *sent <= self.now);
         }
-        self.news.retain(|news| news.heard <= self.now);
+        self.news.retain(|delivery| delivery.heard <= self.now);
     }
 
-    /// Whether what is sent has the heartbeat that is followed.
-    pub(super) fn carries_followed(&mut self, carrier: Carrier<'_>) -> bool {
+    /// Whether an outgoing payload contains the traced heartbeat. Records the time of the first one that
+    /// does.
+    pub(super) fn trace_send(&mut self, payload: GossipPayload<'_>) -> bool {
         let Some(heartbeat) = &mut self.followed else { return false };
-        let carries = carrier.has(heartbeat, &self.updates);
+        let carries = payload.contains(heartbeat, &self.updates);
         if carries {
             heartbeat.sent.get_or_insert(self.now);
         }
         carries
     }
 
-    /// A world without pods.
+    /// Creates a world without pods.
     pub fn new(options: Arc<Options>, seed: u64, rings: Arc<[RingKind]>) -> Self {
         Self {
             seed,
@@ -139,36 +141,36 @@ impl World {
             scheduler: Scheduler::new(),
             network: Network::new(&options.network, seed),
             dns: Dns::new(&options.dns),
-            central: Central::default(),
+            central: CentralStore::default(),
             journal: Journal::new(options.journal),
             hosts: Vec::new(),
             ledger: Ledger::default(),
             traffic: Traffic::default(),
-            updates: Box::new(Updates::common()),
+            updates: Box::new(MessageRegistry::shared()),
             watch_packets: options.journal_packets,
             followed: None,
             news: Vec::new(),
             names: Vec::new(),
             zones: vec!["".into()],
             rings,
-            outbox: Outbox::default(),
-            contested: Contested::default(),
+            buffers: PacketBuffers::default(),
+            contested: ContestedTokens::default(),
             claims: Arc::default(),
             configs: Vec::new(),
-            by_ip: Addresses::default(),
-            owners: Vec::new(),
+            by_ip: AddressTable::default(),
+            name_owners: Vec::new(),
             fingerprint: seed,
             options,
         }
     }
 
-    /// Adds a machine at `ip`, and returns its number.
+    /// Adds a machine at `ip`, and returns its index.
     pub fn add_host(&mut self, ip: u32, zone: u16) -> u32 {
-        let number = self.hosts.len() as u32;
+        let index = self.hosts.len() as u32;
         let label = self.options.memberlist.cluster_label.as_str();
-        // Shared, as every packet compares two.
-        let known = self.hosts.last().filter(|host| *host.label == *label);
-        let label = known.map_or_else(|| label.into(), |host| Arc::clone(&host.label));
+        // Share the label, so that the comparison for each packet is a pointer check.
+        let same_label = self.hosts.last().filter(|host| *host.label == *label);
+        let label = same_label.map_or_else(|| label.into(), |host| Arc::clone(&host.label));
         self.hosts.push(Host {
             ip,
             epoch: 0,
@@ -178,12 +180,12 @@ impl World {
             dark: false,
             label,
         });
-        self.by_ip.insert(ip, number);
+        self.by_ip.insert(ip, index);
         self.network.add_host(zone);
-        number
+        index
     }
 
-    /// Gives a machine another address. The old one is free, unless another machine has taken it.
+    /// Gives a machine a new address. The old one becomes free, unless another machine has taken it.
     pub fn move_host(&mut self, host: u32, ip: u32) {
         let old = std::mem::replace(&mut self.hosts[host as usize].ip, ip);
         if self.by_ip.get(old) == Some(host) {
@@ -192,11 +194,12 @@ impl World {
         self.by_ip.insert(ip, host);
     }
 
-    /// Memberlist listens on a machine: at its own address, or only at another that the machine has too.
-    pub(super) fn listen(&mut self, host: u32, elsewhere: Option<u32>) {
+    /// Marks memberlist as listening on a machine, at `bind_ip` if given and otherwise at the machine's own
+    /// address.
+    pub(super) fn listen(&mut self, host: u32, bind_ip: Option<u32>) {
         let machine = &mut self.hosts[host as usize];
         machine.gossips = true;
-        machine.listens = elsewhere.filter(|ip| *ip != machine.ip);
+        machine.listens = bind_ip.filter(|ip| *ip != machine.ip);
         if let Some(ip) = machine.listens
             && self.by_ip.get(ip).is_none()
         {
@@ -204,30 +207,35 @@ impl World {
         }
     }
 
-    /// Whether memberlist of `host` can be reached at `address`.
+    /// Whether memberlist on `host` can be reached at `address`.
     #[inline]
     pub fn listens_at(&self, host: u32, address: Address) -> bool {
         let machine = &self.hosts[host as usize];
         machine.gossips && machine.listens.unwrap_or(machine.ip) == address.ip
     }
 
-    /// A pod dials memberlist at an address, for at most so many nanoseconds. Returns the machine there, and the result.
+    /// Dials memberlist at an address, with a `timeout` in nanoseconds. Returns the machine at that address,
+    /// and the result.
     #[inline(always)]
     pub(super) fn dial(
         &mut self,
         from: u32,
         to: Address,
         timeout: u64,
-    ) -> (Option<u32>, Result<Way, Failure>) {
+    ) -> (Option<u32>, Result<DialTiming, DialFailure>) {
         let Some(host) = self.host_at(to) else {
-            // No machine has this address. Loopback refuses the connection; a network gives no answer.
-            return (None, Err(if to.ip >> 24 == 127 { Failure::Refused(0) } else { Failure::Silence }));
+            // No machine has this address. Loopback refuses the connection, and any other address doesn't
+            // respond.
+            return (
+                None,
+                Err(if to.ip >> 24 == 127 { DialFailure::Refused(0) } else { DialFailure::NoResponse }),
+            );
         };
-        let result = match self.network.open(from, host, true, timeout) {
-            Some(_) if self.hosts.as_slice()[host as usize].dark => Err(Failure::Silence),
-            Some(way) if self.listens_at(host, to) => Ok(way),
-            Some(way) => Err(Failure::Refused(way.connected)),
-            None => Err(Failure::Silence),
+        let result = match self.network.dial_nanos(from, host, true, timeout) {
+            Some(_) if self.hosts.as_slice()[host as usize].dark => Err(DialFailure::NoResponse),
+            Some(timing) if self.listens_at(host, to) => Ok(timing),
+            Some(timing) => Err(DialFailure::Refused(timing.connected)),
+            None => Err(DialFailure::NoResponse),
         };
         (Some(host), result)
     }
@@ -238,13 +246,13 @@ impl World {
         self.by_ip.get(address.ip)
     }
 
-    /// Whether the rings are kept in a central store that is down.
+    /// Whether the rings are stored in a central store that is down.
     pub fn is_store_down(&self) -> bool {
         matches!(self.options.store, StoreKind::Consul | StoreKind::Etcd) && self.central.is_down()
     }
 
     /// Whether any machine has this address.
-    pub fn is_taken(&self, ip: u32) -> bool {
+    pub fn is_ip_taken(&self, ip: u32) -> bool {
         self.by_ip.get(ip).is_some()
     }
 
@@ -253,124 +261,124 @@ impl World {
         self.by_ip.get(ip).is_some_and(|host| self.hosts[host as usize].epoch > 0)
     }
 
-    /// Plans something for a process.
+    /// Schedules an event for a process.
     #[inline]
-    pub fn plan(&mut self, at: Instant, pod: u32, epoch: u32, what: EventKind) {
-        self.scheduler.plan(at, Event { pod, epoch, what });
+    pub fn schedule(&mut self, at: Instant, pod: u32, epoch: u32, kind: EventKind) {
+        self.scheduler.schedule(at, Event { pod, epoch, what: kind });
     }
 
-    /// A configuration of memberlist, shared with the nodes that have the same: every round of gossip reads it.
+    /// Interns a memberlist configuration. Every gossip round reads it, so nodes with equal configurations
+    /// share one.
     pub(super) fn shared_config(&mut self, config: Config) -> Arc<Config> {
-        let known = self.configs.iter().find(|known| ***known == config).cloned();
-        known.unwrap_or_else(|| {
+        let existing = self.configs.iter().find(|existing| ***existing == config).cloned();
+        existing.unwrap_or_else(|| {
             let config = Arc::new(config);
             self.configs.push(Arc::clone(&config));
             config
         })
     }
 
-    /// Gives a memberlist name to a process of a pod, and returns the number of the name.
-    pub(super) fn take_name(&mut self, text: &str, pod: u32, epoch: u32) -> Name {
-        let known = self.names.iter().position(|known| **known == *text);
-        let number = known.unwrap_or_else(|| {
+    /// Registers a memberlist node name for a pod's process, and returns the interned name.
+    pub(super) fn register_name(&mut self, text: &str, pod: u32, epoch: u32) -> NodeName {
+        let existing = self.names.iter().position(|existing| **existing == *text);
+        let index = existing.unwrap_or_else(|| {
             self.names.push(text.into());
-            self.owners.push((pod, epoch));
+            self.name_owners.push((pod, epoch));
             self.names.len() - 1
         });
-        self.owners[number] = (pod, epoch);
-        Name(number as u32)
+        self.name_owners[index] = (pod, epoch);
+        NodeName(index as u32)
     }
 
-    /// The pod and process with a memberlist name; the newest, if there are several.
-    pub fn pod_of_name(&self, name: Name) -> Option<(u32, u32)> {
-        self.owners.get(name.0 as usize).copied()
+    /// The pod and epoch that own a node name. If several have used the name, the newest wins.
+    pub fn pod_of_name(&self, name: NodeName) -> Option<(u32, u32)> {
+        self.name_owners.get(name.0 as usize).copied()
     }
 
-    /// The same for the text of a name.
+    /// Like `pod_of_name`, for a node name given as text.
     pub fn pod_of_member(&self, member: &str) -> Option<(u32, u32)> {
-        let number = self.names.iter().position(|known| **known == *member)?;
-        self.owners.get(number).copied()
+        let index = self.names.iter().position(|existing| **existing == *member)?;
+        self.name_owners.get(index).copied()
     }
 
-    /// The number of a zone; a new one for a new zone.
-    pub fn zone(&mut self, text: &str) -> u16 {
-        let known = self.zones.iter().position(|known| **known == *text);
-        known.unwrap_or_else(|| {
+    /// The index of a zone, which is added if it is new.
+    pub fn intern_zone(&mut self, text: &str) -> u16 {
+        let existing = self.zones.iter().position(|existing| **existing == *text);
+        existing.unwrap_or_else(|| {
             self.zones.push(text.into());
             self.zones.len() - 1
         }) as u16
     }
 
-    /// The name that a ring's key has in a store.
+    /// The name of a ring's key in the store.
     pub fn key_name(&self, key: Key) -> &'static str {
         let kind = self.rings.get(usize::from(key.0));
-        kind.map_or("", |kind| kind.preset(self.options.lifecycler.is_common()).key)
+        kind.map_or("", |kind| kind.preset(self.options.lifecycler.uses_common_ring()).key)
     }
 
-    /// Records the tokens of an instance that its ring has not seen yet.
-    pub(super) fn claim(&mut self, key: Key, id: &Arc<str>, tokens: &[u32]) {
+    /// Records an instance's new tokens, and marks those that another instance has claimed as contested.
+    pub(super) fn claim_tokens(&mut self, key: Key, id: &Arc<str>, tokens: &[u32]) {
         for token in Arc::make_mut(&mut self.claims).claim(key, id, tokens) {
             let tokens = Arc::make_mut(&mut self.contested).entry(key).or_default();
-            if let Err(place) = tokens.binary_search(&token) {
-                tokens.insert(place, token);
+            if let Err(index) = tokens.binary_search(&token) {
+                tokens.insert(index, token);
             }
         }
     }
 
     /// A clock that is `offset` nanoseconds ahead.
-    pub fn clock(&self, offset: i64) -> Clock {
-        Clock { epoch: WallTime::from_unix_secs(self.options.epoch), offset }
+    pub fn clock(&self, offset: i64) -> ProcessClock {
+        ProcessClock { epoch: WallTime::from_unix_secs(self.options.epoch), offset }
     }
 
-    /// Writes into the journal.
-    pub fn note(&mut self, pod: Option<u32>, what: JournalEvent) {
-        self.journal.write(self.now, pod, what);
+    /// Writes an event to the journal.
+    pub fn record(&mut self, pod: Option<u32>, event: JournalEvent) {
+        self.journal.write(self.now, pod, event);
     }
 
-    /// Writes down what was sent, if packets are watched.
+    /// Writes a sent message to the journal, if `watch_packets` is on.
     #[inline]
-    pub(super) fn note_sent(&mut self, from: u32, what: impl FnOnce() -> JournalEvent) {
+    pub(super) fn record_sent(&mut self, from: u32, make_event: impl FnOnce() -> JournalEvent) {
         if self.watch_packets {
-            self.note(Some(from), what());
+            self.record(Some(from), make_event());
         }
     }
 
-    /// Writes a process's line into the journal.
-    pub fn say(&mut self, pod: u32, offset: i64, line: LogLine) {
-        self.mix(u64::from(pod) << 32 | line.message.len() as u64);
-        self.repeat(pod, offset, line);
+    /// Writes a process's log line to the journal, and adds it to the fingerprint.
+    pub fn log(&mut self, pod: u32, offset: i64, line: LogLine) {
+        self.add_to_fingerprint(u64::from(pod) << 32 | line.message.len() as u64);
+        self.log_unfingerprinted(pod, offset, line);
     }
 
-    /// Writes a process's line about what the fingerprint has already, so that the line does not change it.
-    pub(super) fn repeat(&mut self, pod: u32, offset: i64, line: LogLine) {
+    /// Writes a log line without changing the fingerprint, for events that the fingerprint already covers.
+    pub(super) fn log_unfingerprinted(&mut self, pod: u32, offset: i64, line: LogLine) {
         let clock = self.clock(offset).at(self.now);
-        self.note(Some(pod), JournalEvent::Log { line: Arc::new(line), clock });
+        self.record(Some(pod), JournalEvent::Log { line: Arc::new(line), clock });
     }
 
-    /// Adds an event to the fingerprint.
     #[inline]
-    pub fn mix(&mut self, value: u64) {
+    pub fn add_to_fingerprint(&mut self, value: u64) {
         self.fingerprint = (self.fingerprint.rotate_left(5) ^ value).wrapping_mul(0x517c_c1b7_2722_0a95);
     }
 
-    /// A number that is equal for two runs if the same things happened in both.
+    /// A hash that is equal for two runs if the same things happened in both.
     pub fn fingerprint(&self) -> u64 {
         self.fingerprint
     }
 
-    /// Whether a message has brought the followed heartbeat to a pod.
-    pub fn has_heard(&self, pod: u32) -> bool {
-        self.news.iter().any(|news| news.to == pod)
+    /// Whether the traced heartbeat has reached a pod.
+    pub fn has_received_traced(&self, pod: u32) -> bool {
+        self.news.iter().any(|delivery| delivery.to == pod)
     }
 
-    /// A pod takes in a message. The first one that brings it the followed heartbeat is remembered.
+    /// Records the delivery if this is the first message that brings the traced heartbeat to the pod.
     #[inline]
-    pub(super) fn hear(&mut self, (from, to): (u32, u32), id: u64, carrier: Carrier<'_>) {
+    pub(super) fn trace_receive(&mut self, (from, to): (u32, u32), id: u64, payload: GossipPayload<'_>) {
         if let Some(heartbeat) = &self.followed
-            && !self.has_heard(to)
-            && carrier.has(heartbeat, &self.updates)
+            && !self.has_received_traced(to)
+            && payload.contains(heartbeat, &self.updates)
         {
-            self.news.push(News { id, from, to, heard: self.now });
+            self.news.push(HeartbeatDelivery { id, from, to, heard: self.now });
         }
     }
 }

@@ -1,7 +1,7 @@
 use std::fmt;
 use std::time::Duration;
 
-/// Speed of virtual time, on a scale of 1, 2, 5, 10 and so on.
+/// The speed of virtual time, on a scale of 1, 2, 5, 10 and so on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Speed(i8);
 
@@ -22,48 +22,48 @@ impl Speed {
         (Self::SLOWEST.0..=Self::FASTEST.0).map(Self)
     }
 
-    /// The next faster one, if there is one.
+    /// The next faster speed, up to `FASTEST`.
     #[must_use]
     pub fn faster(self) -> Self {
         Self(self.0 + 1).min(Self::FASTEST)
     }
 
-    /// The next slower one, if there is one.
+    /// The next slower speed, down to `SLOWEST`.
     #[must_use]
     pub fn slower(self) -> Self {
         Self(self.0 - 1).max(Self::SLOWEST)
     }
 
-    /// Its step on the scale; 0 is real time.
-    pub const fn place(self) -> i8 {
+    /// The position on the speed scale; 0 is real time.
+    pub const fn index(self) -> i8 {
         self.0
     }
 
-    /// The speed at a step of the scale, or the nearest one.
-    pub fn at(place: i8) -> Self {
-        Self(place.clamp(Self::SLOWEST.0, Self::FASTEST.0))
+    /// The speed at a position on the scale, clamped to the scale's ends.
+    pub fn from_index(index: i8) -> Self {
+        Self(index.clamp(Self::SLOWEST.0, Self::FASTEST.0))
     }
 
-    /// The step of the scale that is nearest to so many virtual seconds per real second.
+    /// The speed on the scale that is nearest to `factor` virtual seconds per real second.
     pub fn nearest(factor: f64) -> Self {
-        let far = |speed: &Self| (speed.factor() / factor).max(factor / speed.factor());
-        Self::all().min_by(|a, b| far(a).total_cmp(&far(b))).unwrap_or(Self::REAL)
+        let distance = |speed: &Self| (speed.factor() / factor).max(factor / speed.factor());
+        Self::all().min_by(|a, b| distance(a).total_cmp(&distance(b))).unwrap_or(Self::REAL)
     }
 
-    /// Virtual time for this much real time.
-    pub fn of(self, real: Duration) -> Duration {
-        let (times, of) = self.ratio();
-        Duration::from_nanos((real.as_nanos() * u128::from(times) / u128::from(of)) as u64)
+    /// The virtual time that passes in this much real time.
+    pub fn virtual_time(self, real: Duration) -> Duration {
+        let (numerator, denominator) = self.ratio();
+        Duration::from_nanos((real.as_nanos() * u128::from(numerator) / u128::from(denominator)) as u64)
     }
 
     /// Virtual seconds per real second.
     pub fn factor(self) -> f64 {
-        let (times, of) = self.ratio();
-        f64::from(times) / f64::from(of)
+        let (numerator, denominator) = self.ratio();
+        f64::from(numerator) / f64::from(denominator)
     }
 
     fn ratio(self) -> (u32, u32) {
-        let step = |place: u32| [1, 2, 5][place as usize % 3] * 10_u32.pow(place / 3);
+        let step = |index: u32| [1, 2, 5][index as usize % 3] * 10_u32.pow(index / 3);
         match self.0 {
             0.. => (step(self.0 as u32), 1),
             _ => (1, step(u32::from(self.0.unsigned_abs()))),
@@ -74,67 +74,67 @@ impl Speed {
 impl fmt::Display for Speed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.ratio() {
-            (times, 1) => write!(f, "{times}\u{d7}"),
-            (_, of) => write!(f, "1/{of}\u{d7}"),
+            (numerator, 1) => write!(f, "{numerator}\u{d7}"),
+            (_, denominator) => write!(f, "1/{denominator}\u{d7}"),
         }
     }
 }
 
-/// Decides how much virtual time each frame gets, and measures whether it keeps up.
+/// Decides how much virtual time each animation frame gets, and measures whether the simulation keeps up.
 #[derive(Debug, Clone)]
-pub struct Clock {
+pub struct PlaybackClock {
     pub playing: bool,
-    /// The wanted speed.
+    /// The requested speed.
     pub speed: Speed,
-    /// Whether time passes faster while nothing happens. Otherwise the reader has chosen the speed.
+    /// Whether time passes faster while nothing happens. False if the user has chosen the speed.
     pub skips_idle: bool,
-    /// Virtual and real time of recent frames in nanoseconds. Older ones count less.
-    passed: (f64, f64),
+    /// Exponentially decaying sums of the virtual and the real time of recent frames, in nanoseconds.
+    recent_nanos: (f64, f64),
 }
 
-/// A longer frame does not count: the page was hidden, or the machine slept.
-const LONGEST_FRAME: Duration = Duration::from_millis(100);
-/// How much older frames still count after a frame of 16 ms.
-const MEMORY: f64 = 0.95;
-/// Below this fraction of the wanted speed, the page says so.
-const NOTABLE: f64 = 0.85;
+/// Longer frames are cut to this length: the tab was hidden, or the machine slept.
+const MAX_FRAME_TIME: Duration = Duration::from_millis(100);
+/// The weight that older frames keep after each new frame of about 16 ms.
+const DECAY: f64 = 0.95;
+/// Below this fraction of the requested speed, the web UI reports the actual speed.
+const LAG_THRESHOLD: f64 = 0.85;
 
-impl Clock {
+impl PlaybackClock {
     /// A paused clock.
     pub fn new() -> Self {
-        Self { playing: false, speed: Speed::REAL, skips_idle: false, passed: (0.0, 0.0) }
+        Self { playing: false, speed: Speed::REAL, skips_idle: false, recent_nanos: (0.0, 0.0) }
     }
 
-    /// Virtual time for a frame after this much real time. Missed time is not made up for.
-    pub fn wanted(&self, real: Duration) -> Duration {
-        if self.playing { self.speed.of(Self::counted(real)) } else { Duration::ZERO }
+    /// The virtual time to simulate for a frame that took `real` time. Missed time isn't made up for.
+    pub fn frame_budget(&self, real: Duration) -> Duration {
+        if self.playing { self.speed.virtual_time(Self::clamp_frame_time(real)) } else { Duration::ZERO }
     }
 
-    /// How much of a frame's time counts.
-    pub(crate) fn counted(real: Duration) -> Duration {
-        real.min(LONGEST_FRAME)
+    pub(crate) fn clamp_frame_time(real: Duration) -> Duration {
+        real.min(MAX_FRAME_TIME)
     }
 
-    /// Records what a frame achieved.
-    pub fn note(&mut self, real: Duration, reached: Duration) {
-        let add = |old: f64, new: Duration| old * MEMORY + new.as_nanos() as f64;
-        self.passed = (add(self.passed.0, reached), add(self.passed.1, Self::counted(real)));
+    /// Records how much virtual time a frame simulated.
+    pub fn record_frame(&mut self, real: Duration, simulated: Duration) {
+        let add = |old: f64, new: Duration| old * DECAY + new.as_nanos() as f64;
+        self.recent_nanos =
+            (add(self.recent_nanos.0, simulated), add(self.recent_nanos.1, Self::clamp_frame_time(real)));
     }
 
     /// Forgets earlier frames.
     pub fn reset(&mut self) {
-        self.passed = (0.0, 0.0);
+        self.recent_nanos = (0.0, 0.0);
     }
 
-    /// The actual speed, if it is clearly lower than wanted.
-    pub fn lags(&self) -> Option<f64> {
-        let factor = self.passed.0 / self.passed.1.max(1.0);
-        let is_known = self.playing && self.passed.1 > 3e8;
-        (is_known && factor < self.speed.factor() * NOTABLE).then_some(factor)
+    /// The actual speed, if it is clearly lower than the requested one.
+    pub fn lagging_speed(&self) -> Option<f64> {
+        let factor = self.recent_nanos.0 / self.recent_nanos.1.max(1.0);
+        let has_enough_data = self.playing && self.recent_nanos.1 > 3e8;
+        (has_enough_data && factor < self.speed.factor() * LAG_THRESHOLD).then_some(factor)
     }
 }
 
-impl Default for Clock {
+impl Default for PlaybackClock {
     fn default() -> Self {
         Self::new()
     }
@@ -155,27 +155,27 @@ mod tests {
         );
         assert_eq!(Speed::FASTEST.faster(), Speed::FASTEST);
         assert_eq!(Speed::SLOWEST.slower(), Speed::SLOWEST);
-        assert_eq!(Speed::at(2).of(FRAME), Duration::from_millis(80));
-        assert_eq!(Speed::at(-6).of(FRAME), Duration::from_micros(160));
+        assert_eq!(Speed::from_index(2).virtual_time(FRAME), Duration::from_millis(80));
+        assert_eq!(Speed::from_index(-6).virtual_time(FRAME), Duration::from_micros(160));
     }
 
     #[test]
     fn a_hidden_page_is_not_made_up_for() {
-        let clock = Clock { playing: true, ..Clock::new() };
-        assert_eq!(clock.wanted(Duration::from_secs(3600)), LONGEST_FRAME);
-        assert_eq!(Clock::new().wanted(FRAME), Duration::ZERO);
+        let clock = PlaybackClock { playing: true, ..PlaybackClock::new() };
+        assert_eq!(clock.frame_budget(Duration::from_secs(3600)), MAX_FRAME_TIME);
+        assert_eq!(PlaybackClock::new().frame_budget(FRAME), Duration::ZERO);
     }
 
     #[test]
-    fn a_clock_that_cannot_follow_says_how_fast_it_is() {
-        let mut clock = Clock { playing: true, speed: Speed::at(6), ..Clock::new() };
+    fn a_lagging_clock_reports_its_actual_speed() {
+        let mut clock = PlaybackClock { playing: true, speed: Speed::from_index(6), ..PlaybackClock::new() };
         for _ in 0..100 {
-            clock.note(FRAME, FRAME * 12);
+            clock.record_frame(FRAME, FRAME * 12);
         }
-        assert!((clock.lags().unwrap() - 12.0).abs() < 0.1, "{:?}", clock.lags());
+        assert!((clock.lagging_speed().unwrap() - 12.0).abs() < 0.1, "{:?}", clock.lagging_speed());
         for _ in 0..200 {
-            clock.note(FRAME, FRAME * 100);
+            clock.record_frame(FRAME, FRAME * 100);
         }
-        assert_eq!(clock.lags(), None);
+        assert_eq!(clock.lagging_speed(), None);
     }
 }

@@ -13,15 +13,15 @@ pub mod share;
 pub mod story;
 pub mod view;
 
-pub use clock::{Clock, Speed};
-pub use health::verdicts::{AllPushes, Answer, Verdicts, verdicts};
-pub use playback::run_until::{Found, Until};
-pub use playback::{Frame, LabError, Laboratory};
+pub use clock::{PlaybackClock, Speed};
+pub use health::verdicts::{PushOutcomeCache, RequestVerdict, Verdicts, verdicts};
+pub use playback::run_until::{SearchHit, StopCondition};
+pub use playback::{FrameResult, Simulator, SimulatorError};
 pub use run::branch::Branch;
 pub use run::log_store::LogStore;
-pub use run::record::Record;
+pub use run::record::RunRecord;
 pub use view::series::{Sample, Series};
-pub use view::snapshot::look_at_ring;
+pub use view::snapshot::observe_ring;
 
 #[cfg(test)]
 mod tests;

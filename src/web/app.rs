@@ -1,4 +1,4 @@
-//! The application's pages, and the router for the address's hash. Header, theme and the home page stand in index.html.
+//! The root component and its hash router. The header, the theme and the home page are in index.html.
 
 use leptos::ev::{self, Custom};
 use leptos::prelude::*;
@@ -8,8 +8,8 @@ use web_sys::HtmlTextAreaElement;
 use super::doctor::{ClusterPage, ClusterSession};
 use super::drill::DrillPage;
 use super::handover::PendingScenario;
-use super::page::{Page, listen};
-use super::simulator::LabPage;
+use super::page::{PageContext, listen};
+use super::simulator::SimulatorPage;
 use super::{browser, doctor};
 use crate::cluster::access::address;
 
@@ -22,39 +22,39 @@ enum Route {
     Unknown,
 }
 
-fn route(hash: &str) -> Route {
+fn parse_route(hash: &str) -> Route {
     match hash.split('?').next().unwrap_or_default().trim_matches('/') {
         "" => Route::Home,
         "simulate" => Route::Simulate,
         "drill" => Route::Drill,
-        _ if doctor::is_here(hash) => Route::Cluster,
+        _ if doctor::is_cluster_route(hash) => Route::Cluster,
         _ => Route::Unknown,
     }
 }
 
 #[component]
 pub(super) fn App() -> impl IntoView {
-    let page = Page::new();
+    let page = PageContext::new();
     let session = ClusterSession::new(page);
     provide_context(page);
     provide_context(session);
     provide_context(PendingScenario::default());
-    let at = RwSignal::new(route(&browser::hash()));
+    let current_route = RwSignal::new(parse_route(&browser::hash()));
 
     listen(ev::hashchange, move |_| {
-        let next = route(&browser::hash());
-        if at.get_untracked() != next {
-            at.set(next);
+        let next = parse_route(&browser::hash());
+        if current_route.get_untracked() != next {
+            current_route.set(next);
         }
     });
-    // theme.js says so.
+    // Dispatched by theme.js.
     listen(Custom::<web_sys::Event>::new("theme"), move |_| page.dark.set(browser::is_dark()));
-    listen(Custom::<web_sys::Event>::new("check"), move |_| check(session));
+    listen(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
 
-    let is_home = Memo::new(move |_| at.get() == Route::Home);
-    let shown = move || match at.get() {
+    let is_home = Memo::new(move |_| current_route.get() == Route::Home);
+    let page_view = move || match current_route.get() {
         Route::Home => ().into_any(),
-        Route::Simulate => view! { <LabPage /> }.into_any(),
+        Route::Simulate => view! { <SimulatorPage /> }.into_any(),
         Route::Cluster => view! { <ClusterPage /> }.into_any(),
         Route::Drill => view! { <DrillPage /> }.into_any(),
         Route::Unknown => view! {
@@ -67,30 +67,30 @@ pub(super) fn App() -> impl IntoView {
     };
     view! {
         <Show when=move || !is_home.get()>
-            <main id="main" tabindex="-1">{shown}</main>
+            <main id="main" tabindex="-1">{page_view}</main>
         </Show>
-        <p class="unseen" role="status" aria-live="polite" id="said">{move || page.said.get()}</p>
+        <p class="unseen" role="status" aria-live="polite" id="said">{move || page.announcement.get()}</p>
     }
 }
 
-/// Takes what was pasted on the home page to where it is read.
-fn check(session: ClusterSession) {
+/// Adds what was pasted on the home page to My cluster, and navigates there.
+fn submit_home_paste(session: ClusterSession) {
     let field = browser::element("home-paste").and_then(|field| field.dyn_into::<HtmlTextAreaElement>().ok());
     let Some(field) = field else { return };
     let text = field.value();
-    let refuse = |reason: &str| {
-        if let Some(refused) = browser::element("home-refused") {
-            refused.set_text_content(Some(reason));
+    let show_error = |reason: &str| {
+        if let Some(error_element) = browser::element("home-refused") {
+            error_element.set_text_content(Some(reason));
         }
     };
-    refuse("");
-    if address::is_one(&text) {
+    show_error("");
+    if address::looks_like_address(&text) {
         match address::complete(&text) {
-            Ok(address) => session.watch_own("", &address, Default::default(), false),
-            Err(error) => return refuse(&error.to_string()),
+            Ok(address) => session.watch_user_source("", &address, Default::default(), false),
+            Err(error) => return show_error(&error.to_string()),
         }
     } else if !text.trim().is_empty() {
-        session.take_text(&text);
+        session.add_text(&text);
     }
-    browser::go("/cluster");
+    browser::navigate("/cluster");
 }

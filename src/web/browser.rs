@@ -16,7 +16,7 @@ pub(super) fn element(id: &str) -> Option<Element> {
     window()?.document()?.get_element_by_id(id)
 }
 
-/// Dispatches an event with this detail.
+/// Dispatches a `CustomEvent` with this detail.
 pub(super) fn emit(target: &EventTarget, name: &str, detail: &JsValue) {
     let options = CustomEventInit::new();
     options.set_detail(detail);
@@ -25,20 +25,18 @@ pub(super) fn emit(target: &EventTarget, name: &str, detail: &JsValue) {
     }
 }
 
-/// Moves the keyboard focus to an element.
 pub(super) fn focus(id: &str) {
     if let Some(element) = element(id).and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
         let _ = element.focus();
     }
 }
 
-/// Whether an element has the keyboard focus.
 pub(super) fn has_focus(id: &str) -> bool {
     let active = window().and_then(|window| window.document()).and_then(|document| document.active_element());
     active.is_some_and(|active| active.id() == id)
 }
 
-/// Brings an element into view if it begins above the window.
+/// Scrolls an element into view if it begins above the viewport.
 pub(super) fn scroll_up_to(id: &str) {
     let is_above = |element: &Element| element.get_bounding_client_rect().top() < 0.0;
     if let Some(element) = element(id).filter(is_above) {
@@ -46,19 +44,19 @@ pub(super) fn scroll_up_to(id: &str) {
     }
 }
 
-/// Scrolls down until the end of an element is in sight, if the window has room for all of it.
+/// Scrolls down until the end of an element is visible, if the viewport has space for all of it.
 pub(super) fn scroll_down_to_end(element: &Element) {
-    /// Dialogs end above the window's edge.
-    const EDGE: f64 = 24.0;
+    /// Dialogs end this many pixels above the viewport's edge.
+    const BOTTOM_MARGIN: f64 = 24.0;
 
-    let place = element.get_bounding_client_rect();
+    let rect = element.get_bounding_client_rect();
     let height = window().and_then(|window| window.inner_height().ok()?.as_f64()).unwrap_or_default();
-    if place.bottom() > height - EDGE && place.height() < height - EDGE {
+    if rect.bottom() > height - BOTTOM_MARGIN && rect.height() < height - BOTTOM_MARGIN {
         element.scroll_into_view_with_bool(false);
     }
 }
 
-/// Copies a text to the clipboard. Returns whether that worked.
+/// Copies text to the clipboard. Returns whether that worked.
 pub(super) async fn copy(text: String) -> bool {
     let write = || {
         let clipboard = js_sys::Reflect::get(&window()?.navigator(), &"clipboard".into()).ok()?;
@@ -72,19 +70,19 @@ pub(super) async fn copy(text: String) -> bool {
     }
 }
 
-/// The page's address up to the `#`, without its query.
-pub(super) fn base_address() -> String {
+/// The page's URL without its query and hash.
+pub(super) fn base_url() -> String {
     let location = window().map(|window| window.location());
     let part = |part: Option<Result<String, JsValue>>| part.and_then(Result::ok).unwrap_or_default();
     let origin = part(location.as_ref().map(|location| location.origin()));
     origin + &part(location.as_ref().map(|location| location.pathname()))
 }
 
-/// The folder of the page, with a slash at its end.
-pub(super) fn site() -> String {
-    let address = base_address();
-    let end = address.rfind('/').map_or(address.len(), |slash| slash + 1);
-    address[..end].to_owned()
+/// The URL of the page's directory, with a trailing slash.
+pub(super) fn site_url() -> String {
+    let url = base_url();
+    let end = url.rfind('/').map_or(url.len(), |slash| slash + 1);
+    url[..end].to_owned()
 }
 
 /// The page's own origin, such as `https://docs.example`.
@@ -92,77 +90,75 @@ pub(super) fn origin() -> String {
     window().and_then(|window| window.location().origin().ok()).unwrap_or_default()
 }
 
-/// The part of the address after `#`.
+/// The part of the URL after `#`.
 pub(super) fn hash() -> String {
     let hash = window().and_then(|window| window.location().hash().ok()).unwrap_or_default();
     hash.trim_start_matches('#').to_owned()
 }
 
-/// Goes to another route of this page.
-pub(super) fn go(hash: &str) {
+/// Navigates to another hash route.
+pub(super) fn navigate(hash: &str) {
     if let Some(window) = window() {
         let _ = window.location().set_hash(hash);
     }
 }
 
-/// Changes the part of the address after `#` without a step in the history.
+/// Changes the URL's hash without adding a history entry.
 pub(super) fn replace_hash(hash: &str) {
     if let Some(history) = window().and_then(|window| window.history().ok()) {
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&format!("#{hash}")));
     }
 }
 
-/// Keeps a text with the present step of the history, for when the reader comes back to it.
-pub(super) fn keep_here(text: &str) {
+/// Stores text in the current history entry, for when the user navigates back to it.
+pub(super) fn set_history_state(text: &str) {
     if let Some(history) = window().and_then(|window| window.history().ok()) {
         let _ = history.replace_state(&text.into(), "");
     }
 }
 
-/// What was kept with the present step of the history.
-pub(super) fn kept_here() -> Option<String> {
+pub(super) fn history_state() -> Option<String> {
     window()?.history().ok()?.state().ok()?.as_string()
 }
 
-/// If the address asks for it, creates an array with this name for frame times in milliseconds, with the module's
-/// memory next to it.
-pub(super) fn recorder(name: &str) -> Option<js_sys::Array> {
-    if !asks_for("bench=1") {
+/// With `bench=1` in the URL, creates a global array called `name` for frame times in milliseconds. Its
+/// `memory` property is the WASM module's memory.
+pub(super) fn frame_time_recorder(name: &str) -> Option<js_sys::Array> {
+    if !has_url_param("bench=1") {
         return None;
     }
-    let record = js_sys::Array::new();
-    js_sys::Reflect::set(&record, &"memory".into(), &wasm_bindgen::memory()).ok()?;
-    js_sys::Reflect::set(window()?.as_ref(), &name.into(), &record).ok()?;
-    Some(record)
+    let frame_times = js_sys::Array::new();
+    js_sys::Reflect::set(&frame_times, &"memory".into(), &wasm_bindgen::memory()).ok()?;
+    js_sys::Reflect::set(window()?.as_ref(), &name.into(), &frame_times).ok()?;
+    Some(frame_times)
 }
 
 /// Whether the page is embedded: `?embed=1`, before or after the `#`.
 pub(super) fn is_embedded() -> bool {
-    asks_for("embed=1")
+    has_url_param("embed=1")
 }
 
-fn asks_for(wanted: &str) -> bool {
+fn has_url_param(param: &str) -> bool {
     let search = window().and_then(|window| window.location().search().ok()).unwrap_or_default();
     let hash = hash();
     let in_hash = hash.split_once('?').map_or("", |(_, query)| query);
     [search.trim_start_matches('?'), in_hash]
         .into_iter()
         .flat_map(|query| query.split('&'))
-        .any(|pair| pair == wanted)
+        .any(|pair| pair == param)
 }
 
-/// The address of the same page when not embedded.
-pub(super) fn address_of_its_own() -> String {
+/// The URL of the same page without `embed=1`.
+pub(super) fn standalone_url() -> String {
     let hash = hash();
     let (route, query) = hash.split_once('?').unwrap_or((&hash, ""));
-    let kept =
+    let params =
         Vec::from_iter(query.split('&').filter(|pair| !pair.is_empty() && *pair != "embed=1")).join("&");
     let path = window().and_then(|window| window.location().pathname().ok()).unwrap_or_default();
-    let question = if kept.is_empty() { "" } else { "?" };
-    format!("{path}#{route}{question}{kept}")
+    let separator = if params.is_empty() { "" } else { "?" };
+    format!("{path}#{route}{separator}{params}")
 }
 
-/// Whether the page is hidden.
 pub(super) fn is_hidden() -> bool {
     let document = window().and_then(|window| window.document());
     document.is_some_and(|document| document.visibility_state() == web_sys::VisibilityState::Hidden)
@@ -173,11 +169,11 @@ pub(super) fn matches_media(query: &str) -> bool {
     list.is_some_and(|list| list.matches())
 }
 
-pub(super) fn wants_less_motion() -> bool {
+pub(super) fn prefers_reduced_motion() -> bool {
     matches_media("(prefers-reduced-motion: reduce)")
 }
 
-/// Whether the page is dark.
+/// Whether the dark theme is on.
 pub(super) fn is_dark() -> bool {
     let root = window().and_then(|window| window.document()?.document_element());
     root.is_some_and(|root| root.get_attribute("data-theme").as_deref() == Some("dark"))
@@ -193,17 +189,17 @@ pub(super) fn pixel_ratio() -> f64 {
     window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(0.5, 4.0)
 }
 
-/// Saves a text as a file.
-pub(super) fn download(name: &str, text: &str, kind: &str) {
+/// Saves text as a file.
+pub(super) fn download(name: &str, text: &str, mime_type: &str) {
     let options = BlobPropertyBag::new();
-    options.set_type(kind);
+    options.set_type(mime_type);
     let parts = js_sys::Array::of1(&text.into());
     if let Ok(blob) = Blob::new_with_str_sequence_and_options(&parts, &options) {
         download_blob(name, &blob);
     }
 }
 
-/// A canvas that is in no page, `ratio` times as fine as its size.
+/// A detached canvas with `ratio` pixels per CSS pixel.
 pub(super) fn new_canvas(width: f64, height: f64, ratio: f64) -> Option<HtmlCanvasElement> {
     let canvas: HtmlCanvasElement = window()?.document()?.create_element("canvas").ok()?.dyn_into().ok()?;
     canvas.set_width((width * ratio) as u32);
@@ -211,12 +207,12 @@ pub(super) fn new_canvas(width: f64, height: f64, ratio: f64) -> Option<HtmlCanv
     Some(canvas)
 }
 
-/// Saves what a canvas shows as PNG.
-pub(super) fn save_canvas(canvas: &HtmlCanvasElement, name: String, then: impl FnOnce(&str) + 'static) {
+/// Saves a canvas as PNG.
+pub(super) fn save_canvas(canvas: &HtmlCanvasElement, name: String, on_saved: impl FnOnce(&str) + 'static) {
     let save = Closure::once_into_js(move |blob: JsValue| {
         if let Ok(blob) = blob.dyn_into::<Blob>() {
             download_blob(&name, &blob);
-            then(&name);
+            on_saved(&name);
         }
     });
     let _ = canvas.to_blob(save.unchecked_ref());
@@ -235,11 +231,11 @@ pub(super) fn download_blob(name: &str, blob: &Blob) {
     let _: Option<()> = save();
 }
 
-pub(super) fn clock() -> WallTime {
+pub(super) fn wall_clock() -> WallTime {
     WallTime::from_unix_nanos(js_sys::Date::now() as i128 * 1_000_000)
 }
 
-/// The time as a clock beside the reader shows it: `10:58:02`.
+/// Formats a time in the browser's time zone, such as `10:58:02`.
 pub(super) fn time_of_day(at: WallTime) -> String {
     let date = js_sys::Date::new(&JsValue::from_f64(at.unix_nanos() as f64 / 1e6));
     format!("{:02}:{:02}:{:02}", date.get_hours(), date.get_minutes(), date.get_seconds())

@@ -3,15 +3,15 @@
 use wasm_bindgen::Clamped;
 use web_sys::{CanvasRenderingContext2d as Context, ImageData};
 
-use crate::draw::palette::{Role, pixels};
+use crate::draw::palette::{Role, tints_to_rgba};
 use crate::draw::scene::{Anchor, Image, Label, Layer, Scene, Style};
 
-pub(super) const FACE: &str =
+pub(super) const FONT_FAMILY: &str =
     "system-ui, -apple-system, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif";
 
-const MONO_FACE: &str = "ui-monospace, SFMono-Regular, Menlo, 'DejaVu Sans Mono', monospace";
+const MONO_FONT_FAMILY: &str = "ui-monospace, SFMono-Regular, Menlo, 'DejaVu Sans Mono', monospace";
 
-/// Draws `scene` over the previous content. `buffer` keeps the memory for pixels.
+/// Draws `scene` over the previous content. `buffer` is scratch memory for pixels, reused between calls.
 pub(super) fn draw(
     context: &Context,
     scene: &Scene,
@@ -24,9 +24,9 @@ pub(super) fn draw(
     let colour = |role: Role| colours.get(role.index()).map_or("#808080", String::as_str);
     let _ = context.set_transform(pixel_ratio, 0.0, 0.0, pixel_ratio, 0.0, 0.0);
     context.set_fill_style_str(colour(scene.ground));
-    // A pixel covered in part would keep something of the picture before.
+    // Round up, because a partly covered pixel would keep some of the previous frame.
     context.fill_rect(0.0, 0.0, width.ceil(), height.ceil());
-    if let Some(image) = scene.shown_image() {
+    if let Some(image) = scene.current_image() {
         put_image(context, image, colours, buffer, pixel_ratio);
     }
     context.set_line_cap("butt");
@@ -42,8 +42,8 @@ pub(super) fn draw(
         if font != (label.size, label.strong, label.mono) {
             font = (label.size, label.strong, label.mono);
             let weight = if label.strong { 600 } else { 400 };
-            let face = if label.mono { MONO_FACE } else { FACE };
-            context.set_font(&format!("{weight} {}px {face}", label.size));
+            let family = if label.mono { MONO_FONT_FAMILY } else { FONT_FAMILY };
+            context.set_font(&format!("{weight} {}px {family}", label.size));
         }
         draw_label(context, label, text, scene.ground, &colour);
     }
@@ -51,7 +51,7 @@ pub(super) fn draw(
 
 /// Drawn without scaling, so that it stays sharp.
 fn put_image(context: &Context, image: &Image, colours: &[String], buffer: &mut Vec<u8>, pixel_ratio: f64) {
-    let table = pixels(&image.tints, colours);
+    let table = tints_to_rgba(&image.tints, colours);
     let Some(&first) = table.first() else { return };
     buffer.clear();
     buffer.resize(image.texels.len() * 4, 0);
@@ -89,12 +89,12 @@ fn draw_layer(context: &Context, layer: &Layer, colour: &str) {
     };
     context.set_stroke_style_str(colour);
     context.set_line_width(width);
-    dashes.iter().for_each(|lengths| dash(context, lengths));
+    dashes.iter().for_each(|lengths| set_line_dash(context, lengths));
     context.stroke();
-    dashes.iter().for_each(|_| dash(context, &[]));
+    dashes.iter().for_each(|_| set_line_dash(context, &[]));
 }
 
-fn dash(context: &Context, lengths: &[f64]) {
+fn set_line_dash(context: &Context, lengths: &[f64]) {
     let array: js_sys::Array =
         lengths.iter().map(|&length| wasm_bindgen::JsValue::from_f64(length)).collect();
     let _ = context.set_line_dash(&array);
@@ -104,7 +104,7 @@ fn draw_label<'c>(
     context: &Context,
     label: &Label,
     text: &str,
-    ground: Role,
+    background: Role,
     colour: &impl Fn(Role) -> &'c str,
 ) {
     context.set_text_align(match label.anchor {
@@ -120,7 +120,7 @@ fn draw_label<'c>(
     }
     let (x, y) = if upwards { (0.0, 0.0) } else { (at.x, at.y) };
     if label.halo {
-        context.set_stroke_style_str(colour(ground));
+        context.set_stroke_style_str(colour(background));
         context.set_line_width(4.0);
         let _ = context.stroke_text(text, x, y);
     }

@@ -1,4 +1,4 @@
-//! Requests a page once, and finds out why it failed. Only sends GET.
+//! Fetches a page once, and diagnoses why a request failed. Only sends GET.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -12,14 +12,14 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, ReadableStreamDefaultReader, RequestMode};
 
 use super::browser;
-use crate::cluster::access::failure::{Asked, Failure, Permission, Probes};
+use crate::cluster::access::failure::{BrowserPermission, FailedRequest, FetchFailure, ProbeResults};
 use crate::cluster::endpoints::ring::MAX_PAGE_BYTES;
 
 /// Timeout for the complete response.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(15);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Headers entered by the reader. They are only kept in memory and never stored.
+/// Headers entered by the user. They are only kept in memory and never stored.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub(super) struct Headers {
     /// `X-Scope-OrgID`; empty for none.
@@ -29,51 +29,50 @@ pub(super) struct Headers {
 }
 
 impl Headers {
-    /// Whether a browser needs the server's permission to send them.
-    pub(super) fn need_consent(&self) -> bool {
+    /// Whether sending the headers needs the server's permission in a CORS preflight.
+    pub(super) fn needs_preflight(&self) -> bool {
         !self.tenant.is_empty() || !self.authorization.is_empty()
     }
 }
 
 /// A response, and how long it took.
-pub(super) struct Answer {
+pub(super) struct FetchedPage {
     pub(super) text: String,
-    pub(super) took: Duration,
+    pub(super) latency: Duration,
 }
 
-/// Why there is no page.
-pub(super) enum Missed {
-    /// The reader left the page or cancelled.
+pub(super) enum FetchError {
+    /// The user left the page or cancelled.
     Aborted,
-    Failed(Asked, Failure),
+    Failed(FailedRequest, FetchFailure),
 }
 
 /// Sends one request, which `controller` can cancel.
-pub(super) async fn ask(
+pub(super) async fn fetch_page(
     address: &str,
     headers: &Headers,
     controller: &AbortController,
-) -> Result<Answer, Missed> {
-    let began = browser::performance_now();
-    let asked = Asked {
+) -> Result<FetchedPage, FetchError> {
+    let started_at = browser::performance_now();
+    let request_info = FailedRequest {
         address: address.to_owned(),
         page_origin: browser::origin(),
-        needs_consent: headers.need_consent(),
+        needs_consent: headers.needs_preflight(),
     };
-    let late = Deadline::new(controller, TIMEOUT);
-    let result = text_of(with_headers(Request::get(address), headers), controller).await;
-    let is_late = late.has_passed();
-    drop(late);
-    let millis = browser::performance_now() - began;
+    let deadline = Deadline::new(controller, TIMEOUT);
+    let result = send_and_read(with_headers(Request::get(address), headers), controller).await;
+    let timed_out = deadline.has_passed();
+    drop(deadline);
+    let millis = browser::performance_now() - started_at;
     match result {
-        Ok(text) => Ok(Answer { text, took: Duration::from_millis(millis as u64) }),
-        Err(_) if is_late => Err(Missed::Failed(asked, Failure::Slow(TIMEOUT))),
-        Err(_) if controller.signal().aborted() => Err(Missed::Aborted),
-        Err(Some(failure)) => Err(Missed::Failed(asked, failure)),
+        Ok(text) => Ok(FetchedPage { text, latency: Duration::from_millis(millis as u64) }),
+        Err(_) if timed_out => Err(FetchError::Failed(request_info, FetchFailure::Slow(TIMEOUT))),
+        Err(_) if controller.signal().aborted() => Err(FetchError::Aborted),
+        Err(Some(failure)) => Err(FetchError::Failed(request_info, failure)),
         Err(None) => {
-            let probes = probe(&asked).await;
-            let failure = Failure::of_network_error(&asked, probes);
-            Err(Missed::Failed(asked, failure))
+            let probes = probe(&request_info).await;
+            let failure = FetchFailure::from_network_error(&request_info, probes);
+            Err(FetchError::Failed(request_info, failure))
         }
     }
 }
@@ -88,33 +87,36 @@ fn with_headers(request: RequestBuilder, headers: &Headers) -> RequestBuilder {
     request
 }
 
-/// The text of a response. `Err(None)` is an error without an explanation from the browser.
-async fn text_of(request: RequestBuilder, controller: &AbortController) -> Result<String, Option<Failure>> {
+/// Sends a request and reads its body. `Err(None)` is a network error, which the browser doesn't explain.
+async fn send_and_read(
+    request: RequestBuilder,
+    controller: &AbortController,
+) -> Result<String, Option<FetchFailure>> {
     let request = request.cache(web_sys::RequestCache::NoStore).abort_signal(Some(&controller.signal()));
     let response = request.send().await.map_err(|_| None)?;
-    if let Some(failure) = Failure::of_status(response.status()) {
+    if let Some(failure) = FetchFailure::from_status(response.status()) {
         return Err(Some(failure));
     }
-    body_of(&response).await.map_err(Some)
+    read_body(&response).await.map_err(Some)
 }
 
-/// Never reads more than a ring page may have.
-async fn body_of(response: &Response) -> Result<String, Failure> {
+/// Reads at most `MAX_PAGE_BYTES`.
+async fn read_body(response: &Response) -> Result<String, FetchFailure> {
     let Some(stream) = response.body() else { return Ok(String::new()) };
     let reader: ReadableStreamDefaultReader =
-        stream.get_reader().dyn_into().map_err(|_| Failure::BrokeOff)?;
+        stream.get_reader().dyn_into().map_err(|_| FetchFailure::BrokeOff)?;
     let mut bytes = Vec::new();
     loop {
-        let chunk = JsFuture::from(reader.read()).await.map_err(|_| Failure::BrokeOff)?;
+        let chunk = JsFuture::from(reader.read()).await.map_err(|_| FetchFailure::BrokeOff)?;
         let get = |name: &str| Reflect::get(&chunk, &name.into()).unwrap_or(JsValue::UNDEFINED);
         if get("done").is_truthy() {
             break;
         }
-        let part: Uint8Array = get("value").dyn_into().map_err(|_| Failure::BrokeOff)?;
+        let part: Uint8Array = get("value").dyn_into().map_err(|_| FetchFailure::BrokeOff)?;
         if bytes.len() + part.length() as usize > MAX_PAGE_BYTES {
-            // The rest is not needed, so it does not matter when the browser stops.
+            // The rest isn't needed, so don't wait for the cancellation.
             let _ = reader.cancel();
-            return Err(Failure::TooLarge);
+            return Err(FetchFailure::TooLarge);
         }
         let start = bytes.len();
         bytes.resize(start + part.length() as usize, 0);
@@ -124,43 +126,43 @@ async fn body_of(response: &Response) -> Result<String, Failure> {
         .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned()))
 }
 
-/// Sends further requests to tell failures apart that a browser reports alike.
-async fn probe(asked: &Asked) -> Probes {
-    let unread = answers(Request::get(&asked.address).mode(RequestMode::NoCors)).await;
-    let without_headers = match asked.needs_consent {
-        true => Some(answers(with_headers(Request::get(&asked.address), &Headers::default())).await),
+/// Sends further requests to distinguish failures that the browser reports identically.
+async fn probe(request_info: &FailedRequest) -> ProbeResults {
+    let responds_opaque = responds(Request::get(&request_info.address).mode(RequestMode::NoCors)).await;
+    let without_headers = match request_info.needs_consent {
+        true => Some(responds(with_headers(Request::get(&request_info.address), &Headers::default())).await),
         false => None,
     };
-    Probes {
-        answers_unread: Some(unread),
+    ProbeResults {
+        answers_unread: Some(responds_opaque),
         answers_without_headers: without_headers,
         local_network: permission("local-network-access").await,
     }
 }
 
-async fn answers(request: RequestBuilder) -> bool {
+async fn responds(request: RequestBuilder) -> bool {
     let Ok(controller) = AbortController::new() else { return false };
-    let _late = Deadline::new(&controller, PROBE_TIMEOUT);
+    let _deadline = Deadline::new(&controller, PROBE_TIMEOUT);
     let request = request.cache(web_sys::RequestCache::NoStore).abort_signal(Some(&controller.signal()));
     request.send().await.is_ok()
 }
 
 /// The state of a permission that not all browsers have.
-async fn permission(name: &str) -> Permission {
+async fn permission(name: &str) -> BrowserPermission {
     let query = || {
         let permissions = Reflect::get(&browser::window()?.navigator(), &"permissions".into()).ok()?;
         let query = Reflect::get(&permissions, &"query".into()).ok()?.dyn_into::<js_sys::Function>().ok()?;
-        let wanted = js_sys::Object::new();
-        Reflect::set(&wanted, &"name".into(), &name.into()).ok()?;
-        query.call1(&permissions, &wanted).ok()?.dyn_into::<js_sys::Promise>().ok()
+        let descriptor = js_sys::Object::new();
+        Reflect::set(&descriptor, &"name".into(), &name.into()).ok()?;
+        query.call1(&permissions, &descriptor).ok()?.dyn_into::<js_sys::Promise>().ok()
     };
-    let Some(promise) = query() else { return Permission::Unknown };
-    let Ok(status) = JsFuture::from(promise).await else { return Permission::Unknown };
+    let Some(promise) = query() else { return BrowserPermission::Unknown };
+    let Ok(status) = JsFuture::from(promise).await else { return BrowserPermission::Unknown };
     match Reflect::get(&status, &"state".into()).ok().and_then(|state| state.as_string()).as_deref() {
-        Some("granted") => Permission::Granted,
-        Some("denied") => Permission::Denied,
-        Some("prompt") => Permission::Prompt,
-        _ => Permission::Unknown,
+        Some("granted") => BrowserPermission::Granted,
+        Some("denied") => BrowserPermission::Denied,
+        Some("prompt") => BrowserPermission::Prompt,
+        _ => BrowserPermission::Unknown,
     }
 }
 
@@ -171,14 +173,14 @@ struct Deadline {
 }
 
 impl Deadline {
-    fn new(controller: &AbortController, after: Duration) -> Self {
+    fn new(controller: &AbortController, timeout: Duration) -> Self {
         let passed = Rc::new(Cell::new(false));
-        let (mark, controller) = (Rc::clone(&passed), controller.clone());
-        let stop = move || {
-            mark.set(true);
+        let (flag, controller) = (Rc::clone(&passed), controller.clone());
+        let on_timeout = move || {
+            flag.set(true);
             controller.abort();
         };
-        Self { passed, timer: set_timeout_with_handle(stop, after).ok() }
+        Self { passed, timer: set_timeout_with_handle(on_timeout, timeout).ok() }
     }
 
     fn has_passed(&self) -> bool {

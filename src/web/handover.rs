@@ -13,7 +13,7 @@ impl PendingScenario {
     /// Passes a cluster, and opens the simulator.
     pub(super) fn leave(self, handover: ScenarioAt) {
         self.0.set(Some(handover));
-        browser::go("#/simulate");
+        browser::navigate("#/simulate");
     }
 
     pub(super) fn take(self) -> Option<ScenarioAt> {

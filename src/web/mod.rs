@@ -1,9 +1,9 @@
-//! The page, and the only room that uses Leptos and the browser.
+//! The web UI, and the only module that uses Leptos and the browser.
 //!
-//! Rings, runs and pictures are large, so the sessions of the simulator and of My cluster keep them outside Leptos' signals.
-//! Components read small signals and ask the session for what they show.
+//! Rings, runs and diagrams are large, so the sessions of the simulator and of My cluster keep them outside
+//! Leptos' signals. Components read small signals and get their data from the session.
 
-// `#[component]` makes public items of every component.
+// `#[component]` generates public items for every component.
 #![allow(unreachable_pub)]
 
 mod app;
@@ -25,16 +25,17 @@ mod worker;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-/// Starts the application. In a worker, which has no window, it listens to the page instead.
+/// Starts the application. In a worker, which has no window, it handles the page's messages instead.
 pub fn start() {
     if browser::window().is_none() {
         return worker::serve();
     }
-    let place = browser::element("application").and_then(|place| place.dyn_into::<HtmlElement>().ok());
-    if let Some(place) = place {
-        // What stood there until now.
-        place.set_text_content(None);
+    let mount_point =
+        browser::element("application").and_then(|mount_point| mount_point.dyn_into::<HtmlElement>().ok());
+    if let Some(mount_point) = mount_point {
+        // Remove the loading placeholder.
+        mount_point.set_text_content(None);
         executor::install();
-        leptos::mount::mount_to(place, app::App).forget();
+        leptos::mount::mount_to(mount_point, app::App).forget();
     }
 }

@@ -1,5 +1,5 @@
-//! When a fault stops the program, only the page's scripts still run. This tells them, with links to the moments that were shown
-//! last.
+//! After a panic stops the WASM module, only the page's scripts still run. This module notifies them, with
+//! links to the instants that were shown last.
 
 use std::cell::RefCell;
 
@@ -8,72 +8,77 @@ use web_sys::EventTarget;
 
 use super::browser;
 use crate::simulator::Branch;
-use crate::simulator::share::Shared;
+use crate::simulator::share::Permalink;
 
 thread_local! {
-    /// A place of the page that is gone leaves its number behind.
-    static ALL: RefCell<Vec<Option<Shown>>> = const { RefCell::new(Vec::new()) };
+    /// A dropped handle leaves `None` in its slot, so that the other indices stay valid.
+    static SLOTS: RefCell<Vec<Option<Slot>>> = const { RefCell::new(Vec::new()) };
 }
 
-struct Shown {
-    place: EventTarget,
-    /// The last moment that was drawn, and the version of its run.
-    moment: Option<(u64, Shared)>,
+struct Slot {
+    target: EventTarget,
+    /// The version of the run, and the last instant that was drawn.
+    last_drawn: Option<(u64, Permalink)>,
 }
 
-/// The moment shown last at a place of the page, for as long as that place exists: its number.
-pub(super) struct LastSeen(usize);
+/// A handle to the slot with the instant that one element showed last. Dropping it frees the slot.
+pub(super) struct RecoveryPoint(usize);
 
-impl LastSeen {
+impl RecoveryPoint {
     /// For a place that shows nothing yet.
-    pub(super) fn at(place: EventTarget) -> Self {
-        ALL.with_borrow_mut(|all| {
-            all.push(Some(Shown { place, moment: None }));
-            Self(all.len() - 1)
+    pub(super) fn register(target: EventTarget) -> Self {
+        SLOTS.with_borrow_mut(|slots| {
+            slots.push(Some(Slot { target, last_drawn: None }));
+            Self(slots.len() - 1)
         })
     }
 
-    /// Keeps the present moment. It must be drawn already: otherwise a run that goes on from there might begin with the fault.
-    /// `version` changes whenever anything but the time has changed.
-    pub(super) fn keep(&self, version: u64, run: &Branch) {
-        ALL.with_borrow_mut(|all| {
-            let Some(Some(shown)) = all.get_mut(self.0) else { return };
-            match &mut shown.moment {
-                Some((known, shared)) if *known == version => shared.at = run.now(),
-                moment => *moment = Some((version, Shared { at: run.now(), ..Shared::new(run.scenario()) })),
+    /// Stores the current instant. It must already have been drawn, or a run restored from it might hit the
+    /// same panic. `version` changes whenever anything but the time has changed.
+    pub(super) fn update(&self, version: u64, run: &Branch) {
+        SLOTS.with_borrow_mut(|slots| {
+            let Some(Some(slot)) = slots.get_mut(self.0) else { return };
+            match &mut slot.last_drawn {
+                Some((stored_version, permalink)) if *stored_version == version => permalink.at = run.now(),
+                last_drawn => {
+                    *last_drawn =
+                        Some((version, Permalink { at: run.now(), ..Permalink::new(run.scenario()) }))
+                }
             }
         });
     }
 }
 
-impl Drop for LastSeen {
+impl Drop for RecoveryPoint {
     fn drop(&mut self) {
-        ALL.with_borrow_mut(|all| all[self.0] = None);
+        SLOTS.with_borrow_mut(|slots| slots[self.0] = None);
     }
 }
 
-/// From now on a panic dispatches an event of this name at the window. Its detail maps places to links for the simulator.
-pub fn announce(name: &'static str) {
+/// Installs a panic hook that dispatches an event called `name` at the window. Its detail maps elements to
+/// links for the simulator.
+pub fn install_panic_hook(name: &'static str) {
     std::panic::set_hook(Box::new(move |panic| {
         console_error_panic_hook::hook(panic);
-        tell(name);
+        emit_links(name);
     }));
-    // An exception from a browser's own function is not a panic, but also stops the program half-way. The page's script notices
-    // it, and asks with this event.
+    // An exception from a browser API isn't a panic, but also stops the module half-way. The page's script
+    // notices that, and requests the links with this event.
     if let Some(window) = browser::window() {
-        let asked = Closure::<dyn Fn()>::new(move || tell(name));
-        let _ = window.add_event_listener_with_callback(&format!("{name}?"), asked.as_ref().unchecked_ref());
-        asked.forget();
+        let on_request = Closure::<dyn Fn()>::new(move || emit_links(name));
+        let _ =
+            window.add_event_listener_with_callback(&format!("{name}?"), on_request.as_ref().unchecked_ref());
+        on_request.forget();
     }
 }
 
-fn tell(name: &str) {
+fn emit_links(name: &str) {
     let links = js_sys::Map::new();
-    ALL.with(|all| {
-        // If the program stopped while it changed them, they can't be read.
-        for shown in all.try_borrow().iter().flat_map(|all| all.iter()).flatten() {
-            if let Some(Ok(link)) = shown.moment.as_ref().map(|(_, shared)| shared.to_link()) {
-                links.set(&shown.place, &link.into());
+    SLOTS.with(|slots| {
+        // If the module stopped while changing the slots, they can't be read.
+        for slot in slots.try_borrow().iter().flat_map(|slots| slots.iter()).flatten() {
+            if let Some(Ok(link)) = slot.last_drawn.as_ref().map(|(_, permalink)| permalink.to_link()) {
+                links.set(&slot.target, &link.into());
             }
         }
     });

@@ -1,4 +1,4 @@
-//! A canvas with context, colours, pixel ratio, and a scene that is reused.
+//! A 2D canvas with its context, colours and pixel ratio, and a scene that is reused between frames.
 
 use leptos::prelude::*;
 use wasm_bindgen::prelude::*;
@@ -10,7 +10,7 @@ use crate::draw::palette;
 use crate::draw::scene::Scene;
 
 /// Marks a canvas on which nothing has been drawn.
-const BLANK: &str = "data-blank";
+const BLANK_ATTRIBUTE: &str = "data-blank";
 
 pub(super) struct Surface {
     canvas: HtmlCanvasElement,
@@ -21,8 +21,8 @@ pub(super) struct Surface {
     scene: Scene,
     /// The pixels of the scene's image.
     buffer: Vec<u8>,
-    /// Where the duration of each frame is recorded in milliseconds, if the address asks for it.
-    frames: Option<js_sys::Array>,
+    /// Records the duration of each frame in milliseconds, if the URL has `bench=1`.
+    frame_times: Option<js_sys::Array>,
 }
 
 impl Surface {
@@ -30,8 +30,8 @@ impl Surface {
         let options = js_sys::Object::new();
         js_sys::Reflect::set(&options, &"alpha".into(), &JsValue::FALSE).ok()?;
         let context = canvas.get_context_with_context_options("2d", &options).ok()??.dyn_into().ok()?;
-        // It is opaque, and black until something is drawn: the page's style hides it until then.
-        let _ = canvas.set_attribute(BLANK, "");
+        // The canvas is opaque and stays black until the first paint, so the stylesheet hides it until then.
+        let _ = canvas.set_attribute(BLANK_ATTRIBUTE, "");
         let mut surface = Self {
             canvas,
             is_blank: true,
@@ -40,24 +40,24 @@ impl Surface {
             size: Size::default(),
             scene: Scene::default(),
             buffer: Vec::new(),
-            frames: browser::recorder("__ringside_frames"),
+            frame_times: browser::frame_time_recorder("__ringside_frames"),
         };
-        surface.restyle();
+        surface.load_theme_colours();
         Some(surface)
     }
 
-    /// Reads the colours of the theme.
-    pub(super) fn restyle(&mut self) {
-        self.recolour(theme_colours());
+    pub(super) fn load_theme_colours(&mut self) {
+        self.set_colours(theme_colours());
     }
 
-    /// Draws with other colours from now on, one for each role.
-    pub(super) fn recolour(&mut self, colours: Vec<String>) {
+    /// `colours` has one entry per role.
+    pub(super) fn set_colours(&mut self, colours: Vec<String>) {
         self.colours = colours;
     }
 
-    /// Adopts the element's size on the page; `None` if it has none.
-    pub(super) fn fit(&mut self) -> Option<Size> {
+    /// Resizes the canvas to match its element. Returns `None` if the element is hidden or too small to draw
+    /// on.
+    pub(super) fn fit_to_element(&mut self) -> Option<Size> {
         let area = self.canvas.get_bounding_client_rect();
         let size = Size { width: area.width(), height: area.height() };
         let ratio = browser::pixel_ratio();
@@ -74,40 +74,41 @@ impl Surface {
 
     /// Fills the scene and draws it.
     pub(super) fn paint(&mut self, fill: impl FnOnce(&mut Scene)) {
-        let start = self.frames.as_ref().map(|_| browser::performance_now());
+        let start = self.frame_times.as_ref().map(|_| browser::performance_now());
         fill(&mut self.scene);
         let Size { width, height } = self.size;
         canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.buffer, width, height);
         if std::mem::take(&mut self.is_blank) {
-            let _ = self.canvas.remove_attribute(BLANK);
+            let _ = self.canvas.remove_attribute(BLANK_ATTRIBUTE);
         }
-        if let (Some(frames), Some(start)) = (&self.frames, start) {
-            frames.push(&JsValue::from_f64(browser::performance_now() - start));
+        if let (Some(frame_times), Some(start)) = (&self.frame_times, start) {
+            frame_times.push(&JsValue::from_f64(browser::performance_now() - start));
         }
     }
 }
 
-/// Where the pointer is on the canvas.
-pub(super) fn point(event: &MouseEvent) -> Point {
+/// The pointer's position relative to the canvas.
+pub(super) fn pointer_position(event: &MouseEvent) -> Point {
     Point::new(f64::from(event.offset_x()), f64::from(event.offset_y()))
 }
 
-/// Sends all events of this pointer to the element that was pressed until it is released, wherever it goes.
-pub(super) fn capture(event: &PointerEvent) {
+/// Routes all events of this pointer to the pressed element until the pointer is released, even outside the
+/// element.
+pub(super) fn capture_pointer(event: &PointerEvent) {
     if let Some(element) = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok()) {
         let _ = element.set_pointer_capture(event.pointer_id());
     }
 }
 
-/// Reports every change of a canvas's size, including the first, for as long as the owner lives.
-pub(super) fn watch_size(canvas: &HtmlCanvasElement, changed: impl FnMut() + 'static) {
-    let changed = Closure::<dyn FnMut()>::new(changed);
-    if let Ok(observer) = ResizeObserver::new(changed.as_ref().unchecked_ref()) {
+/// Calls `on_resize` with the initial size and on every resize, until the reactive owner is cleaned up.
+pub(super) fn watch_size(canvas: &HtmlCanvasElement, on_resize: impl FnMut() + 'static) {
+    let on_resize = Closure::<dyn FnMut()>::new(on_resize);
+    if let Ok(observer) = ResizeObserver::new(on_resize.as_ref().unchecked_ref()) {
         observer.observe(canvas);
         // The closure must live as long as its observer.
-        let kept = StoredValue::new_local(Some((observer, changed)));
+        let stored = StoredValue::new_local(Some((observer, on_resize)));
         on_cleanup(move || {
-            if let Some(Some((observer, _))) = kept.try_update_value(Option::take) {
+            if let Some(Some((observer, _))) = stored.try_update_value(Option::take) {
                 observer.disconnect();
             }
         });
@@ -116,5 +117,5 @@ pub(super) fn watch_size(canvas: &HtmlCanvasElement, changed: impl FnMut() + 'st
 
 /// The colour of every role in the current theme.
 pub(super) fn theme_colours() -> Vec<String> {
-    palette::of_theme(browser::is_dark())
+    palette::theme_colours(browser::is_dark())
 }

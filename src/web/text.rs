@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::doctor::finding::prose::{Piece, pieces};
+use crate::doctor::finding::prose::{TextSpan, parse_spans};
 
 /// A sentence in which text between backticks is code, and no short name is broken at its hyphens.
 pub(super) fn unbroken(text: &str) -> impl IntoView + use<> {
@@ -12,9 +12,9 @@ pub(super) fn unbroken(text: &str) -> impl IntoView + use<> {
         true => view! { <span class="whole">{word.to_owned()}</span> }.into_any(),
         false => word.to_owned().into_any(),
     };
-    let piece = |piece: Piece<'_>| match piece {
-        Piece::Words(words) => words.split_inclusive(' ').map(word).collect_view().into_any(),
-        Piece::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
+    let piece = |piece: TextSpan<'_>| match piece {
+        TextSpan::Words(words) => words.split_inclusive(' ').map(word).collect_view().into_any(),
+        TextSpan::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
     };
-    pieces(text).into_iter().map(piece).collect_view()
+    parse_spans(text).into_iter().map(piece).collect_view()
 }

@@ -1,4 +1,5 @@
-//! The same program in a worker: it reads logs for My cluster and computes answers for "What if". `public/worker.js` starts it.
+//! The WASM module's entry point in a web worker, which parses logs for My cluster and answers What if
+//! queries. `public/worker.js` starts it.
 
 use js_sys::Array;
 use wasm_bindgen::prelude::*;
@@ -7,16 +8,16 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 use super::doctor::logs::worker;
 use crate::whatif;
 
-/// Listens to the page. Does nothing outside a worker.
+/// Handles messages from the main thread. Does nothing outside a worker.
 pub(super) fn serve() {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else { return };
-    let own = scope.clone();
+    let reply_scope = scope.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let data = event.data();
-        // If the page does not get an answer, the page is gone.
+        // Posting a reply only fails if the main thread is gone, so the error is ignored.
         match data.as_string() {
-            Some(question) => _ = own.post_message(&whatif::respond(&question).into()),
-            None => worker::read(&own, &Array::from(&data)),
+            Some(query) => _ = reply_scope.post_message(&whatif::respond(&query).into()),
+            None => worker::handle_logs_message(&reply_scope, &Array::from(&data)),
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

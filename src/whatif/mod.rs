@@ -1,7 +1,9 @@
-//! What if: questions about a ring that are answered in numbers, counted exactly or by running the real protocol many times.
+//! What if: questions about a ring that are answered with numbers, either computed exactly or estimated by
+//! running the real protocol many times.
 //!
-//! A question has knobs and an axis. Where something is left to chance it is split into [`Job`]s, whose runs depend on the
-//! seed and their number alone: which process runs them, and on how many processors, makes no difference.
+//! A question has parameters and an axis. Work that involves randomness is split into jobs. Each run of a job
+//! depends only on the seed and the run's number, so the result is the same however the runs are spread over
+//! processes and cores.
 
 mod chart;
 mod counting;
@@ -19,151 +21,149 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-pub use chart::Bars;
+pub use chart::BarChart;
 pub use counting::estimate::Estimate;
-pub use parameter::{Choice, Knob, Offer};
+pub use parameter::{AllowedValues, Parameter, SuggestedValue};
 pub use request::respond;
-pub use share::SITE;
-pub use unit::Unit;
+pub use share::SITE_PLACEHOLDER;
+pub use unit::ChartUnit;
 
 use crate::cluster::endpoints::ring::{PageError, RingPage};
 use crate::sim::SimulationError;
-use crate::sim::experiment::rolling_update::Rolling;
+use crate::sim::experiment::rolling_update::RolloutRun;
 
-/// A question with the values of its settings.
+/// A question together with the values of its parameters.
 #[derive(Debug, Clone)]
-pub struct Asked {
-    /// The question.
+pub struct WhatIfQuery {
     pub question: &'static Question,
-    /// The values of its knobs, in their order.
+    /// One value for each of the question's parameters, in the same order.
     values: Vec<String>,
     /// The number of runs for each point, if the answer comes from runs.
     pub runs: u32,
-    /// Decides every random choice.
+    /// The seed for every random choice.
     pub seed: u64,
-    /// The ring to start from, instead of one that is drawn.
+    /// A real ring to start from, instead of a randomly generated one.
     ring: Option<Arc<RingPage>>,
 }
 
-/// A kind of question.
+/// The definition of a question: its parameters, and how its answer is computed.
 #[derive(Debug)]
 pub struct Question {
-    /// The name in addresses and on the command line: `lose-ingesters`.
+    /// The name in URLs and on the command line: `lose-ingesters`.
     pub name: &'static str,
     /// The text after "What if": `I lose ingesters?`
     pub title: &'static str,
-    /// Its settings.
-    pub knobs: &'static [Knob],
-    /// The default number of runs for each point; 0 if the answer is counted.
+    /// The question's input parameters.
+    pub knobs: &'static [Parameter],
+    /// The default number of runs for each point; 0 if the answer is computed exactly.
     pub runs: u32,
-    jobs: fn(&Asked) -> Result<Vec<Job>, WhatifError>,
-    conclude: fn(&Asked, &[Samples]) -> Answer,
+    jobs: fn(&WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError>,
+    conclude: fn(&WhatIfQuery, &[Samples]) -> WhatIfAnswer,
 }
 
-/// The copies of a stream in questions that are not about the replication factor.
-const COPIES: usize = 3;
+/// The replication factor for questions that don't have it as a parameter.
+const DEFAULT_REPLICATION_FACTOR: usize = 3;
 
-/// The results of the runs of a point, each a list of numbers.
+/// The results for one point: a list of numbers for each run.
 pub type Samples = Vec<Vec<f64>>;
 
 /// The simulation behind one point of the axis.
 #[derive(Debug)]
-pub struct Job {
-    /// Runs it once.
-    run: Work,
+pub struct WhatIfJob {
+    kind: JobKind,
 }
 
 #[derive(Debug)]
-enum Work {
-    Simulated(Box<questions::store_outage::Simulated>),
-    Rolling(Box<Rolling>),
-    Spread { nodes: usize },
-    Grown(questions::growth::Growth),
-    Loaded(questions::hot_stream::Load),
+enum JobKind {
+    Scenario(Box<questions::store_outage::ScenarioJob>),
+    RollingRestart(Box<RolloutRun>),
+    GossipSpread { nodes: usize },
+    Growth(questions::growth::RingGrowth),
+    Load(questions::hot_stream::LoadModel),
 }
 
-/// The answer: a sentence, and the numbers behind it.
+/// The answer to a question: a sentence, and the numbers behind it.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Answer {
-    /// The answer itself.
+pub struct WhatIfAnswer {
+    /// The answer in a sentence or two.
     pub headline: String,
-    /// The reason, in a sentence or two.
+    /// The explanation for the headline.
     pub detail: String,
-    /// The method, in a line.
+    /// One line on how the numbers were obtained.
     pub method: String,
-    /// The setting that differs from point to point.
+    /// The name of the parameter that varies from point to point.
     pub axis: &'static str,
-    /// The same in words, with its unit.
+    /// The display label of the axis, with its unit.
     pub axis_words: &'static str,
-    /// In the order of the axis.
-    pub points: Vec<Point>,
-    /// The second setting, if two vary. Its rows follow each other in `points`.
-    pub grid: Option<Grid>,
-    /// The point that the headline is about.
+    /// The results, in the order of the axis.
+    pub points: Vec<DataPoint>,
+    /// The second axis, if two settings vary. `points` is then in row-major order.
+    pub grid: Option<SecondAxis>,
+    /// The index of the point that the headline describes.
     pub marked: usize,
-    /// The metrics of the chart, with their names.
+    /// The name and the display label of each metric in the chart.
     pub charted: &'static [(&'static str, &'static str)],
     /// The unit of the charted metrics.
-    pub unit: Unit,
-    /// A run in the simulator that shows it, as the query of a link.
+    pub unit: ChartUnit,
+    /// The query string of a link to a simulation that demonstrates the answer.
     pub link: Option<String>,
 }
 
 /// The second axis of an answer.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Grid {
-    /// Its name.
+pub struct SecondAxis {
+    /// The display label of the axis.
     pub axis_words: String,
-    /// Its values: a row of points each.
+    /// The values on this axis, one for each row of points.
     pub rows: Vec<String>,
 }
 
-impl Answer {
-    /// The points with their row, if there are rows.
-    fn places(&self) -> impl Iterator<Item = (&Point, Option<&str>)> {
+impl WhatIfAnswer {
+    /// Each point with the label of its row, if there is a second axis.
+    fn points_with_rows(&self) -> impl Iterator<Item = (&DataPoint, Option<&str>)> {
         let rows = self.grid.as_ref().map_or(&[][..], |grid| &grid.rows);
         let columns = self.points.len() / rows.len().max(1);
-        let place = move |(place, point)| (point, rows.get(place / columns.max(1)).map(String::as_str));
-        self.points.iter().enumerate().map(place)
+        let indexed = move |(indexed, point)| (point, rows.get(indexed / columns.max(1)).map(String::as_str));
+        self.points.iter().enumerate().map(indexed)
     }
 }
 
-/// The results at one place of the axis.
+/// The results for one value on the axis.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Point {
+pub struct DataPoint {
     /// The value on the axis.
     pub at: String,
-    /// The metrics.
+    /// The name and the estimate of each metric.
     pub metrics: Vec<(&'static str, Estimate)>,
 }
 
-impl Point {
+impl DataPoint {
     fn estimate(&self, metric: &str) -> Estimate {
-        let known = self.metrics.iter().find(|(name, _)| *name == metric);
-        known.map_or(Estimate::exact(0.0), |(_, estimate)| *estimate)
+        let found = self.metrics.iter().find(|(name, _)| *name == metric);
+        found.map_or(Estimate::exact(0.0), |(_, estimate)| *estimate)
     }
 
-    fn get(&self, metric: &str) -> f64 {
+    fn value(&self, metric: &str) -> f64 {
         self.estimate(metric).value
     }
 }
 
-/// The points of an axis with these values, given the runs of each.
-fn points<'v>(
+/// Builds one point for each value on the axis, from the runs for that value.
+fn build_points<'v>(
     values: impl IntoIterator<Item = &'v str>,
     samples: &[Samples],
     metrics: impl Fn(&Samples) -> Vec<(&'static str, Estimate)>,
-) -> Vec<Point> {
-    let point = |(at, runs): (&str, &Samples)| Point { at: at.into(), metrics: metrics(runs) };
+) -> Vec<DataPoint> {
+    let point = |(label, runs): (&str, &Samples)| DataPoint { at: label.into(), metrics: metrics(runs) };
     values.into_iter().zip(samples).map(point).collect()
 }
 
 /// Why a question has no answer.
 #[derive(Debug, thiserror::Error)]
 pub enum WhatifError {
-    #[error("there is no question {0:?}: ask for {names}", names = names())]
+    #[error("there is no question {0:?}: ask for {names}", names = question_names())]
     Question(String),
-    #[error("{question} has no setting {name:?}: there {are}", are = settings(question))]
+    #[error("{question} has no setting {name:?}: there {are}", are = describe_parameters(question))]
     Setting { question: &'static str, name: String },
     #[error("No ingester called {name:?}. Use {known}.")]
     Ingester { name: String, known: String },
@@ -193,50 +193,51 @@ pub enum WhatifError {
     Scenario(#[from] crate::sim::ScenarioError),
 }
 
-/// All questions, in the order in which they are shown.
+/// All questions, in display order.
 pub const QUESTIONS: [&Question; 10] = [
-    &questions::ingester_loss::INGESTERS,
-    &questions::zone_loss::ZONE,
+    &questions::ingester_loss::LOSE_INGESTERS,
+    &questions::zone_loss::LOSE_A_ZONE,
     &questions::replication_factor::REPLICATION_FACTOR,
     &questions::growth::ADD_INGESTERS,
     &questions::restart::RESTART,
     &questions::timing::HEARTBEATS,
-    &questions::timing::SIZE,
+    &questions::timing::CLUSTER_SIZE,
     &questions::store_outage::STORE,
     &questions::hot_stream::HOT_STREAM,
     &questions::custom::CUSTOM,
 ];
 
-fn names() -> String {
-    crate::base::text::list(&QUESTIONS.map(|question| question.name))
+fn question_names() -> String {
+    crate::base::text::format_list(&QUESTIONS.map(|question| question.name))
 }
 
-fn settings(question: &str) -> String {
-    let question = QUESTIONS.iter().find(|known| known.name == question);
-    let names = question.into_iter().flat_map(|question| question.knobs).map(|knob| knob.name);
-    format!("are {}", crate::base::text::list(&Vec::from_iter(names)))
+fn describe_parameters(question: &str) -> String {
+    let question = QUESTIONS.iter().find(|candidate| candidate.name == question);
+    let names = question.into_iter().flat_map(|question| question.knobs).map(|parameter| parameter.name);
+    format!("are {}", crate::base::text::format_list(&Vec::from_iter(names)))
 }
 
-impl Asked {
-    /// A question as it is opened.
+impl WhatIfQuery {
+    /// Creates a query for the question called `name`, with default values.
     pub fn new(name: &str) -> Result<Self, WhatifError> {
         let question = QUESTIONS.into_iter().find(|question| question.name == name);
         let question = question.ok_or_else(|| WhatifError::Question(name.chars().take(40).collect()))?;
-        let values = question.knobs.iter().map(|knob| knob.default.to_owned()).collect();
+        let values = question.knobs.iter().map(|parameter| parameter.default.to_owned()).collect();
         Ok(Self { question, values, runs: question.runs, seed: 1, ring: None })
     }
 
-    /// Changes a setting.
+    /// Validates and sets the value of a parameter.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), WhatifError> {
-        let place = self.question.knobs.iter().position(|knob| knob.name == name).ok_or_else(|| {
-            WhatifError::Setting { question: self.question.name, name: name.chars().take(40).collect() }
-        })?;
-        let value = self.question.knobs[place].read(value)?;
+        let index =
+            self.question.knobs.iter().position(|parameter| parameter.name == name).ok_or_else(|| {
+                WhatifError::Setting { question: self.question.name, name: name.chars().take(40).collect() }
+            })?;
+        let value = self.question.knobs[index].parse(value)?;
         if let Some(page) = &self.ring {
-            // Without the ring's own zones there are none.
-            let (zones, own) = (page.zones().len().to_string(), &self.values[place]);
+            // A real ring fixes the number of ingesters. Its zones can only be kept or turned off.
+            let (zones, current) = (page.zones().len().to_string(), &self.values[index]);
             let allowed = match name {
-                "ingesters" if value != *own => Some(own.clone()),
+                "ingesters" if value != *current => Some(current.clone()),
                 "zones" if !["0", &*zones].contains(&&*value) => Some(format!("0 or {zones}")),
                 _ => None,
             };
@@ -245,13 +246,14 @@ impl Asked {
                 return Err(WhatifError::Value { name: name.into(), value, allowed });
             }
         }
-        self.values[place] = value;
+        self.values[index] = value;
         Ok(())
     }
 
-    /// Starts from the ring of a page: what if one more is lost? Zones count if it has several, until `zones` is 0.
+    /// Starts from a real ring, and asks what happens if one more ingester is lost. If the ring has several
+    /// zones, zone awareness is assumed unless `zones` is set to 0.
     pub fn start_from(&mut self, page: RingPage) -> Result<(), WhatifError> {
-        if self.question.name != questions::ingester_loss::INGESTERS.name {
+        if self.question.name != questions::ingester_loss::LOSE_INGESTERS.name {
             return Err(WhatifError::NoStart(self.question.name));
         }
         let instances = &page.desc.ingesters;
@@ -267,69 +269,74 @@ impl Asked {
         Ok(())
     }
 
-    /// The settings with their values.
-    pub fn settings(&self) -> impl Iterator<Item = (&'static Knob, &str)> {
+    /// Each parameter with its current value.
+    pub fn settings(&self) -> impl Iterator<Item = (&'static Parameter, &str)> {
         self.question.knobs.iter().zip(self.values.iter().map(String::as_str))
     }
 
     fn text(&self, name: &str) -> &str {
-        self.settings().find(|(knob, _)| knob.name == name).map_or("", |(_, value)| value)
+        self.settings().find(|(parameter, _)| parameter.name == name).map_or("", |(_, value)| value)
     }
 
     fn number(&self, name: &str) -> usize {
         self.text(name).parse().unwrap_or_default()
     }
 
-    /// The values of an axis: the numbers that a page offers for a setting, and the chosen one, whose place comes with them.
-    fn axis(&self, name: &str) -> (Vec<String>, usize) {
-        let offered =
-            self.settings().find(|(knob, _)| knob.name == name).map_or(&[][..], |(knob, _)| knob.offered);
+    /// Returns the values for an axis, and the index of the chosen value among them. The values are the
+    /// parameter's suggestions plus the chosen value, sorted.
+    fn axis_values(&self, name: &str) -> (Vec<String>, usize) {
+        let suggestions = self
+            .settings()
+            .find(|(parameter, _)| parameter.name == name)
+            .map_or(&[][..], |(parameter, _)| parameter.offered);
         let chosen = self.number(name);
-        let numbers = offered.iter().filter_map(|one| one.parse().ok()).chain([chosen]);
+        let numbers = suggestions.iter().filter_map(|suggestion| suggestion.parse().ok()).chain([chosen]);
         let axis = BTreeSet::<usize>::from_iter(numbers);
         (axis.iter().map(ToString::to_string).collect(), axis.range(..chosen).count())
     }
 
-    /// Which of the few values of a setting was chosen.
-    fn place(&self, name: &str) -> usize {
-        let place = |(knob, value): (&Knob, &str)| match knob.choice {
-            Choice::OneOf(values) => values.iter().position(|one| *one == value),
-            Choice::Number(..) | Choice::Text { .. } => None,
+    /// The index of the chosen value among the allowed values of a `OneOf` parameter.
+    fn choice_index(&self, name: &str) -> usize {
+        let index_of = |(parameter, value): (&Parameter, &str)| match parameter.choice {
+            AllowedValues::OneOf(values) => values.iter().position(|allowed| *allowed == value),
+            AllowedValues::Number(..) | AllowedValues::Text { .. } => None,
         };
-        self.settings().find(|(knob, _)| knob.name == name).and_then(place).unwrap_or_default()
+        self.settings().find(|(parameter, _)| parameter.name == name).and_then(index_of).unwrap_or_default()
     }
 
-    /// The simulations to run, one for each point; empty if the answer is counted.
-    pub fn jobs(&self) -> Result<Vec<Job>, WhatifError> {
+    /// The simulations to run, one for each point; empty if the answer is computed exactly.
+    pub fn jobs(&self) -> Result<Vec<WhatIfJob>, WhatifError> {
         (self.question.jobs)(self)
     }
 
-    /// The answer, given the results of the jobs.
-    pub fn conclude(&self, samples: &[Samples]) -> Answer {
+    /// Builds the answer from the results of the jobs.
+    pub fn conclude(&self, samples: &[Samples]) -> WhatIfAnswer {
         let answer = (self.question.conclude)(self, samples);
         match samples.iter().map(Vec::len).max() {
-            Some(1) => Answer { method: "First estimate, from one run of each point".into(), ..answer },
+            Some(1) => WhatIfAnswer { method: "First estimate, from one run of each point".into(), ..answer },
             _ => answer,
         }
     }
 
-    /// Runs all jobs here and now, and answers.
-    pub fn answer(&self) -> Result<Answer, WhatifError> {
-        let run = |job: &Job| job.run(self.seed, 0..self.runs);
+    /// Runs all jobs on the current thread and builds the answer.
+    pub fn answer(&self) -> Result<WhatIfAnswer, WhatifError> {
+        let run = |job: &WhatIfJob| job.run(self.seed, 0..self.runs);
         let samples = self.jobs()?.iter().map(run).collect::<Result<Vec<_>, _>>()?;
         Ok(self.conclude(&samples))
     }
 }
 
-impl Job {
-    /// The runs with these numbers.
+impl WhatIfJob {
+    /// Performs the runs with the given numbers.
     pub fn run(&self, seed: u64, numbers: Range<u32>) -> Result<Samples, WhatifError> {
-        let run = |number: u32| match &self.run {
-            Work::Simulated(simulated) => simulated.run(seed, number),
-            Work::Rolling(rolling) => questions::restart::sample(rolling, seed, number),
-            Work::Spread { nodes } => Ok(questions::timing::spread(*nodes, seed, number)),
-            Work::Grown(growth) => Ok(growth.draw(seed, number)),
-            Work::Loaded(load) => Ok(load.draw(seed, number)),
+        let run = |number: u32| match &self.kind {
+            JobKind::Scenario(simulated) => simulated.run(seed, number),
+            JobKind::RollingRestart(rolling) => questions::restart::sample(rolling, seed, number),
+            JobKind::GossipSpread { nodes } => {
+                Ok(questions::timing::measure_gossip_spread(*nodes, seed, number))
+            }
+            JobKind::Growth(growth) => Ok(growth.sample(seed, number)),
+            JobKind::Load(load) => Ok(load.sample(seed, number)),
         };
         numbers.map(run).collect()
     }

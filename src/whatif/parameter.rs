@@ -1,81 +1,78 @@
 use super::WhatifError;
-use crate::simulator::share::LONGEST_LINK;
+use crate::simulator::share::MAX_LINK_BYTES;
 
-/// A setting of a question.
+/// An input parameter of a question.
 #[derive(Debug)]
-pub struct Knob {
-    /// As on a command line, where possible as in Loki's configuration: `replication_factor`.
+pub struct Parameter {
+    /// The name on the command line. Where possible, it matches Loki's configuration: `replication_factor`.
     pub name: &'static str,
-    /// Its label.
     pub label: &'static str,
     /// The allowed values.
-    pub choice: Choice,
-    /// The values that a page offers, if not all of them.
+    pub choice: AllowedValues,
+    /// The values that the web UI suggests. If empty, the web UI offers all allowed values.
     pub offered: &'static [&'static str],
-    /// The default.
     pub default: &'static str,
 }
 
-/// The values of a knob.
+/// The values that a parameter accepts.
 #[derive(Debug)]
-pub enum Choice {
-    /// A whole number in a range.
+pub enum AllowedValues {
+    /// A whole number in an inclusive range.
     Number(usize, usize),
-    /// One of a few.
+    /// One of a fixed list of values.
     OneOf(&'static [&'static str]),
-    /// Any text; the question itself checks it.
+    /// Any text. The question validates it.
     Text {
-        /// The texts that a page offers.
-        offers: fn() -> Vec<Offer>,
+        /// Returns the values that the web UI suggests.
+        offers: fn() -> Vec<SuggestedValue>,
     },
 }
 
-/// A text that a page offers.
+/// A value that the web UI suggests for a text parameter.
 #[derive(Debug)]
-pub struct Offer {
-    /// The value.
+pub struct SuggestedValue {
     pub value: String,
-    /// Its label.
+    /// The label that is displayed for the value.
     pub words: String,
-    /// For the name of a setting that varies: values that show a difference.
+    /// If `value` names a setting to vary, a list of values for that setting that show a difference.
     pub values: &'static str,
 }
 
-/// New logs of the whole cluster, in questions about load.
-pub(super) const MEGABYTES: Knob =
-    Knob::new("megabytes", "MB/s of new logs", Choice::Number(1, 100_000), "10")
-        .offering(&["1", "10", "100", "1000"]);
+/// The whole cluster's ingestion rate, for questions about load.
+pub(super) const MEGABYTES: Parameter =
+    Parameter::new("megabytes", "MB/s of new logs", AllowedValues::Number(1, 100_000), "10")
+        .with_suggestions(&["1", "10", "100", "1000"]);
 
-impl Knob {
+impl Parameter {
     pub(super) const fn new(
         name: &'static str,
         label: &'static str,
-        choice: Choice,
+        allowed: AllowedValues,
         default: &'static str,
     ) -> Self {
-        Self { name, label, choice, offered: &[], default }
+        Self { name, label, choice: allowed, offered: &[], default }
     }
 
-    /// The same where a page offers only a few of the values.
-    pub(super) const fn offering(self, offered: &'static [&'static str]) -> Self {
-        Self { offered, ..self }
+    /// Limits the values that the web UI suggests.
+    pub(super) const fn with_suggestions(self, suggestions: &'static [&'static str]) -> Self {
+        Self { offered: suggestions, ..self }
     }
 
-    /// Checks a value that a reader typed.
-    pub(super) fn read(&self, text: &str) -> Result<String, WhatifError> {
+    /// Validates and normalizes a value that the user typed.
+    pub(super) fn parse(&self, text: &str) -> Result<String, WhatifError> {
         let text = text.trim();
         let allowed = match self.choice {
-            Choice::Number(from, to) => {
-                let number = text.parse::<usize>().ok().filter(|number| (from..=to).contains(number));
+            AllowedValues::Number(min, max) => {
+                let number = text.parse::<usize>().ok().filter(|number| (min..=max).contains(number));
                 if let Some(number) = number {
                     return Ok(number.to_string());
                 }
-                format!("a whole number from {from} to {to}")
+                format!("a whole number from {min} to {max}")
             }
-            Choice::OneOf(values) if values.contains(&text) => return Ok(text.to_owned()),
-            Choice::OneOf(values) => crate::base::text::list(values),
-            Choice::Text { .. } if text.len() <= LONGEST_LINK => return Ok(text.to_owned()),
-            Choice::Text { .. } => format!("at most {LONGEST_LINK} characters"),
+            AllowedValues::OneOf(values) if values.contains(&text) => return Ok(text.to_owned()),
+            AllowedValues::OneOf(values) => crate::base::text::format_list(values),
+            AllowedValues::Text { .. } if text.len() <= MAX_LINK_BYTES => return Ok(text.to_owned()),
+            AllowedValues::Text { .. } => format!("at most {MAX_LINK_BYTES} characters"),
         };
         let value = text.chars().take(40).collect();
         Err(WhatifError::Value { name: self.name.to_owned(), value, allowed })

@@ -1,35 +1,36 @@
-//! What a page asks its workers, as JSON. One worker can do everything. Several share the runs, and any of them
-//! computes the answer.
+//! The JSON protocol between the web UI and its workers. One worker can do everything. With several workers,
+//! the runs are split among them, and any of them computes the answer.
 //!
-//! | request | answer |
+//! | request | response |
 //! | --- | --- |
-//! | `{"name", "settings", "runs"?, "seed"?, "width"?}` | the answer; or `{"jobs", "runs"}` if something has to be run |
-//! | the same with `"job", "from", "to"` | `{"samples"}`: those runs of that job |
-//! | the same with `"samples"`: those of all jobs | the answer |
-//! | the same with `"beside"`: another such request, with its samples | the answer, and in `"beside"` the chart of the other, on the same scale |
+//! | `{"name", "settings", "runs"?, "seed"?, "width"?}` | the answer; or `{"jobs", "runs"}` if jobs have to run first |
+//! | that request plus `"job", "from", "to"` | `{"samples"}`: the results of those runs of that job |
+//! | that request plus `"samples"` of all jobs | the answer |
+//! | that request plus `"beside"`, a second request with its samples | the answer, and in `"beside"` the second request's chart on the same scale |
 //! | an invalid request | `{"error"}` |
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::chart::heat_map::Heat;
-use super::chart::{Bars, Chart};
-use super::output::Experiment;
-use super::{Answer, Asked, Job, Samples, WhatifError};
+use super::chart::heat_map::HeatMap;
+use super::chart::{BarChart, ComparisonChart};
+use super::output::QueryJson;
+use super::{Samples, WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError};
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
-use crate::draw::svg::{self, Colours};
+use crate::draw::svg::{self, SvgColours};
 use crate::plan;
-use crate::simulator::share::Shared;
+use crate::simulator::share::Permalink;
 
-/// A chart has one of two sizes and the page scales it, so that a new one is never larger than the one before.
-const WIDE: Size = Size { width: 920.0, height: 380.0 };
-const NARROW: Size = Size { width: 350.0, height: 300.0 };
+/// Charts come in two fixed sizes, which the web UI scales, so that a new chart is never larger than the
+/// previous one.
+const WIDE_CHART: Size = Size { width: 920.0, height: 380.0 };
+const NARROW_CHART: Size = Size { width: 350.0, height: 300.0 };
 
 #[derive(Deserialize)]
-struct Request {
+struct WorkerRequest {
     #[serde(flatten)]
-    experiment: Experiment,
+    experiment: QueryJson,
     width: Option<f64>,
     job: Option<usize>,
     #[serde(default)]
@@ -37,82 +38,92 @@ struct Request {
     #[serde(default)]
     to: u32,
     samples: Option<Vec<Samples>>,
-    beside: Option<Box<Request>>,
+    beside: Option<Box<WorkerRequest>>,
 }
 
-/// Answers a request. One with the field `plan` is about a change of a values file, and asks the same worker.
+/// Handles a JSON request from the web UI. A request with a `plan` field is about a change to a values file;
+/// the same worker handles both kinds.
 pub fn respond(request: &str) -> String {
     #[derive(Deserialize)]
-    struct OfPlan {
+    struct PlanMarker {
         #[serde(rename = "plan")]
         _plan: serde::de::IgnoredAny,
     }
-    if serde_json::from_str::<OfPlan>(request).is_ok() {
+    if serde_json::from_str::<PlanMarker>(request).is_ok() {
         return plan::respond(request);
     }
-    let answer = match serde_json::from_str(request) {
-        Ok(request) => reply(request).unwrap_or_else(|error| json!({ "error": error.to_string() })),
+    let response = match serde_json::from_str(request) {
+        Ok(request) => handle_request(request).unwrap_or_else(|error| json!({ "error": error.to_string() })),
         Err(error) => json!({ "error": error.to_string() }),
     };
-    answer.to_string()
+    response.to_string()
 }
 
-fn reply(request: Request) -> Result<Value, WhatifError> {
-    let asked = request.experiment.read()?;
-    let jobs = asked.jobs()?;
+fn handle_request(request: WorkerRequest) -> Result<Value, WhatifError> {
+    let query = request.experiment.into_query()?;
+    let jobs = query.jobs()?;
     if let Some(job) = request.job {
-        let runs = request.from..request.to.min(asked.runs);
-        let samples = jobs.get(job).map_or_else(|| Ok(Vec::new()), |job| job.run(asked.seed, runs))?;
+        let runs = request.from..request.to.min(query.runs);
+        let samples = jobs.get(job).map_or_else(|| Ok(Vec::new()), |job| job.run(query.seed, runs))?;
         return Ok(json!({ "samples": samples }));
     }
-    let Some(answer) = conclude(&asked, &jobs, request.samples) else {
-        return Ok(json!({ "jobs": jobs.len(), "runs": asked.runs }));
+    let Some(answer) = try_conclude(&query, &jobs, request.samples) else {
+        return Ok(json!({ "jobs": jobs.len(), "runs": query.runs }));
     };
-    let width = request.width.unwrap_or(WIDE.width);
-    let mut page = answer.for_page(&asked, width);
-    if let Some(Request { experiment, samples, .. }) = request.beside.map(|beside| *beside) {
-        let asked = experiment.read()?;
-        if let Some(other) = conclude(&asked, &asked.jobs()?, samples) {
-            let all = [&other, &answer];
-            (page["svg"], page["beside"]) =
-                (answer.drawn(&all, width).into(), other.drawn(&all, width).into());
+    let width = request.width.unwrap_or(WIDE_CHART.width);
+    let mut response = answer.to_web_json(&query, width);
+    if let Some(WorkerRequest { experiment, samples, .. }) = request.beside.map(|beside| *beside) {
+        let query = experiment.into_query()?;
+        if let Some(other) = try_conclude(&query, &query.jobs()?, samples) {
+            let compared = [&other, &answer];
+            (response["svg"], response["beside"]) = (
+                answer.render_compared(&compared, width).into(),
+                other.render_compared(&compared, width).into(),
+            );
         }
     }
-    Ok(page)
+    Ok(response)
 }
 
-/// The answer, unless something has to be run first.
-fn conclude(asked: &Asked, jobs: &[Job], samples: Option<Vec<Samples>>) -> Option<Answer> {
-    let fits =
+/// Builds the answer, or returns `None` if jobs have to run first.
+fn try_conclude(
+    query: &WhatIfQuery,
+    jobs: &[WhatIfJob],
+    samples: Option<Vec<Samples>>,
+) -> Option<WhatIfAnswer> {
+    let is_complete =
         |samples: &Vec<Samples>| samples.len() == jobs.len() && samples.iter().all(|runs| !runs.is_empty());
-    let samples = samples.filter(fits).unwrap_or_default();
-    (jobs.is_empty() || !samples.is_empty()).then(|| asked.conclude(&samples))
+    let samples = samples.filter(is_complete).unwrap_or_default();
+    (jobs.is_empty() || !samples.is_empty()).then(|| query.conclude(&samples))
 }
 
-impl Answer {
-    /// The chart in the colours of the page, for a column of about this width.
+impl WhatIfAnswer {
+    /// Renders the chart in the web UI's colours, for a column of about this width.
     pub fn svg(&self, width: f64) -> String {
-        self.drawn(&[self], width)
+        self.render_compared(&[self], width)
     }
 
-    /// The same beside the charts of others.
-    fn drawn(&self, all: &[&Self], width: f64) -> String {
-        let size = if width < 600.0 { NARROW } else { WIDE };
+    /// Renders the chart with the same scale and colours as the other `compared` answers.
+    fn render_compared(&self, compared: &[&Self], width: f64) -> String {
+        let size = if width < 600.0 { NARROW_CHART } else { WIDE_CHART };
         let mut scene = Scene::default();
         match &self.grid {
-            Some(grid) => Heat(self, grid, all).paint(size, &mut scene),
-            None => Chart { answer: self, all }.paint(size, &mut scene),
+            Some(grid) => HeatMap(self, grid, compared).paint(size, &mut scene),
+            None => ComparisonChart { answer: self, compared }.paint(size, &mut scene),
         }
-        svg::write(&scene, size, &self.headline, Colours::OfPage)
+        svg::render_svg(&scene, size, &self.headline, SvgColours::OfPage)
     }
 
-    /// The answer as a page shows it: texts, the chart as SVG, the table, and a link to watch it.
-    pub fn for_page(&self, asked: &Asked, width: f64) -> Value {
-        let bars = Bars(self);
-        let row = |(point, row): (&super::Point, Option<&str>)| {
-            let at = row.map_or_else(|| point.at.clone(), |row| format!("{}, {row}", point.at));
-            let values = point.metrics.iter().map(|(name, one)| json!([name, one.value, one.low, one.high]));
-            json!({ "at": at, "says": bars.says(point), "metrics": Vec::from_iter(values) })
+    /// The answer as JSON for the web UI: the texts, the chart as SVG, the table, and a link to a simulation.
+    pub fn to_web_json(&self, query: &WhatIfQuery, width: f64) -> Value {
+        let bars = BarChart(self);
+        let row = |(point, row): (&super::DataPoint, Option<&str>)| {
+            let label = row.map_or_else(|| point.at.clone(), |row| format!("{}, {row}", point.at));
+            let values = point
+                .metrics
+                .iter()
+                .map(|(name, estimate)| json!([name, estimate.value, estimate.low, estimate.high]));
+            json!({ "at": label, "says": bars.tooltip(point), "metrics": Vec::from_iter(values) })
         };
         json!({
             "headline": self.headline,
@@ -120,13 +131,13 @@ impl Answer {
             "method": self.method,
             "svg": self.svg(width),
             "axis": self.axis_words,
-            "rows": Vec::from_iter(self.places().map(row)),
+            "rows": Vec::from_iter(self.points_with_rows().map(row)),
             "marked": self.marked,
-            // So that it happens while the reader watches.
-            "link": self.link.as_deref().map(Shared::without_instant),
-            "share": self.shared(asked),
+            // Without the instant, the simulation plays from the start, so the user sees the failure happen.
+            "link": self.link.as_deref().map(Permalink::without_instant),
+            "share": self.share_snippets(query),
             "csv": self.to_csv(),
-            "json": self.to_json(asked),
+            "json": self.to_json(query),
         })
     }
 }
@@ -135,68 +146,71 @@ impl Answer {
 mod tests {
     use super::*;
 
-    fn ask(request: Value) -> Value {
+    fn send(request: Value) -> Value {
         serde_json::from_str(&respond(&request.to_string())).unwrap()
     }
 
     #[test]
-    fn several_workers_give_the_answer_of_one() {
+    fn splitting_runs_among_workers_does_not_change_the_answer() {
         let base = json!({ "name": "add-ingesters", "settings": { "ingesters": "4" }, "runs": 6 });
-        let with = |more: Value| {
+        let send_with = |extra_fields: Value| {
             let mut request = base.clone();
-            more.as_object().unwrap().iter().for_each(|(key, value)| request[key] = value.clone());
-            ask(request)
+            extra_fields.as_object().unwrap().iter().for_each(|(key, value)| request[key] = value.clone());
+            send(request)
         };
-        let plan = with(json!({}));
+        let plan = send_with(json!({}));
         assert_eq!(plan["runs"], 6);
-        let job = |job: u64, cuts: &[u64]| {
+        let job_samples = |job_samples: u64, cuts: &[u64]| {
             let parts = cuts.windows(2).flat_map(|cut| {
-                with(json!({ "job": job, "from": cut[0], "to": cut[1] }))["samples"]
+                send_with(json!({ "job": job_samples, "from": cut[0], "to": cut[1] }))["samples"]
                     .as_array()
                     .unwrap()
                     .clone()
             });
             Vec::from_iter(parts)
         };
-        let all =
-            |cuts: &[u64]| Vec::from_iter((0..plan["jobs"].as_u64().unwrap()).map(|one| job(one, cuts)));
-        let (one, three) =
-            (with(json!({ "samples": all(&[0, 6]) })), with(json!({ "samples": all(&[0, 1, 4, 6]) })));
-        assert_eq!(one, three);
-        assert!(one["svg"].as_str().unwrap().starts_with("<svg"));
+        let all_samples = |cuts: &[u64]| {
+            Vec::from_iter((0..plan["jobs"].as_u64().unwrap()).map(|index| job_samples(index, cuts)))
+        };
+        let (one_worker, three_workers) = (
+            send_with(json!({ "samples": all_samples(&[0, 6]) })),
+            send_with(json!({ "samples": all_samples(&[0, 1, 4, 6]) })),
+        );
+        assert_eq!(one_worker, three_workers);
+        assert!(one_worker["svg"].as_str().unwrap().starts_with("<svg"));
     }
 
     #[test]
     fn compared_charts_have_one_scale_and_one_colour_for_a_metric() {
-        let of =
+        let request_with =
             |minutes: &str| json!({ "name": "replication-factor", "settings": { "down_minutes": minutes } });
-        let alone = ask(of("10"));
-        let mut both = of("1440");
-        both["beside"] = of("10");
-        let both = ask(both);
+        let alone = send(request_with("10"));
+        let mut both = request_with("1440");
+        both["beside"] = request_with("10");
+        let both = send(both);
         let ticks = |svg: &Value| {
             let labels = svg.as_str().unwrap().split("text-anchor=\"end\"").skip(1);
             Vec::from_iter(labels.map(|label| label.split(['>', '<']).nth(1).unwrap().to_owned()))
         };
         assert_eq!(ticks(&both["svg"]), ticks(&both["beside"]));
         assert_ne!(ticks(&alone["svg"]), ticks(&both["beside"]));
-        // What has to be run first is left out until it has been.
-        let mut unrun = of("10");
-        unrun["beside"] = json!({ "name": "add-ingesters" });
-        assert_eq!(ask(unrun)["beside"], Value::Null);
+        // The second chart is left out until its jobs have run.
+        let mut pending = request_with("10");
+        pending["beside"] = json!({ "name": "add-ingesters" });
+        assert_eq!(send(pending)["beside"], Value::Null);
     }
 
     #[test]
-    fn what_can_t_be_answered_is_said_and_nothing_panics() {
+    fn invalid_requests_return_errors_without_panicking() {
         for request in [
             json!({}),
             json!({ "name": "x" }),
             json!({ "name": "lose-ingesters", "settings": { "ingesters": "-1" } }),
         ] {
-            assert!(ask(request)["error"].is_string());
+            assert!(send(request)["error"].is_string());
         }
-        let strange = ask(json!({ "name": "size", "samples": [[]], "job": 99, "from": 5, "to": 1 }));
-        assert_eq!(strange["samples"], json!([]));
-        assert!(ask(json!({ "name": "size", "samples": [[]] }))["jobs"].is_number());
+        let out_of_range = send(json!({ "name": "size", "samples": [[]], "job": 99, "from": 5, "to": 1 }));
+        assert_eq!(out_of_range["samples"], json!([]));
+        assert!(send(json!({ "name": "size", "samples": [[]] }))["jobs"].is_number());
     }
 }

@@ -1,35 +1,39 @@
-//! An answer in other pages: its link, and the texts that their authors paste.
+//! Sharing an answer: its link, and snippets that embed it in other pages.
 
 use serde_json::{Value, json};
 
-use super::{Answer, Asked};
-use crate::base::markdown::words;
+use super::{WhatIfAnswer, WhatIfQuery};
+use crate::base::markdown::escape;
 use crate::base::query;
-use crate::draw::svg::escaped;
+use crate::draw::svg::escape_xml;
 
-/// Stands for the address of the site in these texts. Only the page that shows them knows it.
-pub const SITE: &str = "https://ringside.invalid/";
+/// A placeholder for the site's URL in the snippets. Only the web UI knows the real URL.
+pub const SITE_PLACEHOLDER: &str = "https://ringside.invalid/";
 
-impl Answer {
-    /// The link, a frame, an element, and a picture with the link.
-    pub(super) fn shared(&self, asked: &Asked) -> Value {
-        let name = asked.question.name;
-        let given = asked.settings().filter(|(knob, value)| !(knob.default.is_empty() && value.is_empty()));
-        let settings = query::write(given.map(|(knob, value)| (knob.name, value)));
-        let link = format!("{SITE}whatif/{name}.html?{settings}");
-        // In pixels: on a desktop, and what the answer needs and the width together are on a phone.
-        let (height, phone) = if name == "restart" { (900, 1_780) } else { (740, 1_480) };
-        let (title, safe_link, safe_settings) = (escaped(&self.headline), escaped(&link), escaped(&settings));
+impl WhatIfAnswer {
+    /// The link, and snippets for an iframe, a custom element and a linked Markdown image.
+    pub(super) fn share_snippets(&self, whatif: &WhatIfQuery) -> Value {
+        let name = whatif.question.name;
+        let non_empty = whatif
+            .settings()
+            .filter(|(parameter, value)| !(parameter.default.is_empty() && value.is_empty()));
+        let settings = query::encode(non_empty.map(|(parameter, value)| (parameter.name, value)));
+        let link = format!("{SITE_PLACEHOLDER}whatif/{name}.html?{settings}");
+        // In pixels: the height on a desktop, and on a phone the sum of the needed height and the viewport's
+        // width.
+        let (height, phone_extent) = if name == "restart" { (900, 1_780) } else { (740, 1_480) };
+        let (title, escaped_link, escaped_settings) =
+            (escape_xml(&self.headline), escape_xml(&link), escape_xml(&settings));
         json!({
             "frame": format!(
-                "<iframe src=\"{safe_link}&amp;embed=1&amp;theme=light\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
-                 style=\"border: 0; height: max({height}px, {phone}px - 100vw)\"></iframe>"
+                "<iframe src=\"{escaped_link}&amp;embed=1&amp;theme=light\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
+                 style=\"border: 0; height: max({height}px, {phone_extent}px - 100vw)\"></iframe>"
             ),
             "element": format!(
-                "<script type=\"module\" src=\"{SITE}answer.js\"></script>\n\
-                 <ringside-answer question=\"{name}\" settings=\"{safe_settings}\"><a href=\"{safe_link}\">{title}</a></ringside-answer>"
+                "<script type=\"module\" src=\"{SITE_PLACEHOLDER}answer.js\"></script>\n\
+                 <ringside-answer question=\"{name}\" settings=\"{escaped_settings}\"><a href=\"{escaped_link}\">{title}</a></ringside-answer>"
             ),
-            "picture": format!("[![{}]({name}.svg)]({link})", words(&self.headline)),
+            "picture": format!("[![{}]({name}.svg)]({link})", escape(&self.headline)),
             "link": link,
         })
     }
@@ -40,20 +44,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pasted_answer_keeps_its_question_and_every_setting() {
-        let mut asked = Asked::new("lose-ingesters").unwrap();
-        asked.set("ingesters", "12").unwrap();
-        let mut answer = asked.answer().unwrap();
-        let link = answer.shared(&asked)["link"].as_str().unwrap().to_owned();
+    fn shared_link_keeps_the_question_and_every_setting() {
+        let mut whatif = WhatIfQuery::new("lose-ingesters").unwrap();
+        whatif.set("ingesters", "12").unwrap();
+        let mut answer = whatif.answer().unwrap();
+        let link = answer.share_snippets(&whatif)["link"].as_str().unwrap().to_owned();
         assert!(!link.contains("=&") && !link.ends_with('='), "{link}");
-        for address in [link.clone(), format!("{link}&embed=1&theme=light")] {
-            let again = Asked::from_link(&address).unwrap();
-            assert_eq!(again.values, asked.values, "{address}");
+        for url in [link.clone(), format!("{link}&embed=1&theme=light")] {
+            let parsed = WhatIfQuery::from_link(&url).unwrap();
+            assert_eq!(parsed.values, whatif.values, "{url}");
         }
 
         answer.headline = "\"><script>](x)".into();
-        let shared = answer.shared(&asked);
-        let text = |form: &str| shared[form].as_str().unwrap().to_owned();
+        let snippets = answer.share_snippets(&whatif);
+        let text = |form: &str| snippets[form].as_str().unwrap().to_owned();
         assert!(text("frame").contains("title=\"&quot;&gt;&lt;script&gt;](x)\""), "{}", text("frame"));
         assert!(text("element").contains(">&quot;&gt;&lt;script&gt;](x)</a>"), "{}", text("element"));
         assert!(text("picture").starts_with("[![\"\\>\\<script\\>\\](x)](lose-ingesters.svg)]("));

@@ -1,10 +1,10 @@
-//! The program `ringside`, with something on its standard input.
+//! Runs the `ringside` binary with text on its standard input.
 
 use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
-/// Runs it in a folder until it ends.
+/// Runs the binary in `folder` and waits for it to exit.
 pub(crate) fn run(folder: &Path, arguments: &[&str], input: &str) -> Output {
     let mut child = Command::new(env!("CARGO_BIN_EXE_ringside"))
         .current_dir(folder)

@@ -1,4 +1,4 @@
-//! `ringside config` as a script sees it: output, diffs, errors, exit status.
+//! Tests `ringside config` as a script sees it: output, diffs, errors and exit status.
 
 use std::path::Path;
 use std::process::Output;
@@ -19,11 +19,11 @@ fn stdout(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
-const WRONG: &str = "memberlist:\n  push_pull_interval: 30s\n  cluster_label: a\n  rejoin_interval: 1m\n  join_members:\n    - dns+loki:7946\n";
+const MISSPELLED_CONFIG: &str = "memberlist:\n  push_pull_interval: 30s\n  cluster_label: a\n  rejoin_interval: 1m\n  join_members:\n    - dns+loki:7946\n";
 
 #[test]
 fn a_finding_to_act_on_exits_1_with_the_diff_that_fixes_it() {
-    let output = cli(&["-"], WRONG);
+    let output = cli(&["-"], MISSPELLED_CONFIG);
     assert_eq!(output.status.code(), Some(1));
     let text = stdout(&output);
     assert!(text.starts_with(
@@ -34,24 +34,24 @@ fn a_finding_to_act_on_exits_1_with_the_diff_that_fixes_it() {
     assert!(text.contains(diff), "{text}");
     assert!(text.contains("memberlist.cluster_label  ") && text.contains("line 3"), "{text}");
     assert!(!text.contains("memberlist.gossip_nodes"), "{text}");
-    assert!(stdout(&cli(&["-", "--all"], WRONG)).contains("memberlist.gossip_nodes"));
+    assert!(stdout(&cli(&["-", "--all"], MISSPELLED_CONFIG)).contains("memberlist.gossip_nodes"));
 }
 
 #[test]
 fn a_configuration_with_nothing_to_act_on_exits_0() {
-    for (file, says) in [
+    for (file, expected) in [
         ("shipped/local.yaml", "local.yaml: nothing to do; 1 good to know."),
         ("captures/11-abort-join.yaml", "11-abort-join.yaml: 0 to act on, 2 to look at, "),
     ] {
         let output = cli(&[&fixture(file)], "");
         assert_eq!(output.status.code(), Some(0), "{file}");
-        assert!(stdout(&output).contains(says), "{}", stdout(&output));
+        assert!(stdout(&output).contains(expected), "{}", stdout(&output));
     }
 }
 
 #[test]
 fn json_is_one_object_with_findings_and_values() {
-    let output = cli(&["-", &fixture("captures/10-not-an-ip.yaml"), "--json"], WRONG);
+    let output = cli(&["-", &fixture("captures/10-not-an-ip.yaml"), "--json"], MISSPELLED_CONFIG);
     assert_eq!(output.status.code(), Some(1));
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     let findings = report["findings"].as_array().unwrap();
@@ -92,7 +92,7 @@ fn bad_input_exits_2_with_one_line() {
 }
 
 #[test]
-fn what_a_text_holds_does_not_reach_the_terminal_as_it_is() {
+fn escape_sequences_in_a_config_do_not_reach_the_terminal() {
     let output = cli(&["-"], "memberlist:\n  \"a\\e[31mb\": 1\n");
     assert!(!stdout(&output).contains('\u{1b}'), "{}", stdout(&output));
 }

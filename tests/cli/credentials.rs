@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::{fs, thread};
 
-use ringside::plan::Asked;
+use ringside::plan::PlanRequest;
 
 use crate::command;
 
@@ -89,6 +89,6 @@ fn a_plan_and_its_link_have_no_token_of_a_webhook() {
     fs::write(Path::new(env!("CARGO_TARGET_TMPDIR")).join("webhook.yaml"), old).unwrap();
     assert_clean(&["plan", "webhook.yaml", "-", "--markdown"], &new);
     assert_clean(&["plan", "webhook.yaml", "-", "--json"], &new);
-    let link = Asked { old: old.into(), new, ..Asked::default() }.to_link().unwrap();
-    assert!(!Asked::from_link(&link).unwrap().new.contains("hunter"));
+    let link = PlanRequest { old: old.into(), new, ..PlanRequest::default() }.to_link().unwrap();
+    assert!(!PlanRequest::from_link(&link).unwrap().new.contains("hunter"));
 }

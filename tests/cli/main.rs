@@ -1,4 +1,4 @@
-//! The command line as a script sees it: output, errors, exit status.
+//! Tests the CLI as a script sees it: output, errors and exit status.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its program has failed")]
 
@@ -18,7 +18,7 @@ const HEALTHY: &str = "02_healthy/loki-1.ring.json.http";
 const ONE_KILLED: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.json.http";
 const SINGLE: &str = "05_single_rf3/loki-1.ring.json.http";
 
-fn page(name: &str) -> String {
+fn page_path(name: &str) -> String {
     format!("{}/tests/fixtures/pages/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
@@ -43,9 +43,10 @@ fn one_line_error(output: &Output) -> String {
 }
 
 #[test]
-fn an_owner_is_told_with_key_canonical_labels_and_walk_order() {
+fn owner_prints_key_canonical_labels_and_walk_order() {
     let labels = r#"{namespace="prod", app="api"}"#;
-    let output = cli(&["owner", &page(HEALTHY), "--tenant", "t", "--labels", labels, "--rf", "3", "--json"]);
+    let output =
+        cli(&["owner", &page_path(HEALTHY), "--tenant", "t", "--labels", labels, "--rf", "3", "--json"]);
     assert_eq!(output.status.code(), Some(0));
     assert_eq!(
         String::from_utf8(output.stdout).unwrap(),
@@ -56,17 +57,17 @@ fn an_owner_is_told_with_key_canonical_labels_and_walk_order() {
 
 #[test]
 fn a_stream_without_quorum_exits_1_with_lokis_error() {
-    let output = cli(&["owner", &page(SINGLE), "--tenant", "t", "--labels", r#"{app="api"}"#, "--json"]);
+    let output = cli(&["owner", &page_path(SINGLE), "--tenant", "t", "--labels", r#"{app="api"}"#, "--json"]);
     assert_eq!(output.status.code(), Some(1));
-    let answer = json(&output);
-    assert_eq!(answer["error"], "at least 2 live replicas required, could only find 1");
-    assert!(answer["key"].is_u64() && answer.get("instances").is_none());
+    let report = json(&output);
+    assert_eq!(report["error"], "at least 2 live replicas required, could only find 1");
+    assert!(report["key"].is_u64() && report.get("instances").is_none());
 }
 
 #[test]
 fn the_operation_decides_which_instances_take_part() {
     let owner = |op| {
-        let page = page("08_leaving_in_final_sleep/loki-1.ring.json.http");
+        let page = page_path("08_leaving_in_final_sleep/loki-1.ring.json.http");
         json(&cli(&[
             "owner",
             &page,
@@ -87,7 +88,7 @@ fn the_operation_decides_which_instances_take_part() {
     }
 }
 
-/// Partitions 0 and 1 with the ring of their owners, of which that of partition 1 is dead.
+/// Partitions 0 and 1, and the ring of their owners. The owner of partition 1 is dead.
 const WITH_KAFKA: &str = r#"{"partitions":[{"id":0,"state":2,"owner_ids":["ingester-0"]},{"id":1,"state":2,"owner_ids":["ingester-1"]}]}
 {"shards":[{"id":"ingester-0","state":"ACTIVE","timestamp":997,"tokens":[5,9],"read_only":true},
 {"id":"ingester-1","state":"UNHEALTHY","timestamp":900,"tokens":[7,11]}],"now":1000}"#;
@@ -95,23 +96,23 @@ const WITH_KAFKA: &str = r#"{"partitions":[{"id":0,"state":2,"owner_ids":["inges
 #[test]
 fn a_ring_with_partitions_shows_their_readers() {
     let output = cli_with_input(&["ring", "-", "--json"], WITH_KAFKA);
-    let told = json(&output);
-    assert_eq!((told["verdict"].as_str(), output.status.code()), (Some("act"), Some(1)));
-    let shown = &told["partitions"][0];
+    let report = json(&output);
+    assert_eq!((report["verdict"].as_str(), output.status.code()), (Some("act"), Some(1)));
+    let partition_ring = &report["partitions"][0];
     assert_eq!(
-        (&shown["reads"]["unread"], &shown["writes"]["ok"]),
+        (&partition_ring["reads"]["unread"], &partition_ring["writes"]["ok"]),
         (&Value::from(vec![1]), &Value::from(true))
     );
-    assert_eq!(shown["partitions"][0]["owners"][0]["ok"], true);
-    assert_eq!(shown["partitions"][0]["owned"], 1_u64 << 31);
-    assert_eq!(told["pages"][0]["instances"][0]["read_only"], true);
+    assert_eq!(partition_ring["partitions"][0]["owners"][0]["ok"], true);
+    assert_eq!(partition_ring["partitions"][0]["owned"], 1_u64 << 31);
+    assert_eq!(report["pages"][0]["instances"][0]["read_only"], true);
 
     let text = String::from_utf8(cli_with_input(&["ring", "-"], WITH_KAFKA).stdout).unwrap();
     for line in ["PARTITION  STATE", "ingester-1 (last heartbeat 1m40s ago, limit 1m0s)", "READ-ONLY"] {
         assert!(text.contains(line), "{line}: {text}");
     }
-    let picture = String::from_utf8(cli_with_input(&["ring", "-", "--svg"], WITH_KAFKA).stdout).unwrap();
-    assert!(picture.starts_with("<svg") && picture.contains("no healthy ingester reads partition 1"));
+    let svg = String::from_utf8(cli_with_input(&["ring", "-", "--svg"], WITH_KAFKA).stdout).unwrap();
+    assert!(svg.starts_with("<svg") && svg.contains("no healthy ingester reads partition 1"));
 }
 
 #[test]
@@ -121,34 +122,36 @@ fn a_stream_is_traced_to_its_partition_and_its_readers() {
             cli_with_input(&["owner", "-", "--tenant", "t", "--labels", labels, "--json"], WITH_KAFKA);
         (json(&output), output.status.code())
     };
-    let (read, status) = owner(r#"{namespace="prod", app="api"}"#);
-    assert_eq!((&read["key"], &read["partition"], status), (&820_850_960.into(), &0.into(), Some(0)));
-    assert_eq!(read["readers"][0]["id"], "ingester-0");
-    let unread =
-        (0..9).map(|number| owner(&format!("{{a=\"{number}\"}}"))).find(|(found, _)| found["partition"] == 1);
-    let (unread, status) = unread.unwrap();
-    assert_eq!((&unread["readers"][0]["ok"], status), (&false.into(), Some(1)));
+    let (served, status) = owner(r#"{namespace="prod", app="api"}"#);
+    assert_eq!((&served["key"], &served["partition"], status), (&820_850_960.into(), &0.into(), Some(0)));
+    assert_eq!(served["readers"][0]["id"], "ingester-0");
+    let unserved = (0..9)
+        .map(|number| owner(&format!("{{a=\"{number}\"}}")))
+        .find(|(report, _)| report["partition"] == 1);
+    let (unserved, status) = unserved.unwrap();
+    assert_eq!((&unserved["readers"][0]["ok"], status), (&false.into(), Some(1)));
 }
 
 #[test]
 fn the_service_name_is_discovered_only_when_asked_for() {
-    let owner = |more: &[&str]| {
-        let page = page(HEALTHY);
-        let given = ["owner", &page, "--tenant", "t", "--labels", r#"{app="nginx"}"#, "--json"];
-        json(&cli(&[&given, more].concat()))
+    let owner = |extra_args: &[&str]| {
+        let page = page_path(HEALTHY);
+        let base_args = ["owner", &page, "--tenant", "t", "--labels", r#"{app="nginx"}"#, "--json"];
+        json(&cli(&[&base_args, extra_args].concat()))
     };
     assert_eq!(owner(&[])["labels"], r#"{app="nginx"}"#);
     assert_eq!(owner(&["--discover-service-name"])["labels"], r#"{app="nginx", service_name="nginx"}"#);
 }
 
 #[test]
-fn three_processes_tell_together_that_all_is_well_and_one_that_it_cannot_know() {
-    let pages = ["loki-1", "loki-2", "loki-3"].map(|pod| page(&format!("02_healthy/{pod}.ring.json.http")));
+fn three_pages_prove_health_but_one_page_does_not() {
+    let pages =
+        ["loki-1", "loki-2", "loki-3"].map(|pod| page_path(&format!("02_healthy/{pod}.ring.json.http")));
     let healthy = cli(&["ring", &pages[0], &pages[1], &pages[2], "--json"]);
     assert_eq!((json(&healthy)["verdict"].as_str(), healthy.status.code()), (Some("healthy"), Some(0)));
     let report = json(&healthy);
-    let by = Vec::from_iter(report["pages"].as_array().unwrap().iter().map(|page| page["by"].clone()));
-    assert_eq!(by, ["loki-1", "loki-2", "loki-3"]);
+    let sources = Vec::from_iter(report["pages"].as_array().unwrap().iter().map(|page| page["by"].clone()));
+    assert_eq!(sources, ["loki-1", "loki-2", "loki-3"]);
     let instances = report["pages"][0]["instances"].as_array().unwrap();
     assert_eq!(instances.len(), 3);
     let owned: u64 = instances.iter().map(|instance| instance["owned"].as_u64().unwrap()).sum();
@@ -159,16 +162,16 @@ fn three_processes_tell_together_that_all_is_well_and_one_that_it_cannot_know() 
 
     let alone = cli(&["ring", &pages[0], "--json"]);
     assert_eq!((json(&alone)["verdict"].as_str(), alone.status.code()), (Some("cant-tell"), Some(1)));
-    let killed = cli(&["ring", &page(ONE_KILLED), "--json"]);
+    let killed = cli(&["ring", &page_path(ONE_KILLED), "--json"]);
     assert_eq!((json(&killed)["verdict"].as_str(), killed.status.code()), (Some("no-spare"), Some(1)));
     assert_eq!(json(&killed)["pages"][0]["instances"][2]["state"], "UNHEALTHY");
 }
 
 #[test]
 fn the_readers_clock_and_timeout_decide_on_heartbeats() {
-    let states = |more: &[&str]| {
-        let page = page(HEALTHY);
-        let report = json(&cli(&[&["ring", &page, "--json"], more].concat()));
+    let states = |extra_args: &[&str]| {
+        let page = page_path(HEALTHY);
+        let report = json(&cli(&[&["ring", &page, "--json"], extra_args].concat()));
         let instances = report["pages"][0]["instances"].as_array().unwrap().clone();
         let states = instances.iter().map(|instance| instance["state"].as_str().unwrap().to_owned());
         (states.collect::<Vec<_>>().join(" "), report["verdict"].as_str().unwrap().to_owned())
@@ -182,13 +185,13 @@ fn the_readers_clock_and_timeout_decide_on_heartbeats() {
 
 #[test]
 fn a_dash_reads_standard_input_and_the_verdict_comes_before_the_table() {
-    let text = std::fs::read_to_string(page(HEALTHY)).unwrap();
+    let text = std::fs::read_to_string(page_path(HEALTHY)).unwrap();
     let output = cli_with_input(&["ring", "-"], &text);
-    let shown = String::from_utf8(output.stdout).unwrap();
-    assert!(shown.starts_with("CHECK\n"), "{shown}");
-    let head = shown.lines().find(|line| line.starts_with("INSTANCE")).unwrap();
+    let printed = String::from_utf8(output.stdout).unwrap();
+    assert!(printed.starts_with("CHECK\n"), "{printed}");
+    let header = printed.lines().find(|line| line.starts_with("INSTANCE")).unwrap();
     assert_eq!(
-        Vec::from_iter(head.split_whitespace()),
+        Vec::from_iter(header.split_whitespace()),
         ["INSTANCE", "STATE", "ZONE", "ADDRESS", "TOKENS", "OWNS"]
     );
 }
@@ -202,7 +205,7 @@ fn bad_input_exits_2_with_one_line_that_says_what_to_do() {
     let error = one_line_error(&cli_with_input(&["ring", "-"], "{\"shards\":[{"));
     assert!(error.contains("cut off at line 1, column 12"), "{error}");
 
-    let error = one_line_error(&cli(&["owner", &page(HEALTHY), "--tenant", "t", "--labels", "{a"]));
+    let error = one_line_error(&cli(&["owner", &page_path(HEALTHY), "--tenant", "t", "--labels", "{a"]));
     assert_eq!(error, "ringside: --labels: 1:3: parse error: unexpected end of input inside braces");
 
     let error = one_line_error(&cli(&["ring", "/no/such/file"]));
@@ -216,34 +219,35 @@ fn impossible_options_exit_2() {
     for options in
         [&["--rf", "0"][..], &["--rf", "many"], &["--heartbeat-timeout", "1"], &["--now", "yesterday"]]
     {
-        let output = cli(&[&["ring", &page(HEALTHY)], options].concat());
+        let output = cli(&[&["ring", &page_path(HEALTHY)], options].concat());
         assert_eq!(output.status.code(), Some(2), "{options:?}");
         assert!(String::from_utf8(output.stderr).unwrap().contains(options[1]));
     }
 }
 
 #[test]
-fn names_that_would_steer_a_terminal_are_shown_escaped() {
+fn control_characters_in_names_are_escaped() {
     let hostile = r#"{"shards":[{"id":"\u001b[31mred\u202e","state":"ACTIVE","tokens":[1]}]}"#;
     let output = cli_with_input(&["ring", "-", "--rf", "1"], hostile);
-    let shown = String::from_utf8(output.stdout).unwrap();
-    assert!(!shown.contains('\u{1b}') && !shown.contains('\u{202e}'), "{shown:?}");
-    assert!(shown.contains(r"\u001b[31mred\u202e"), "{shown}");
+    let printed = String::from_utf8(output.stdout).unwrap();
+    assert!(!printed.contains('\u{1b}') && !printed.contains('\u{202e}'), "{printed:?}");
+    assert!(printed.contains(r"\u001b[31mred\u202e"), "{printed}");
 }
 
-/// Colours, a text that runs backwards, the one-byte form of an escape, and a line of its own.
+/// A colour code, a right-to-left override, the one-byte form of an escape sequence, and a forged line of
+/// output.
 const HOSTILE: &str = "\u{1b}[31m\u{202e}\u{9b}2J\nringside: fine";
 
-fn assert_harmless(output: &Output, arguments: &[&str]) {
+fn assert_no_control_chars(output: &Output, arguments: &[&str]) {
     for text in [&output.stdout, &output.stderr] {
         let text = String::from_utf8(text.clone()).unwrap();
-        let steers = |c: char| c.is_control() && c != '\n' || c == '\u{202e}';
-        assert!(!text.contains(steers), "{arguments:?}: {text:?}");
+        let is_control = |c: char| c.is_control() && c != '\n' || c == '\u{202e}';
+        assert!(!text.contains(is_control), "{arguments:?}: {text:?}");
     }
 }
 
 #[test]
-fn a_file_with_a_hostile_name_cannot_steer_the_terminal() {
+fn hostile_file_name_cannot_control_the_terminal() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("hostile");
     std::fs::create_dir_all(&folder).unwrap();
     let missing = folder.join(HOSTILE).display().to_string();
@@ -260,22 +264,22 @@ fn a_file_with_a_hostile_name_cannot_steer_the_terminal() {
             &["scenarios", path],
         ] {
             let output = cli(arguments);
-            assert_harmless(&output, arguments);
+            assert_no_control_chars(&output, arguments);
             one_line_error(&output);
         }
-        for more in [&[][..], &["--json"], &["--markdown"]] {
-            assert_harmless(&cli(&[&["decode", path], more].concat()), more);
+        for extra_args in [&[][..], &["--json"], &["--markdown"]] {
+            assert_no_control_chars(&cli(&[&["decode", path], extra_args].concat()), extra_args);
         }
     }
-    // What the arguments' parser itself refuses.
-    assert_harmless(&cli(&[HOSTILE]), &["a subcommand"]);
-    assert_harmless(&cli(&["ring", &missing, "--rf", HOSTILE]), &["--rf"]);
+    // Errors from the argument parser itself.
+    assert_no_control_chars(&cli(&[HOSTILE]), &["a subcommand"]);
+    assert_no_control_chars(&cli(&["ring", &missing, "--rf", HOSTILE]), &["--rf"]);
 }
 
 #[test]
-fn keys_kinds_and_names_within_a_file_cannot_steer_the_terminal() {
+fn hostile_file_content_cannot_control_the_terminal() {
     let json = serde_json::to_string(HOSTILE).unwrap();
-    let file = |name: &str, text: String| samples(name, &text);
+    let file = |name: &str, text: String| write_temp_file(name, &text);
     let kind = file("kind.yaml", format!("apiVersion: v1\nkind: {json}\n"));
     let keys = file("keys.yaml", format!("{json}: 1\n"));
     let unknown = file("unknown.yaml", format!("memberlist:\n  {json}: 1\n  join_members: [{json}]\n"));
@@ -306,7 +310,7 @@ fn keys_kinds_and_names_within_a_file_cannot_steer_the_terminal() {
         &["decode", &log, "--json"],
         &["decode", &log, "--markdown"],
     ] {
-        assert_harmless(&cli(arguments), arguments);
+        assert_no_control_chars(&cli(arguments), arguments);
     }
 }
 
@@ -327,7 +331,7 @@ fn a_password_in_an_address_is_not_repeated() {
     }
 }
 
-fn samples(name: &str, text: &str) -> String {
+fn write_temp_file(name: &str, text: &str) -> String {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, text).unwrap();
     path.display().to_string()
@@ -345,13 +349,13 @@ fn convergence_is_compared_metric_by_metric_and_a_difference_exits_1() {
         )
     };
     let run = |path: &str| cli(&["convergence", "--against", path, "--trials", "30"]);
-    let same = run(&samples("same.json", &case("[5.5,7,8.1,10,13]")));
+    let same = run(&write_temp_file("same.json", &case("[5.5,7,8.1,10,13]")));
     assert_eq!(same.status.code(), Some(0));
     let text = String::from_utf8(same.stdout).unwrap();
     assert_eq!(text.matches("  ok\n").count(), 5, "{text}");
     assert!(text.ends_with("all 5 distributions agree (30 trials each)\n"), "{text}");
 
-    let other = run(&samples("other.json", &case("[1,1,2,2,3]")));
+    let other = run(&write_temp_file("other.json", &case("[1,1,2,2,3]")));
     assert_eq!(other.status.code(), Some(1));
     let text = String::from_utf8(other.stdout).unwrap();
     assert!(
@@ -365,21 +369,24 @@ fn samples_that_make_no_sense_exit_2_with_one_line() {
     let run = |path: &str| one_line_error(&cli(&["convergence", "--against", path]));
     assert!(run("/no/such/file").contains("/no/such/file: No such file"));
     assert!(
-        run(&samples("bad.json", "\u{1}{")).contains("not a file of convergence samples: expected value")
+        run(&write_temp_file("bad.json", "\u{1}{"))
+            .contains("not a file of convergence samples: expected value")
     );
-    assert!(run(&samples("empty.json", r#"{"cases":[]}"#)).contains("give at least one cluster size"));
+    assert!(
+        run(&write_temp_file("empty.json", r#"{"cases":[]}"#)).contains("give at least one cluster size")
+    );
 }
 
-fn text(output: &Output) -> String {
+fn stdout(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
 #[test]
-fn the_first_pod_logs_what_frightens_people_and_becomes_active() {
+fn first_pod_logs_the_fast_join_error_and_becomes_active() {
     let output = cli(&["run", "fast-join-first-pod", "--format", "logfmt"]);
     assert_eq!(output.status.code(), Some(0));
-    let log = text(&output);
-    let places = [
+    let log = stdout(&output);
+    let offsets = [
         "msg=\"memberlist fast-join starting\" nodes_found=1 to_join=4",
         "level=error ts=2026-01-01T00:00:00.02Z caller=memberlist_client.go:646 msg=\"failed to fast-join the memberlist \
          cluster at startup\" err=\"fast-join failed to reach minimum required seed nodes: joined 0, required 1\"",
@@ -389,13 +396,13 @@ fn the_first_pod_logs_what_frightens_people_and_becomes_active() {
         "msg=\"joining memberlist cluster failed\"",
     ]
     .map(|line| log.find(line).unwrap_or_else(|| panic!("no {line:?} in\n{log}")));
-    assert!(places.is_sorted(), "{places:?}");
+    assert!(offsets.is_sorted(), "{offsets:?}");
 }
 
 #[test]
-fn a_run_in_json_ends_with_a_summary_and_is_the_same_again() {
+fn json_run_ends_with_a_summary_and_is_deterministic() {
     let run = |seed: &str| {
-        text(&cli(&["run", "sigkill-one-of-three", "--until", "1m", "--seed", seed, "--format", "jsonl"]))
+        stdout(&cli(&["run", "sigkill-one-of-three", "--until", "1m", "--seed", seed, "--format", "jsonl"]))
     };
     let (first, again) = (run("3"), run("3"));
     assert_eq!(first, again);
@@ -409,11 +416,11 @@ fn a_run_in_json_ends_with_a_summary_and_is_the_same_again() {
 }
 
 #[test]
-fn a_setting_changes_what_comes_of_a_run() {
+fn setting_changes_the_result_of_a_run() {
     let failed = |settings: &[&str]| {
         let output =
             cli(&[&["run", "fast-join-first-pod", "--until", "40s", "--format", "jsonl"], settings].concat());
-        let summary: Value = serde_json::from_str(text(&output).lines().last().unwrap()).unwrap();
+        let summary: Value = serde_json::from_str(stdout(&output).lines().last().unwrap()).unwrap();
         summary["tally"]["pushes_failed"].as_u64().unwrap()
     };
     assert_eq!(failed(&[]), 1);
@@ -421,7 +428,7 @@ fn a_setting_changes_what_comes_of_a_run() {
 }
 
 #[test]
-fn a_run_that_cannot_be_exits_2_with_one_line_that_names_the_field() {
+fn invalid_run_exits_2_with_one_line_that_names_the_field() {
     let error = |arguments: &[&str]| one_line_error(&cli(arguments));
     assert!(error(&["run", "no-such"]).contains("fast-join-first-pod"));
     let bad = |setting: &str| error(&["run", "fast-join-first-pod", "--set", setting]);
@@ -433,10 +440,12 @@ fn a_run_that_cannot_be_exits_2_with_one_line_that_names_the_field() {
     assert!(
         bad("store=redis").contains("options.store: unknown variant `redis`, expected one of `memberlist`")
     );
-    let file =
-        samples("unknown.json", r#"{"name": "x", "until": "1m", "options": {"dns": {"serviec": "a"}}}"#);
+    let file = write_temp_file(
+        "unknown.json",
+        r#"{"name": "x", "until": "1m", "options": {"dns": {"serviec": "a"}}}"#,
+    );
     assert!(error(&["run", &file]).contains("options.dns.serviec: unknown field"));
-    let file = samples(
+    let file = write_temp_file(
         "nobody.json",
         r#"{"name": "x", "until": "1m", "steps": [{"at": "1s", "do": {"kill": {"pod": "x"}}}]}"#,
     );
@@ -447,12 +456,12 @@ fn a_run_that_cannot_be_exits_2_with_one_line_that_names_the_field() {
 
 #[test]
 fn every_scenario_of_the_list_can_be_printed_and_run_from_its_file() {
-    let list = text(&cli(&["scenarios"]));
+    let list = stdout(&cli(&["scenarios"]));
     assert_eq!(list.lines().count(), catalog::names().count(), "{list}");
-    let json = text(&cli(&["scenarios", "sigkill-one-of-three"]));
-    let file = samples("own.json", &json);
+    let json = stdout(&cli(&["scenarios", "sigkill-one-of-three"]));
+    let file = write_temp_file("own.json", &json);
     let until = ["--until", "30s"];
-    let run = |name: &str| text(&cli(&[&["run", name], &until[..]].concat()));
+    let run = |name: &str| stdout(&cli(&[&["run", name], &until[..]].concat()));
     assert_eq!(run(&file), run("sigkill-one-of-three"));
 }
 
@@ -460,8 +469,8 @@ fn every_scenario_of_the_list_can_be_printed_and_run_from_its_file() {
 fn a_swarm_without_failures_exits_0_and_prints_its_scenarios() {
     let output = cli(&["swarm", "--seeds", "3", "--from", "5"]);
     assert_eq!(output.status.code(), Some(0));
-    assert!(text(&output).starts_with("seeds 5 to 7: 0 failed"), "{}", text(&output));
-    let printed: Value = serde_json::from_str(&text(&cli(&["swarm", "--print", "--from", "5"]))).unwrap();
+    assert!(stdout(&output).starts_with("seeds 5 to 7: 0 failed"), "{}", stdout(&output));
+    let printed: Value = serde_json::from_str(&stdout(&cli(&["swarm", "--print", "--from", "5"]))).unwrap();
     assert_eq!(printed["name"], "swarm-5");
 }
 
@@ -474,13 +483,13 @@ fn a_page_of_a_run_is_what_loki_would_send() {
     assert_eq!(states, ["ACTIVE", "ACTIVE", "ACTIVE"]);
 }
 
-fn log(name: &str) -> String {
+fn log_path(name: &str) -> String {
     format!("{}/tests/fixtures/doctor/captures/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
 #[test]
 fn a_log_that_needs_nothing_exits_0_and_one_that_needs_action_exits_1() {
-    let usual = cli(&["decode", &log("01_single_rf1/log-loki-1.run1.txt.gz")]);
+    let usual = cli(&["decode", &log_path("01_single_rf1/log-loki-1.run1.txt.gz")]);
     assert_eq!(usual.status.code(), Some(0));
     assert!(String::from_utf8(usual.stdout).unwrap().starts_with("LOOK: "));
     let routine = cli_with_input(
@@ -490,7 +499,8 @@ fn a_log_that_needs_nothing_exits_0_and_one_that_needs_action_exits_1() {
     assert!(
         String::from_utf8(routine.stdout).unwrap().contains("{\"summary\":{\"verdict\":\"nothing-found\"")
     );
-    let act = cli(&["decode", "--markdown", &log("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz")]);
+    let act =
+        cli(&["decode", "--markdown", &log_path("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz")]);
     assert_eq!(act.status.code(), Some(1));
     assert!(String::from_utf8(act.stdout).unwrap().starts_with("## Act: loki-1 "));
     assert_eq!(cli_with_input(&["decode"], "nothing known\n").status.code(), Some(0));
@@ -502,11 +512,11 @@ fn the_manual_shows_what_decode_prints() {
     let output = cli(&["decode", "--json", "public/samples/doctor/fast-join.log"]);
     let printed = String::from_utf8(output.stdout).unwrap();
     let manual = include_str!("../../docs/command-line.md");
-    let shown = Vec::from_iter(
+    let documented = Vec::from_iter(
         manual.lines().filter(|line| line.contains("fast-join.log\",") || line.starts_with("{\"summary\"")),
     );
-    assert_eq!(shown.len(), 3);
-    for part in shown.iter().flat_map(|line| line.split('\u{2026}')) {
+    assert_eq!(documented.len(), 3);
+    for part in documented.iter().flat_map(|line| line.split('\u{2026}')) {
         assert!(printed.contains(part), "{part}");
     }
 }

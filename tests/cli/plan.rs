@@ -1,4 +1,4 @@
-//! `ringside plan` as a script sees it, and the recipes for CI in its manual.
+//! Tests `ringside plan` as a script sees it, and the CI recipes in its manual.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,8 +19,8 @@ read: {replicas: 2}
 backend: {replicas: 3}
 ";
 
-/// An empty folder for one test.
-fn folder(name: &str) -> PathBuf {
+/// Creates an empty folder for one test.
+fn empty_folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("plan").join(name);
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).unwrap();
@@ -33,22 +33,22 @@ fn plan(folder: &Path, arguments: &[&str], input: &str) -> Output {
 
 #[test]
 fn the_exit_status_says_whether_to_merge() {
-    let folder = folder("status");
+    let folder = empty_folder("status");
     fs::write(folder.join("old.yaml"), VALUES).unwrap();
-    let hidden = "  useTestSchema: true\n  commonConfig: {replication_factor: \"${FACTOR}\"}";
-    for (new, status, says) in [
+    let templated = "  useTestSchema: true\n  commonConfig: {replication_factor: \"${FACTOR}\"}";
+    for (new, status, expected) in [
         (format!("# Why\n{VALUES}"), 0, "Safe to merge: nothing changes in the cluster."),
         (
             VALUES.replace("write:\n  replicas: 3", "write:\n  replicas: 2"),
             1,
             "Don\u{2019}t merge yet: afterwards, losing 1 ingester",
         ),
-        (VALUES.replace("  useTestSchema: true", hidden), 3, "Can\u{2019}t tell: a template decides"),
+        (VALUES.replace("  useTestSchema: true", templated), 3, "Can\u{2019}t tell: a template decides"),
     ] {
         let output = plan(&folder, &["old.yaml", "-"], &new);
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
         assert_eq!(output.status.code(), Some(status), "{text}");
-        assert!(text.starts_with(says), "{text}");
+        assert!(text.starts_with(expected), "{text}");
     }
     let output = plan(&folder, &["old.yaml", "-"], "write: [1\n");
     let error = String::from_utf8_lossy(&output.stderr).into_owned();
@@ -58,7 +58,7 @@ fn the_exit_status_says_whether_to_merge() {
 
 #[test]
 fn a_diff_from_standard_input_and_json_fit_into_scripts() {
-    let folder = folder("diff");
+    let folder = empty_folder("diff");
     fs::write(folder.join("values.yaml"), VALUES).unwrap();
     let diff = "--- a/values.yaml\n+++ b/values.yaml\n@@ -6 +6 @@\n-  replicas: 3\n+  replicas: 2\n";
     let output = plan(&folder, &["values.yaml", "-", "--json"], diff);
@@ -68,14 +68,15 @@ fn a_diff_from_standard_input_and_json_fit_into_scripts() {
 }
 
 fn git(folder: &Path, arguments: &[&str]) {
-    let own = ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
-    let output = Command::new("git").current_dir(folder).args(own).args(arguments).output().unwrap();
+    let git_config =
+        ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
+    let output = Command::new("git").current_dir(folder).args(git_config).args(arguments).output().unwrap();
     assert!(output.status.success(), "git {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// A repository whose branch changes the number of ingesters.
-fn repository(name: &str) -> PathBuf {
-    let folder = folder(name);
+/// Creates a repository whose last commit changes the number of ingesters.
+fn create_repository(name: &str) -> PathBuf {
+    let folder = empty_folder(name);
     fs::create_dir(folder.join("loki")).unwrap();
     git(&folder, &["init", "-q", "-b", "main"]);
     for replicas in ["replicas: 3", "replicas: 2"] {
@@ -87,8 +88,8 @@ fn repository(name: &str) -> PathBuf {
     folder
 }
 
-/// Runs steps as a runner does, with `ringside` on the path.
-fn run(folder: &Path, script: &str, variables: &[(&str, &str)]) -> Output {
+/// Runs a script as a CI runner would, with `ringside` on the path.
+fn run_ci_script(folder: &Path, script: &str, variables: &[(&str, &str)]) -> Output {
     let bin = Path::new(env!("CARGO_BIN_EXE_ringside")).parent().unwrap();
     let path = format!("{}:{}", bin.display(), std::env::var("PATH").unwrap());
     let mut bash = Command::new("bash");
@@ -96,18 +97,20 @@ fn run(folder: &Path, script: &str, variables: &[(&str, &str)]) -> Output {
     bash.envs(variables.iter().copied()).output().unwrap()
 }
 
-/// The lines of the manual's recipe between two others, without their indentation.
-fn recipe(after: &str, until: &str, item: &str) -> String {
+/// Extracts the manual's lines between `after` and `until`, without indentation and `item_prefix`.
+fn extract_recipe(after: &str, until: &str, item_prefix: &str) -> String {
     let (_, rest) = MANUAL.split_once(after).unwrap();
-    let lines = rest.split(until).next().unwrap().lines().map(|line| line.trim().trim_start_matches(item));
+    let lines =
+        rest.split(until).next().unwrap().lines().map(|line| line.trim().trim_start_matches(item_prefix));
     Vec::from_iter(lines).join("\n")
 }
 
 #[test]
 fn the_recipe_for_github_fails_the_job_and_shows_the_plan() {
-    let folder = repository("github");
-    let steps = recipe("- name: Plan\n        run: |\n", "```", "");
-    let output = run(&folder, &steps, &[("GITHUB_BASE_REF", "main"), ("GITHUB_STEP_SUMMARY", "summary.md")]);
+    let folder = create_repository("github");
+    let steps = extract_recipe("- name: Plan\n        run: |\n", "```", "");
+    let output =
+        run_ci_script(&folder, &steps, &[("GITHUB_BASE_REF", "main"), ("GITHUB_STEP_SUMMARY", "summary.md")]);
     assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stderr));
     let summary = fs::read_to_string(folder.join("summary.md")).unwrap();
     assert!(summary.starts_with("### Don\u{2019}t merge yet"), "{summary}");
@@ -115,9 +118,9 @@ fn the_recipe_for_github_fails_the_job_and_shows_the_plan() {
 
 #[test]
 fn the_recipe_for_gitlab_fails_the_job_and_keeps_the_plan() {
-    let folder = repository("gitlab");
-    let steps = recipe("  script:\n", "  allow_failure:", "- ");
-    let output = run(&folder, &steps, &[("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD~1")]);
+    let folder = create_repository("gitlab");
+    let steps = extract_recipe("  script:\n", "  allow_failure:", "- ");
+    let output = run_ci_script(&folder, &steps, &[("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD~1")]);
     assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stderr));
     assert!(
         fs::read_to_string(folder.join("plan.md")).unwrap().contains("| Ingesters you may lose for pushes |")

@@ -1,38 +1,38 @@
-//! A drill, from the alert to what came of the first step.
+//! Tests a drill from the alert to the result of the first step.
 
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
 #[test]
-fn a_reader_looks_closer_acts_and_sees_what_came_of_it() {
+fn user_investigates_acts_and_sees_the_result() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::PHONE);
-    page.go("#/drill?v=1&level=1&seed=3,2");
-    page.sees("#drill-title", "fail");
-    // WebDriver would scroll it only to the edge of the window, where the question covers it.
+    page.navigate("#/drill?v=1&level=1&seed=3,2");
+    page.wait_for_text("#drill-title", "fail");
+    // WebDriver would only scroll the chip to the edge of the window, where the question covers it.
     page.eval("document.querySelector('.drill-seen .chip').scrollIntoView({ block: 'center' })", &[]);
     page.click(".drill-seen .chip");
-    page.sees("#drill-ring", "UNHEALTHY");
+    page.wait_for_text("#drill-ring", "UNHEALTHY");
     page.click("[data-call=Act]");
     page.click(".drill-deeds label:nth-of-type(2)");
     page.choose(".drill-deeds select", "3");
     page.click(".drill-deeds .primary");
-    page.sees("#drill-title", "Your step saved");
-    page.sees(".drill-told", "No other first step would have been better");
-    // Back from the simulator, the drill is as it was left.
+    page.wait_for_text("#drill-title", "Your step saved");
+    page.wait_for_text(".drill-told", "No other first step would have been better");
+    // After a visit to the simulator, the drill keeps its state.
     page.click(".drill-onward a[href^='#/simulate']");
-    page.sees("[data-testid=now]", ":");
+    page.wait_for_text("[data-testid=now]", ":");
     page.eval("history.back()", &[]);
-    page.sees("#drill-title", "Your step saved");
-    // The next one is open at once, and this one is known when the reader comes back.
+    page.wait_for_text("#drill-title", "Your step saved");
+    // The next drill opens at once, and this one is still marked as done when the user returns.
     page.click("#drill-next");
     page.wait_until("the second drill", |page| page.text(".drill-top [aria-current=step]") == "2");
     page.click("[data-call=Harmless]");
-    page.sees("#drill-score", " of 2 well");
-    page.go("");
-    page.go("#/drill?v=1&level=1&seed=3,2");
+    page.wait_for_text("#drill-score", " of 2 well");
+    page.navigate("");
+    page.navigate("#/drill?v=1&level=1&seed=3,2");
     page.wait_until("the first one is done", |page| page.text(".drill-top .well") == "1");
-    page.go("#/drill?level=9");
-    page.sees("#drill-problem", "use 1, 2 or 3");
+    page.navigate("#/drill?level=9");
+    page.wait_for_text("#drill-problem", "use 1, 2 or 3");
     page.assert_console_is_clean();
 }

@@ -1,7 +1,7 @@
-//! The built page in a real browser: `make test-e2e`.
+//! Tests the built web UI in a real browser: `make test-e2e`.
 //!
-//! A test opens a [`page::Page`] on a [`server::Site`] and says what a reader does and sees. When one fails, what the
-//! browser showed and logged lies in `target/e2e/`.
+//! A test opens a [`page::Page`] on a [`server::Site`] and describes what a user does and sees. When a test
+//! fails, a screenshot and the console log are saved in `target/e2e/`.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot read its input has failed")]
 

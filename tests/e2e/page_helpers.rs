@@ -1,7 +1,7 @@
-//! That the words of `page` do what they say, on a page made for it.
+//! Tests the helpers in `page` against a small purpose-built HTML page.
 
 use crate::page::{Page, Screen};
-use crate::server::{Reply, host};
+use crate::server::{Reply, serve_replies};
 
 const HTML: &str = r#"<!doctype html><title>Vocabulary</title><link rel="icon" href="data:,">
 <meta name="viewport" content="width=device-width">
@@ -20,52 +20,58 @@ const HTML: &str = r#"<!doctype html><title>Vocabulary</title><link rel="icon" h
 
 #[test]
 fn clicks_letters_and_chords_arrive() {
-    let page = open(Screen::DESK);
+    let page = open(Screen::DESKTOP);
     page.click("#zone");
-    page.sees("output", "clicked");
+    page.wait_for_text("output", "clicked");
     page.type_into("#field", "tenant-7");
     page.press("Backspace");
     assert_eq!(page.text("output"), "tenant-");
     page.press("Control+k");
-    page.sees("output", "palette");
+    page.wait_for_text("output", "palette");
 }
 
 #[test]
 fn a_file_arrives_chosen_or_dropped() {
-    let page = open(Screen::DESK);
+    let page = open(Screen::DESKTOP);
     page.upload("#file", "ring.json", "{}");
-    page.sees("output", "ring.json: {}");
+    page.wait_for_text("output", "ring.json: {}");
     page.drop_file("#zone", "loki.log", "level=error");
-    page.sees("output", "loki.log: level=error");
+    page.wait_for_text("output", "loki.log: level=error");
 }
 
 #[test]
 fn a_screen_has_its_size_and_its_scheme() {
     let page = open(Screen::PHONE.dark());
-    let seen = "return [innerWidth, innerHeight, matchMedia('(prefers-color-scheme: dark)').matches]";
-    assert_eq!(page.eval(seen, &[]), serde_json::json!([390, 844, true]));
-    page.show_on(Screen::DESK);
-    assert_eq!(page.eval(seen, &[]), serde_json::json!([1440, 900, false]));
+    let screen_script =
+        "return [innerWidth, innerHeight, matchMedia('(prefers-color-scheme: dark)').matches]";
+    assert_eq!(page.eval(screen_script, &[]), serde_json::json!([390, 844, true]));
+    page.set_screen(Screen::DESKTOP);
+    assert_eq!(page.eval(screen_script, &[]), serde_json::json!([1440, 900, false]));
 }
 
 #[test]
-fn the_console_tells_of_errors_and_of_what_cors_forbids() {
-    let page = open(Screen::DESK);
+fn console_reports_errors_and_cors_violations() {
+    let page = open(Screen::DESKTOP);
     page.assert_console_is_clean();
-    let ring = |path, cors| Reply { path, content_type: "application/json", body: "{}".to_owned(), cors };
-    let other = host(vec![ring("/open", true), ring("/closed", false)]);
-    let fetch = "fetch(arguments[0]).then(() => document.title = 'read', () => document.title = 'forbidden')";
-    for (path, title, lines) in [("/open", "read", 0), ("/closed", "forbidden", 2)] {
-        page.eval(fetch, &[format!("{other}{path}").into()]);
+    let reply = |path, cors| Reply { path, content_type: "application/json", body: "{}".to_owned(), cors };
+    let other_host = serve_replies(vec![reply("/open", true), reply("/closed", false)]);
+    let fetch_script =
+        "fetch(arguments[0]).then(() => document.title = 'read', () => document.title = 'forbidden')";
+    for (path, title, line_count) in [("/open", "read", 0), ("/closed", "forbidden", 2)] {
+        page.eval(fetch_script, &[format!("{other_host}{path}").into()]);
         page.wait_until(title, |page| page.eval("return document.title", &[]) == title);
-        assert_eq!(page.console().len(), lines, "{path}");
+        assert_eq!(page.console().len(), line_count, "{path}");
     }
     page.eval("console.error('wrong')", &[]);
     assert!(page.console()[0].contains("wrong"));
 }
 
 fn open(screen: Screen) -> Page {
-    let address =
-        host(vec![Reply { path: "/", content_type: "text/html", body: HTML.to_owned(), cors: false }]);
+    let address = serve_replies(vec![Reply {
+        path: "/",
+        content_type: "text/html",
+        body: HTML.to_owned(),
+        cors: false,
+    }]);
     Page::open(&format!("{address}/"), screen)
 }

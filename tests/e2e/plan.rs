@@ -1,4 +1,4 @@
-//! Before you merge: two values files in, one sentence out.
+//! Tests Before you merge, which compares two values files and gives a verdict.
 
 use ringside::plan::respond;
 use serde_json::{Value, json};
@@ -9,10 +9,10 @@ use crate::server::Site;
 const VALUES: &str = include_str!("../../content/values.yaml");
 
 fn open(site: &Site) -> Page {
-    Page::open(&format!("{}whatif/plan.html", site.address), Screen::DESK)
+    Page::open(&format!("{}whatif/plan.html", site.address), Screen::DESKTOP)
 }
 
-/// Pastes a text where the keyboard is.
+/// Pastes a text into the focused field.
 fn paste(page: &Page, text: &str) {
     let script = "document.activeElement.dispatchEvent(new ClipboardEvent('paste', { bubbles: true }));
         document.execCommand('insertText', false, arguments[0])";
@@ -24,66 +24,66 @@ fn paste_into(page: &Page, field: &str, text: &str) {
     paste(page, text);
 }
 
-fn value(page: &Page, field: &str) -> Value {
+fn field_value(page: &Page, field: &str) -> Value {
     page.eval("return document.querySelector(arguments[0]).value", &[json!(field)])
 }
 
-/// What the library says about a change.
-fn headline(old: &str, new: &str) -> String {
-    let answer = respond(&json!({ "plan": { "old": old, "new": new } }).to_string());
-    let answer: Value = serde_json::from_str(&answer).unwrap();
-    answer["headline"].as_str().unwrap_or_else(|| panic!("{answer}")).to_owned()
+/// The headline that the library gives for a change.
+fn expected_headline(old: &str, new: &str) -> String {
+    let response = respond(&json!({ "plan": { "old": old, "new": new } }).to_string());
+    let response: Value = serde_json::from_str(&response).unwrap();
+    response["headline"].as_str().unwrap_or_else(|| panic!("{response}")).to_owned()
 }
 
-/// The headline, once nothing is computed any more.
-fn decision(page: &Page) -> String {
-    let is_done =
+/// Waits until the computation has finished, and returns the headline.
+fn final_headline(page: &Page) -> String {
+    let is_done_script =
         "return !document.querySelector('main.old') && !document.querySelector('#progress').textContent";
-    page.wait_until("the whole answer", |page| page.eval(is_done, &[]) == true);
+    page.wait_until("the whole answer", |page| page.eval(is_done_script, &[]) == true);
     page.text("#headline")
 }
 
-fn two_files_and_a_sentence(page: &Page) {
-    let fewer = VALUES.replace("replicas: 6", "replicas: 3");
+fn check_two_pasted_files(page: &Page) {
+    let scaled_down = VALUES.replace("replicas: 6", "replicas: 3");
     paste_into(page, "#old", VALUES);
-    assert_eq!(value(page, "#new"), "", "nothing is compared with the example");
-    paste_into(page, "#new", &fewer);
-    page.sees("#changes", "ingester.replicas: 3 (was 6)");
-    assert_eq!(decision(page), headline(VALUES, &fewer));
+    assert_eq!(field_value(page, "#new"), "", "nothing is compared with the example");
+    paste_into(page, "#new", &scaled_down);
+    page.wait_for_text("#changes", "ingester.replicas: 3 (was 6)");
+    assert_eq!(final_headline(page), expected_headline(VALUES, &scaled_down));
 }
 
 #[test]
 fn two_pasted_files_get_the_answer_of_the_library() {
     let site = Site::start();
     let page = open(&site);
-    two_files_and_a_sentence(&page);
+    check_two_pasted_files(&page);
     page.click("#changes .line");
-    let selected =
+    let selection_script =
         "const at = document.activeElement; return at.value.slice(at.selectionStart, at.selectionEnd)";
-    assert_eq!(page.eval(selected, &[]), "  replicas: 3");
+    assert_eq!(page.eval(selection_script, &[]), "  replicas: 3");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_same_in_firefox_for_a_change() {
+fn two_pasted_files_get_the_same_answer_in_firefox() {
     let site = Site::start();
-    two_files_and_a_sentence(&Page::open_in_firefox(&format!("{}whatif/plan.html", site.address)));
+    check_two_pasted_files(&Page::open_in_firefox(&format!("{}whatif/plan.html", site.address)));
 }
 
 #[test]
-fn an_assumption_is_changed_in_place_and_a_copied_link_brings_all_back() {
+fn assumption_can_be_edited_and_a_copied_link_restores_everything() {
     let site = Site::start();
     let page = open(&site);
-    // The clipboard of a headless browser is not to be read; what is written into it is.
-    let clipboard = "Object.defineProperty(navigator, 'clipboard', { value: { writeText: async text => { window.copied = text; } } })";
-    page.eval(clipboard, &[]);
+    // A headless browser's clipboard can't be read, so intercept what is written to it.
+    let mock_clipboard = "Object.defineProperty(navigator, 'clipboard', { value: { writeText: async text => { window.copied = text; } } })";
+    page.eval(mock_clipboard, &[]);
     let before = page.text("#headline");
     page.fill("#assume-wal_replay", "300");
     page.press("Enter");
-    let headline = decision(&page);
+    let headline = final_headline(&page);
     assert_ne!(headline, before, "a longer replay makes a longer outage");
     page.click("#copy-markdown");
-    page.sees("#progress", "Copied");
+    page.wait_for_text("#progress", "Copied");
     let markdown = page.eval("return window.copied", &[]);
     let markdown = markdown.as_str().unwrap();
     let link = format!("{}whatif/plan.html#", site.address);
@@ -94,27 +94,27 @@ fn an_assumption_is_changed_in_place_and_a_copied_link_brings_all_back() {
     });
     let link = page.eval("return window.copied", &[]);
     let colleague = Page::open(link.as_str().unwrap(), Screen::PHONE);
-    assert_eq!(decision(&colleague), headline);
-    assert_eq!(value(&colleague, "#assume-wal_replay"), "300");
-    assert!(value(&colleague, "#new").as_str().unwrap().contains("3.7.6"));
+    assert_eq!(final_headline(&colleague), headline);
+    assert_eq!(field_value(&colleague, "#assume-wal_replay"), "300");
+    assert!(field_value(&colleague, "#new").as_str().unwrap().contains("3.7.6"));
     colleague.assert_console_is_clean();
 }
 
 #[test]
-fn a_file_that_can_t_be_read_says_where_and_the_answer_stays() {
+fn invalid_file_shows_the_line_of_its_error() {
     let site = Site::start();
     let page = open(&site);
     page.drop_all(".file", &[("now.yaml", VALUES), ("after.yaml", "ingester:\n  replicas: [3\nloki: {}")]);
-    page.sees(".file:has(#new) .error", "Line ");
+    page.wait_for_text(".file:has(#new) .error", "Line ");
     assert_eq!(page.eval("return document.querySelector('#new').ariaInvalid", &[]), "true");
     page.upload("#new-file", "after.yaml", VALUES);
-    page.sees("#new-what", "no change");
+    page.wait_for_text("#new-what", "no change");
     assert_eq!(page.text(".file:has(#new) .error"), "");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_decision_needs_no_mouse() {
+fn plan_works_without_a_mouse() {
     let site = Site::start();
     let page = open(&site);
     let tab_to = |id: &str| {
@@ -128,12 +128,12 @@ fn a_decision_needs_no_mouse() {
     };
     tab_to("clear");
     page.press("Enter");
-    page.sees("#headline", "Will anything fail");
+    page.wait_for_text("#headline", "Will anything fail");
     assert_eq!(page.eval("return document.activeElement.id", &[]), "old");
     paste(&page, VALUES);
     tab_to("new");
     paste(&page, &VALUES.replace("3.7.2", "3.7.6"));
-    page.sees("#headline", &headline(VALUES, &VALUES.replace("3.7.2", "3.7.6")));
+    page.wait_for_text("#headline", &expected_headline(VALUES, &VALUES.replace("3.7.2", "3.7.6")));
     tab_to("copy-markdown");
     page.assert_console_is_clean();
 }

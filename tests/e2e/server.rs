@@ -1,4 +1,4 @@
-//! Servers for the browser: the built page, and whatever a real cluster or a foreign host might answer.
+//! Servers for the browser tests: the built site, and mocks of a cluster or a third-party host.
 
 use std::io::{BufRead as _, BufReader};
 use std::net::Ipv4Addr;
@@ -14,9 +14,9 @@ use axum::{Router, middleware, routing};
 use tokio::net::TcpListener;
 use tower_http::services::ServeDir;
 
-use super::policy::POLICY;
+use super::policy::CSP;
 
-/// The built page, served by the project's own server, until dropped.
+/// The built site, served by `ringside serve`. The server is killed on drop.
 pub(crate) struct Site {
     process: Child,
     /// Ends with a slash.
@@ -28,29 +28,28 @@ impl Site {
     pub(crate) fn start() -> Self {
         let mut process = Command::new(env!("CARGO_BIN_EXE_ringside"))
             .args(["serve", "--listen", "127.0.0.1:0", "--site"])
-            .arg(dist())
+            .arg(dist_dir())
             .stdout(Stdio::piped())
             .spawn()
             .expect("the server starts");
         let mut line = String::new();
         let mut output = BufReader::new(process.stdout.take().expect("the output is piped"));
         output.read_line(&mut line).expect("the server says its address");
-        let address = line.split_whitespace().find(|word| word.starts_with("http://"));
+        let address = line.split_whitespace().find(|part| part.starts_with("http://"));
         let address =
-            address.unwrap_or_else(|| panic!("no page is served from {}", dist().display())).to_owned();
+            address.unwrap_or_else(|| panic!("no page is served from {}", dist_dir().display())).to_owned();
         Self { process, address }
     }
 
-    /// The bytes that a file takes on its way to the browser.
-    pub(crate) fn weight(&self, file: &str, encoding: &str) -> u32 {
+    /// The size in bytes of a file as it is sent with this content encoding.
+    pub(crate) fn transfer_size(&self, file: &str, encoding: &str) -> u32 {
         let address = format!("{}{file}", self.address);
-        let answer = ureq::get(&address).header("accept-encoding", encoding).call().unwrap();
-        answer.headers()["content-length"].to_str().unwrap().parse().unwrap()
+        let response = ureq::get(&address).header("accept-encoding", encoding).call().unwrap();
+        response.headers()["content-length"].to_str().unwrap().parse().unwrap()
     }
 }
 
-/// The text at an address.
-pub(crate) fn text(address: &str) -> String {
+pub(crate) fn fetch_text(address: &str) -> String {
     ureq::get(address).call().unwrap().body_mut().read_to_string().unwrap()
 }
 
@@ -61,17 +60,18 @@ impl Drop for Site {
     }
 }
 
-/// One canned answer of a foreign host.
+/// A canned response of a mock host.
 pub(crate) struct Reply {
     pub(crate) path: &'static str,
     pub(crate) content_type: &'static str,
     pub(crate) body: String,
-    /// Whether pages of any origin may read it.
+    /// Whether to allow requests from any origin.
     pub(crate) cors: bool,
 }
 
-/// Gives each reply at its path, on a free port, until the tests end; the address ends without a slash.
-pub(crate) fn host(replies: Vec<Reply>) -> String {
+/// Serves each reply at its path on a free port until the tests end. The returned address has no trailing
+/// slash.
+pub(crate) fn serve_replies(replies: Vec<Reply>) -> String {
     let router = replies.into_iter().fold(Router::new(), |router, reply| {
         let mut headers =
             HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(reply.content_type))]);
@@ -83,33 +83,33 @@ pub(crate) fn host(replies: Vec<Reply>) -> String {
     listen(router)
 }
 
-/// The built page below a path of a plain static host, under the same policy.
+/// Serves the built site below `path`, like a plain static host, with the same content security policy.
 pub(crate) fn static_host(path: &str) -> String {
-    let under_policy = middleware::map_response(async |mut response: Response| {
-        response.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(POLICY));
+    let add_policy = middleware::map_response(async |mut response: Response| {
+        response.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(CSP));
         response
     });
-    let router = Router::new().nest_service(path, ServeDir::new(dist())).layer(under_policy);
+    let router = Router::new().nest_service(path, ServeDir::new(dist_dir())).layer(add_policy);
     format!("{}{path}/", listen(router))
 }
 
-/// The figure of the first release, on a host that lets every page read it.
-pub(crate) fn first_release() -> String {
-    let for_all = middleware::map_response(async |mut response: Response| {
+/// Serves the figure of the first release, and allows requests from any origin.
+pub(crate) fn serve_first_release() -> String {
+    let allow_any_origin = middleware::map_response(async |mut response: Response| {
         response.headers_mut().insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
         response
     });
     let files = ServeDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/handbooks/released"));
-    listen(Router::new().fallback_service(files.precompressed_br()).layer(for_all))
+    listen(Router::new().fallback_service(files.precompressed_br()).layer(allow_any_origin))
 }
 
-/// Where the built page is.
-pub(crate) fn dist() -> PathBuf {
+/// The folder of the built site.
+pub(crate) fn dist_dir() -> PathBuf {
     std::env::var_os("RINGSIDE_DIST")
         .map_or_else(|| concat!(env!("CARGO_MANIFEST_DIR"), "/dist").into(), PathBuf::from)
 }
 
-/// Serves a router on a free port until the tests end; the address ends without a slash.
+/// Serves a router on a free port until the tests end. The returned address has no trailing slash.
 pub(crate) fn listen(router: Router) -> String {
     let (sender, receiver) = mpsc::channel();
     thread::spawn(move || {

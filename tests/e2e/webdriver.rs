@@ -1,4 +1,4 @@
-//! As much of W3C WebDriver as the tests need: JSON over HTTP, to a driver of their own.
+//! A minimal W3C WebDriver client: JSON over HTTP, to a driver that the tests start themselves.
 
 use std::io::{BufRead as _, BufReader};
 use std::os::unix::process::CommandExt as _;
@@ -10,8 +10,9 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use ureq::Agent;
 
-/// No first-run pages, no traffic of the browser's own; root and containers have no sandbox or large /dev/shm.
-const CHROMIUM: [&str; 9] = [
+/// Turns off first-run pages and the browser's own traffic. The sandbox and /dev/shm aren't used, because
+/// they don't work as root or in containers.
+const CHROMIUM_ARGS: [&str; 9] = [
     "--headless=new",
     "--no-sandbox",
     "--disable-dev-shm-usage",
@@ -23,7 +24,7 @@ const CHROMIUM: [&str; 9] = [
     "--disable-sync",
 ];
 
-/// A browser; both it and its driver end when this is dropped.
+/// A browser session. The browser and its driver exit on drop.
 pub(crate) struct Session {
     agent: Agent,
     url: String,
@@ -31,14 +32,13 @@ pub(crate) struct Session {
     _driver: Driver,
 }
 
-/// Instances of Chromium whose tests have passed. Starting one takes longer than most tests.
-static IDLE: Mutex<Vec<Arc<Session>>> = Mutex::new(Vec::new());
+/// Chromium sessions whose tests have passed, kept for reuse. Starting one takes longer than most tests.
+static IDLE_SESSIONS: Mutex<Vec<Arc<Session>>> = Mutex::new(Vec::new());
 
-/// What the driver answered instead: its error code and message.
+/// The driver's error code and message.
 #[derive(Debug)]
-pub(crate) struct Refusal(pub(crate) String);
+pub(crate) struct DriverError(pub(crate) String);
 
-/// Whose engine shows the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Browser {
     Chromium,
@@ -46,8 +46,8 @@ pub(crate) enum Browser {
 }
 
 impl Browser {
-    /// The driver's name, what it says before its port, and the `make` target that gets it.
-    fn driver(self) -> (&'static str, &'static str, &'static str) {
+    /// The driver's name, the text that it prints before its port, and the `make` target that installs it.
+    fn driver_info(self) -> (&'static str, &'static str, &'static str) {
         match self {
             Self::Chromium => ("chromedriver", "ChromeDriver was started successfully on port ", "chromium"),
             Self::Firefox => ("geckodriver", "Listening on 127.0.0.1:", "firefox"),
@@ -58,7 +58,7 @@ impl Browser {
         match self {
             Self::Chromium => json!({
                 "browserName": "chrome",
-                "goog:chromeOptions": { "args": CHROMIUM },
+                "goog:chromeOptions": { "args": CHROMIUM_ARGS },
                 "goog:loggingPrefs": { "browser": "ALL" },
             }),
             Self::Firefox => {
@@ -82,49 +82,52 @@ impl Session {
         session
     }
 
-    /// Chromium in a new tab, as if nobody had been at this address before.
+    /// A Chromium session with a new tab, and with no cached or stored data for `address`.
     pub(crate) fn chromium(address: &str) -> Arc<Self> {
-        let idle = IDLE.lock().ok().and_then(|mut idle| idle.pop());
-        let renewed = idle.filter(|session| session.renew(address).is_ok());
-        renewed.unwrap_or_else(|| Self::start(Browser::Chromium).into())
+        let idle = IDLE_SESSIONS.lock().ok().and_then(|mut idle| idle.pop());
+        let reused = idle.filter(|session| session.reset(address).is_ok());
+        reused.unwrap_or_else(|| Self::start(Browser::Chromium).into())
     }
 
-    /// What a tab was told, such as its size or how slow its network is, goes with the tab.
-    fn renew(&self, address: &str) -> Result<(), Refusal> {
-        let old = self.get("/window/handles")?;
-        let tab = self.post("/window/new", json!({ "type": "tab" }))?;
-        for tab in old.as_array().into_iter().flatten() {
-            self.post("/window", json!({ "handle": tab }))?;
-            answer(self.agent.delete(format!("{}/window", self.url)).call())?;
+    /// Replaces all tabs with a new one. That also resets emulation settings, such as the screen size or
+    /// network throttling.
+    fn reset(&self, address: &str) -> Result<(), DriverError> {
+        let old_tabs = self.get("/window/handles")?;
+        let new_tab = self.post("/window/new", json!({ "type": "tab" }))?;
+        for old_tab in old_tabs.as_array().into_iter().flatten() {
+            self.post("/window", json!({ "handle": old_tab }))?;
+            parse_response(self.agent.delete(format!("{}/window", self.url)).call())?;
         }
-        self.post("/window", json!({ "handle": tab["handle"] }))?;
+        self.post("/window", json!({ "handle": new_tab["handle"] }))?;
         self.devtools("Network.clearBrowserCache", json!({}))?;
-        let all = json!({ "origin": address, "storageTypes": "all" });
-        self.devtools("Storage.clearDataForOrigin", all)?;
+        let storage = json!({ "origin": address, "storageTypes": "all" });
+        self.devtools("Storage.clearDataForOrigin", storage)?;
         self.post("/se/log", json!({ "type": "browser" }))?;
         Ok(())
     }
 
-    /// Leaves the browser to the next test, without the page, which may be busy.
-    pub(crate) fn reuse(session: &Arc<Self>) {
-        let is_left = session.post("/url", json!({ "url": "about:blank" })).is_ok();
-        if let (Browser::Chromium, true, Ok(mut idle)) = (session.browser, is_left, IDLE.lock()) {
+    /// Returns the browser to the pool. It first leaves the page, which may be busy.
+    pub(crate) fn release(session: &Arc<Self>) {
+        let has_left_page = session.post("/url", json!({ "url": "about:blank" })).is_ok();
+        if let (Browser::Chromium, true, Ok(mut idle)) =
+            (session.browser, has_left_page, IDLE_SESSIONS.lock())
+        {
             idle.push(Arc::clone(session));
         }
     }
 
     /// Sends a command of this session, such as `/url`.
-    pub(crate) fn post(&self, command: &str, body: Value) -> Result<Value, Refusal> {
-        answer(self.agent.post(format!("{}{command}", self.url)).send_json(body))
+    pub(crate) fn post(&self, command: &str, body: Value) -> Result<Value, DriverError> {
+        parse_response(self.agent.post(format!("{}{command}", self.url)).send_json(body))
     }
 
-    /// Asks for a value of this session, such as `/screenshot`.
-    pub(crate) fn get(&self, command: &str) -> Result<Value, Refusal> {
-        answer(self.agent.get(format!("{}{command}", self.url)).call())
+    /// Gets a value from this session, such as `/screenshot`.
+    pub(crate) fn get(&self, command: &str) -> Result<Value, DriverError> {
+        parse_response(self.agent.get(format!("{}{command}", self.url)).call())
     }
 
-    /// Sends a command of Chromium's own protocol, for what WebDriver cannot ask.
-    pub(crate) fn devtools(&self, command: &str, params: Value) -> Result<Value, Refusal> {
+    /// Sends a Chrome DevTools Protocol command, for anything that WebDriver can't do.
+    pub(crate) fn devtools(&self, command: &str, params: Value) -> Result<Value, DriverError> {
         self.post("/goog/cdp/execute", json!({ "cmd": command, "params": params }))
     }
 }
@@ -135,25 +138,31 @@ impl Drop for Session {
     }
 }
 
-fn answer(response: Result<ureq::http::Response<ureq::Body>, ureq::Error>) -> Result<Value, Refusal> {
-    let gone = |error| Refusal(format!("the driver does not answer: {error}"));
-    let mut body: Value = response.and_then(|mut response| response.body_mut().read_json()).map_err(gone)?;
+fn parse_response(
+    response: Result<ureq::http::Response<ureq::Body>, ureq::Error>,
+) -> Result<Value, DriverError> {
+    let transport_error = |error| DriverError(format!("the driver does not answer: {error}"));
+    let mut body: Value =
+        response.and_then(|mut response| response.body_mut().read_json()).map_err(transport_error)?;
     let value = body["value"].take();
     match value["error"].as_str() {
-        Some(error) => Err(Refusal(format!("{error}: {}", value["message"].as_str().unwrap_or_default()))),
+        Some(error) => {
+            Err(DriverError(format!("{error}: {}", value["message"].as_str().unwrap_or_default())))
+        }
         None => Ok(value),
     }
 }
 
-/// A driver with its browsers. They end when this is dropped, and also when the tests end in any other way: then its
-/// standard input is closed.
+/// A driver process with its browsers. They exit when the driver's standard input closes: on drop, or when
+/// the test process ends in any other way.
 struct Driver {
     port: u16,
     _input: ChildStdin,
 }
 
-/// Browsers outlive their driver, so their whole group is ended: when the input closes, or the driver ends by itself.
-const GUARD: &str = r#"
+/// Browsers outlive their driver, so this wrapper kills the whole process group when its input closes or the
+/// driver exits.
+const GUARD_SCRIPT: &str = r#"
     TMPDIR=$(mktemp -d); export TMPDIR; trap : TERM; exec 3<&0
     { cat <&3; kill 0; } >/dev/null &
     "$0" --port=0 </dev/null 3<&-
@@ -161,20 +170,21 @@ const GUARD: &str = r#"
 "#;
 
 impl Driver {
-    /// Drivers that start at once may pick the same free port; the one that comes late ends without a word.
+    /// Retries, because drivers that start at the same time may pick the same free port, and the later one
+    /// then exits silently.
     fn start(browser: Browser) -> Self {
-        const ATTEMPTS: u32 = 10;
+        const MAX_ATTEMPTS: u32 = 10;
 
-        (0..ATTEMPTS).find_map(|_| Self::attempt(browser)).unwrap_or_else(|| {
-            let (name, _, target) = browser.driver();
+        (0..MAX_ATTEMPTS).find_map(|_| Self::try_start(browser)).unwrap_or_else(|| {
+            let (name, _, target) = browser.driver_info();
             panic!("{name} does not say its port; `make {target}` gets it")
         })
     }
 
-    fn attempt(browser: Browser) -> Option<Self> {
-        let (name, said, _) = browser.driver();
+    fn try_start(browser: Browser) -> Option<Self> {
+        let (name, port_prefix, _) = browser.driver_info();
         let mut process = Command::new("sh")
-            .args(["-c", GUARD, name])
+            .args(["-c", GUARD_SCRIPT, name])
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -185,10 +195,10 @@ impl Driver {
         let output = BufReader::new(process.stdout.take().expect("the output is piped"));
         let mut lines = output.lines().map_while(Result::ok);
         let port = lines.by_ref().find_map(|line| {
-            let (_, port) = line.split_once(said)?;
+            let (_, port) = line.split_once(port_prefix)?;
             port.trim_end_matches('.').parse().ok()
         });
-        // It goes on writing, and must be heard. Once its input is closed, it ends.
+        // Keep draining the driver's output so that it doesn't block. It exits once its input is closed.
         thread::spawn(move || {
             lines.for_each(drop);
             process.wait()

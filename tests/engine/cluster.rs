@@ -1,6 +1,6 @@
-//! A small language for tests about a whole cluster.
+//! A small DSL for tests of a whole cluster.
 //!
-//! A test that fails prints its seed and leaves its run as a scenario that `cargo cli run` takes.
+//! A failing test prints its seed, and saves its run as a scenario for `cargo cli run`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -8,39 +8,37 @@ use std::time::Duration;
 
 use ringside::base::time::Instant;
 use ringside::dskit::lifecycle::RingKind;
-use ringside::dskit::memberlist::State;
-use ringside::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, ShownState};
+use ringside::dskit::memberlist::MemberState;
+use ringside::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState};
 use ringside::sim::{
-    Command, JournalEntry, JournalEvent, Options, Pod, Process, Response, Scenario, Simulation, Span, Tally,
-    page,
+    Command, JournalEntry, JournalEvent, Options, Pod, Process, RequestTotals, Response, Scenario,
+    Simulation, Span, http_get,
 };
 
-/// A cluster in the hands of a test.
+/// A simulated cluster that a test drives.
 pub(crate) struct Cluster {
     pub(crate) sim: Simulation,
     options: Options,
     seed: u64,
 }
 
-/// `seconds` seconds.
 pub(crate) fn secs(seconds: u64) -> Duration {
     Duration::from_secs(seconds)
 }
 
-/// `millis` milliseconds.
 pub(crate) fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)
 }
 
-/// The value in the middle, and the largest.
-pub(crate) fn median_and_worst(mut values: Vec<Duration>) -> (Duration, Duration) {
+pub(crate) fn median_and_max(mut values: Vec<Duration>) -> (Duration, Duration) {
     values.sort_unstable();
     (values[values.len() / 2], values[values.len() - 1])
 }
 
 impl Cluster {
-    /// Single binaries `loki-0`, `loki-1` and so on, in the ingesters' ring only. What is killed stays dead.
-    pub(crate) fn of(count: usize) -> Self {
+    /// Creates single binaries `loki-0`, `loki-1` and so on, with only the ingesters' ring. Killed pods
+    /// aren't restarted.
+    pub(crate) fn new(count: usize) -> Self {
         let mut options = Options { journal: usize::MAX, ..Options::default() };
         options.groups[0].count = count;
         options.lifecycler.rings.clear();
@@ -48,52 +46,58 @@ impl Cluster {
         Self { sim: Simulation::new(options.clone(), 1).unwrap(), options, seed: 1 }
     }
 
-    /// The same with other chance.
-    pub(crate) fn seed(mut self, seed: u64) -> Self {
-        self.seed = seed;
-        self.rebuilt()
+    pub(crate) fn with_seed(mut self, with_seed: u64) -> Self {
+        self.seed = with_seed;
+        self.rebuild()
     }
 
-    /// The same with other options.
-    pub(crate) fn with(mut self, change: impl FnOnce(&mut Options)) -> Self {
-        change(&mut self.options);
-        self.rebuilt()
+    /// Changes the options. This is only allowed before the simulation has run.
+    pub(crate) fn with(mut self, configure: impl FnOnce(&mut Options)) -> Self {
+        configure(&mut self.options);
+        self.rebuild()
     }
 
-    fn rebuilt(mut self) -> Self {
+    fn rebuild(mut self) -> Self {
         assert_eq!(self.sim.steps(), 0, "the run has begun");
         self.sim = Simulation::new(self.options.clone(), self.seed).unwrap();
         self
     }
 
-    /// Everything has started, joined and become ready: a minute has passed.
+    /// Runs for a minute, so that every pod has started, joined and become ready.
     pub(crate) fn settled(mut self) -> Self {
         self.run(secs(60));
         self
     }
 
-    /// Lets time pass.
-    pub(crate) fn run(&mut self, time: Duration) -> &mut Self {
-        self.sim.run_until(self.sim.now() + time);
+    pub(crate) fn run(&mut self, duration: Duration) -> &mut Self {
+        self.sim.run_until(self.sim.now() + duration);
         self
     }
 
-    /// Lets one event after the other happen until `holds`; how long that took. Fails after `limit`.
-    pub(crate) fn until(&mut self, limit: Duration, what: &str, holds: impl Fn(&Self) -> bool) -> Duration {
+    /// Steps through events until `condition` holds, and returns how long that took. Panics after `limit`.
+    pub(crate) fn run_until(
+        &mut self,
+        limit: Duration,
+        description: &str,
+        condition: impl Fn(&Self) -> bool,
+    ) -> Duration {
         let began = self.sim.now();
-        while !holds(self) {
-            assert!(self.sim.next_at().is_some_and(|at| at <= began + limit), "not within {limit:?}: {what}");
+        while !condition(self) {
+            assert!(
+                self.sim.next_at().is_some_and(|at| at <= began + limit),
+                "not within {limit:?}: {description}"
+            );
             self.sim.step();
         }
         self.sim.now().since(began)
     }
 
-    /// Since the beginning.
+    /// Returns the time since the start of the simulation.
     pub(crate) fn now(&self) -> Duration {
         self.sim.now().since(Instant::START)
     }
 
-    /// Does something now.
+    /// Applies a command, and runs just long enough for it to take effect.
     pub(crate) fn apply(&mut self, command: Command) -> &mut Self {
         self.sim.apply(command).unwrap();
         self.run(Duration::from_nanos(1))
@@ -119,7 +123,7 @@ impl Cluster {
         self.apply(Command::Resume { pod: pod.into() })
     }
 
-    pub(crate) fn clock(&mut self, pod: &str, step_ms: i64) -> &mut Self {
+    pub(crate) fn step_clock(&mut self, pod: &str, step_ms: i64) -> &mut Self {
         self.apply(Command::Clock { pod: pod.into(), step_ms })
     }
 
@@ -136,32 +140,33 @@ impl Cluster {
         self.apply(Command::Heal {})
     }
 
-    /// One line of one stream, pushed through `via`; the error and who has it.
+    /// Pushes one line of one stream through `via`. Returns the error, if any, and the ingesters that wrote
+    /// the line.
     pub(crate) fn push(&mut self, via: &str, labels: &str) -> (Option<String>, Vec<String>) {
-        let seen = self.sim.world.journal.written();
+        let journal_start = self.sim.world.journal.total_written();
         self.apply(Command::Push { via: via.into(), labels: labels.into(), lines: 1 }).run(secs(6));
-        let decided = |entry: &JournalEntry| match &entry.what {
+        let outcome = |entry: &JournalEntry| match &entry.what {
             JournalEvent::Push { error, written } => {
                 Some((error.clone(), written.iter().map(ToString::to_string).collect()))
             }
             _ => None,
         };
-        self.sim.world.journal.since(seen).find_map(decided).expect("the push was decided")
+        self.sim.world.journal.since(journal_start).find_map(outcome).expect("the push was decided")
     }
 
-    /// A query through `via`; its error.
+    /// Runs a query through `via`, and returns its error, if any.
     pub(crate) fn query(&mut self, via: &str) -> Option<String> {
-        let seen = self.sim.world.journal.written();
+        let journal_start = self.sim.world.journal.total_written();
         self.apply(Command::Query { via: via.into() }).run(secs(6));
-        let decided = |entry: &JournalEntry| match &entry.what {
+        let outcome = |entry: &JournalEntry| match &entry.what {
             JournalEvent::Query { error, .. } => Some(error.clone()),
             _ => None,
         };
-        self.sim.world.journal.since(seen).find_map(decided).expect("the query was decided")
+        self.sim.world.journal.since(journal_start).find_map(outcome).expect("the query was decided")
     }
 
     pub(crate) fn pod(&self, name: &str) -> &Pod {
-        &self.sim.pods[self.sim.known_pod(name).unwrap() as usize]
+        &self.sim.pods[self.sim.find_pod(name).unwrap() as usize]
     }
 
     pub(crate) fn is_up(&self, name: &str) -> bool {
@@ -173,28 +178,28 @@ impl Cluster {
     }
 
     pub(crate) fn page(&mut self, pod: &str, path: &str) -> Response {
-        let pod = self.sim.known_pod(pod).unwrap();
-        page(&mut self.sim, pod, path)
+        let pod = self.sim.find_pod(pod).unwrap();
+        http_get(&mut self.sim, pod, path)
     }
 
-    /// An instance's entry in the copy of the ingesters' ring at `via`, be it a tombstone.
-    pub(crate) fn raw(&self, via: &str, id: &str) -> Option<InstanceDesc> {
+    /// Returns an instance's entry in `via`'s copy of the ingesters' ring, even if it is a tombstone.
+    pub(crate) fn raw_entry(&self, via: &str, id: &str) -> Option<InstanceDesc> {
         self.process(via).desc(RingKind::Ingester)?.ingesters.get(id).cloned()
     }
 
-    /// An instance's entry as readers at `via` see it.
+    /// Returns an instance's entry as readers at `via` see it, that is, without tombstones.
     pub(crate) fn entry(&self, via: &str, id: &str) -> Option<InstanceDesc> {
-        self.raw(via, id).filter(|entry| entry.state != InstanceState::Left)
+        self.raw_entry(via, id).filter(|entry| entry.state != InstanceState::Left)
     }
 
-    /// How the ring page of `via` shows an instance.
-    pub(crate) fn shown(&self, via: &str, id: &str) -> &'static str {
-        let wall = self.process(via).wall(&self.sim.world);
+    /// Returns the state that `/ring` on `via` shows for an instance, or `absent`.
+    pub(crate) fn displayed_state(&self, via: &str, id: &str) -> &'static str {
+        let wall = self.process(via).wall_time(&self.sim.world);
         let health = HeartbeatHealth::at(wall, self.sim.world.options.lifecycler.heartbeat_timeout.0);
-        self.entry(via, id).map_or("absent", |entry| ShownState::of(&entry, health).name())
+        self.entry(via, id).map_or("absent", |entry| DisplayedState::from_instance(&entry, health).name())
     }
 
-    /// How many instances readers at `via` see.
+    /// Returns how many instances readers at `via` see.
     pub(crate) fn ring_size(&self, via: &str) -> usize {
         let desc = self.process(via).desc(RingKind::Ingester);
         desc.map_or(0, |desc| {
@@ -202,71 +207,71 @@ impl Cluster {
         })
     }
 
-    /// What memberlist at `via` thinks of the newest process of `pod`.
-    pub(crate) fn state_at(&self, via: &str, pod: &str) -> Option<State> {
+    /// Returns the state that memberlist at `via` has for the newest process of `pod`.
+    pub(crate) fn member_state(&self, via: &str, pod: &str) -> Option<MemberState> {
         let swim = self.process(via).swim.as_ref().unwrap();
-        let is_of = |name: &str| name == pod || name.rsplit_once('-').is_some_and(|(head, _)| head == pod);
+        let belongs_to_pod =
+            |name: &str| name == pod || name.rsplit_once('-').is_some_and(|(head, _)| head == pod);
         let names = &self.sim.world.names;
-        let newest = swim.members().iter().filter(|member| is_of(&names[member.name.0 as usize]));
+        let newest = swim.members().iter().filter(|member| belongs_to_pod(&names[member.name.0 as usize]));
         newest.max_by_key(|member| member.name).map(|member| member.state)
     }
 
-    /// How many members the memberlist page of `via` shows.
-    pub(crate) fn members_of(&self, via: &str) -> usize {
+    /// Returns how many members `/memberlist` on `via` shows.
+    pub(crate) fn member_count(&self, via: &str) -> usize {
         self.process(via).swim.as_ref().map_or(0, |swim| swim.num_members())
     }
 
-    /// When lines with this text were logged by a pod.
-    pub(crate) fn logged(&self, pod: &str, text: &str) -> Vec<Duration> {
+    /// Returns the times at which a pod logged lines that contain `text`.
+    pub(crate) fn log_times(&self, pod: &str, text: &str) -> Vec<Duration> {
         self.logged_lines(pod, text).into_iter().map(|(at, _)| at).collect()
     }
 
-    /// Lines with this text, and when they were logged by a pod.
+    /// Returns a pod's lines that contain `text`, with their times.
     pub(crate) fn logged_lines(&self, pod: &str, text: &str) -> Vec<(Duration, String)> {
-        self.happened(pod, |what| match what {
+        self.events(pod, |event| match event {
             JournalEvent::Log { line, .. } => Some(line.to_string()).filter(|line| line.contains(text)),
             _ => None,
         })
     }
 
-    /// When and how an instance's entry changed its state in the copy of `via`.
+    /// Returns each state change of an instance in `via`'s copy of the ring, with its time.
     pub(crate) fn ring_states(&self, via: &str, instance: &str) -> Vec<(Duration, InstanceState)> {
-        self.happened(via, |what| match what {
+        self.events(via, |event| match event {
             JournalEvent::Instance { ring: "ingester", id, state } if **id == *instance => Some(*state),
             _ => None,
         })
     }
 
-    /// When and how memberlist at `via` changed its mind about a member of that pod.
-    pub(crate) fn member_states(&self, via: &str, pod: &str) -> Vec<(Duration, State)> {
-        self.happened(via, |what| match what {
+    /// Returns each state change that memberlist at `via` recorded for a member of `pod`, with its time.
+    pub(crate) fn member_states(&self, via: &str, pod: &str) -> Vec<(Duration, MemberState)> {
+        self.events(via, |event| match event {
             JournalEvent::Member { name, state } if name.starts_with(pod) => Some(*state),
             _ => None,
         })
     }
 
-    /// What happened to a pod, with its times.
-    pub(crate) fn happened<T>(
+    /// Returns a pod's journal events that `extract` maps to a value, with their times.
+    pub(crate) fn events<T>(
         &self,
         pod: &str,
-        find: impl Fn(&JournalEvent) -> Option<T>,
+        extract: impl Fn(&JournalEvent) -> Option<T>,
     ) -> Vec<(Duration, T)> {
-        let pod = self.sim.known_pod(pod).unwrap();
+        let pod = self.sim.find_pod(pod).unwrap();
         let entries = self.sim.world.journal.entries().filter(|entry| entry.pod == Some(pod));
-        entries.filter_map(|entry| Some((entry.at.since(Instant::START), find(&entry.what)?))).collect()
+        entries.filter_map(|entry| Some((entry.at.since(Instant::START), extract(&entry.what)?))).collect()
     }
 
-    pub(crate) fn tally(&self) -> Tally {
+    pub(crate) fn tally(&self) -> RequestTotals {
         self.sim.world.ledger.tally
     }
 
-    /// The names of all pods.
-    pub(crate) fn names(&self) -> Vec<Arc<str>> {
+    pub(crate) fn pod_names(&self) -> Vec<Arc<str>> {
         self.sim.pods.iter().map(|pod| Arc::clone(&pod.name)).collect()
     }
 }
 
-/// Runs a test with several seeds.
+/// Runs a test once per seed, and collects the results.
 pub(crate) fn each_seed<T>(seeds: Range<u64>, run: impl Fn(u64) -> T) -> Vec<T> {
     seeds.map(run).collect()
 }

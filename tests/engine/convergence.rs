@@ -1,4 +1,5 @@
-//! Clusters converge as those of the real library do, small ones; `ringside convergence` compares all.
+//! Small simulated clusters converge like those of the real library. `ringside convergence` compares all
+//! sizes.
 
 use ringside::dskit::memberlist::Config;
 use ringside::sim::experiment::convergence::{self, Comparison, Metric, Reference};
@@ -11,8 +12,9 @@ fn compare(config: &Config, trials: u32) -> Vec<(usize, Metric, Comparison)> {
     for case in reference.cases.iter().filter(|case| case.nodes <= 20) {
         let samples = convergence::run(config, case.nodes, 1, 0..trials);
         rows.extend(
-            Metric::ALL
-                .map(|metric| (case.nodes, metric, Comparison::new(samples.of(metric), case.of(metric)))),
+            Metric::ALL.map(|metric| {
+                (case.nodes, metric, Comparison::new(samples.get(metric), case.samples(metric)))
+            }),
         );
     }
     rows
@@ -22,8 +24,8 @@ fn compare(config: &Config, trials: u32) -> Vec<(usize, Metric, Comparison)> {
 fn small_clusters_converge_like_real_ones() {
     let rows = compare(&Config::dskit(), 200);
     assert_eq!(rows.len(), 4 * 5);
-    let misses = Vec::from_iter(rows.iter().filter(|(.., comparison)| !comparison.agrees()));
-    assert!(misses.is_empty(), "{misses:#?}");
+    let mismatches = Vec::from_iter(rows.iter().filter(|(.., comparison)| !comparison.agrees()));
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
 #[test]
@@ -32,17 +34,17 @@ fn clusters_that_begin_settled_converge_like_real_ones() {
     let case = reference.cases.iter().max_by_key(|case| case.nodes).unwrap();
     let samples = convergence::run_settled(&Config::dskit(), case.nodes, 1, 0..100);
     for metric in Metric::ALL {
-        let comparison = Comparison::new(samples.of(metric), case.of(metric));
+        let comparison = Comparison::new(samples.get(metric), case.samples(metric));
         assert!(comparison.agrees(), "{} nodes, {metric:?}: {comparison:#?}", case.nodes);
     }
 }
 
 #[test]
-fn the_comparison_sees_a_protocol_that_gossips_less() {
+fn the_comparison_detects_a_protocol_that_gossips_less() {
     let config = Config { gossip_nodes: 2, ..Config::dskit() };
     let differs = |nodes| {
-        compare(&config, 200).iter().any(|(n, metric, comparison)| {
-            *n == nodes && *metric == Metric::MessageToAll && !comparison.agrees()
+        compare(&config, 200).iter().any(|(size, metric, comparison)| {
+            *size == nodes && *metric == Metric::MessageToAll && !comparison.agrees()
         })
     };
     assert!(differs(10) && differs(20));

@@ -1,47 +1,48 @@
-//! What nodes skip to be fast changes nothing.
+//! The simulation's fast paths don't change its results.
 
 use std::time::Duration;
 
 use ringside::base::time::Instant;
 use ringside::sim::experiment::swarm;
-use ringside::sim::{Group, JournalEntry, Options, Scenario, Simulation, Span, StoreKind, Target};
+use ringside::sim::{JournalEntry, Options, PodGroup, Scenario, Simulation, Span, StoreKind, Target};
 
-/// The journal with every message, and what each process has at the end.
-fn told(scenario: &Scenario, looks_at_all: bool) -> (Vec<JournalEntry>, Vec<String>, u64) {
-    let mut simulation = Simulation::of(scenario).unwrap();
-    simulation.world.updates.looks_at_all = looks_at_all;
+/// Runs a scenario, and returns its journal, each process's final KV state, and the fingerprint.
+fn run_and_dump(scenario: &Scenario, no_fast_path: bool) -> (Vec<JournalEntry>, Vec<String>, u64) {
+    let mut simulation = Simulation::from_scenario(scenario).unwrap();
+    simulation.world.updates.looks_at_all = no_fast_path;
     simulation.run_until(Instant::START + scenario.until.0);
-    let known = simulation.pods.iter().filter_map(|pod| pod.process.as_deref()).map(|process| {
+    let kv_states = simulation.pods.iter().filter_map(|pod| pod.process.as_deref()).map(|process| {
         let rings = Vec::from_iter(process.kv.store.keys().map(|(_, value)| (value.version, value.desc())));
         let queued = Vec::from_iter(process.kv.queued());
         format!("{:?} {rings:?} {queued:?}", process.kv.counters)
     });
-    let known = Vec::from_iter(known);
-    (simulation.world.journal.entries().cloned().collect(), known, simulation.fingerprint())
+    let kv_states = Vec::from_iter(kv_states);
+    (simulation.world.journal.entries().cloned().collect(), kv_states, simulation.fingerprint())
 }
 
 #[test]
-fn a_node_that_skips_messages_it_knows_ends_up_where_one_does_that_looks_at_each() {
-    let drawn = (0..).map(swarm::scenario).filter(|drawn| drawn.options.store == StoreKind::Memberlist);
-    for mut scenario in drawn.take(25) {
+fn skipping_known_messages_gives_the_same_result_as_processing_all() {
+    let candidates =
+        (0..).map(swarm::scenario).filter(|candidates| candidates.options.store == StoreKind::Memberlist);
+    for mut scenario in candidates.take(25) {
         scenario.options.journal = 1_000_000;
         scenario.options.journal_packets = true;
-        let [fast, careful] = [false, true].map(|looks_at_all| told(&scenario, looks_at_all));
-        let differ = fast.0.iter().zip(&careful.0).find(|(fast, careful)| fast != careful);
-        assert_eq!(differ, None, "{}", scenario.name);
-        assert_eq!((fast.1, fast.2), (careful.1, careful.2), "{}", scenario.name);
+        let [fast, slow] = [false, true].map(|no_fast_path| run_and_dump(&scenario, no_fast_path));
+        let first_difference = fast.0.iter().zip(&slow.0).find(|(fast, slow)| fast != slow);
+        assert_eq!(first_difference, None, "{}", scenario.name);
+        assert_eq!((fast.1, fast.2), (slow.1, slow.2), "{}", scenario.name);
     }
 }
 
-/// Only in a large cluster do many versions of a ring meet, and does the order of a packet's messages matter. The fingerprints are
-/// those of version 0.1.0.
+/// Only in a large cluster do many versions of a ring meet, so that the order of a packet's messages matters.
+/// The fingerprints are those of version 0.1.0.
 #[test]
-fn large_clusters_join_as_they_always_did() {
+fn large_cluster_joins_keep_their_fingerprints() {
     for (count, fingerprint) in
         [(100, 0xeca4_681b_9545_d522), (200, 0x06cc_8b0c_8f31_c481), (400, 0xbc35_8c2d_cb68_cc85)]
     {
         let ingesters =
-            Group { name: "ingester".into(), count, target: Target::Ingester, ..Group::default() };
+            PodGroup { name: "ingester".into(), count, target: Target::Ingester, ..PodGroup::default() };
         let mut options = Options { groups: vec![ingesters], ..Options::default() };
         options.lifecycler.rings.clear();
         options.deployment.readiness_period = Span::ZERO;

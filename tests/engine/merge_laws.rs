@@ -11,7 +11,7 @@ use super::models::{config, instance_state};
 
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
-/// Rings of few instances, few seconds and few tokens, so that everything collides.
+/// Rings with few distinct instances, timestamps and tokens, so that collisions are common.
 fn small_desc() -> impl Strategy<Value = Desc> {
     let entry = (instance_state(), 0i64..6, prop::collection::vec(0u32..12, 0..4)).prop_map(
         |(state, timestamp, tokens)| {
@@ -22,14 +22,15 @@ fn small_desc() -> impl Strategy<Value = Desc> {
     prop::collection::btree_map("[a-d]", entry, 0..4).prop_map(Desc::from_iter)
 }
 
-fn merged(mut into: Desc, others: &[&Desc]) -> Desc {
+fn merged(mut target: Desc, others: &[&Desc]) -> Desc {
     for other in others {
-        into.merge((*other).clone(), false, NOW);
+        target.merge((*other).clone(), false, NOW);
     }
-    into
+    target
 }
 
-/// What merges agree on in whatever order: each entry's heartbeat, and whether it left.
+/// The part of a ring that doesn't depend on the merge order: each entry's heartbeat, and whether it has
+/// left.
 fn versions(desc: &Desc) -> BTreeMap<Arc<str>, (i64, bool)> {
     let version = |entry: &InstanceDesc| (entry.timestamp, entry.state == InstanceState::Left);
     desc.ingesters.iter().map(|(id, entry)| (Arc::clone(id), version(entry))).collect()
@@ -60,20 +61,20 @@ proptest! {
     #[test]
     fn a_tombstone_outlives_every_entry_that_is_not_newer(a in small_desc(), b in small_desc()) {
         let result = merged(a.clone(), &[&b]);
-        for (id, left) in a.ingesters.iter().filter(|(_, entry)| entry.state == InstanceState::Left) {
-            let newer = b.ingesters.get(id).is_some_and(|entry| entry.timestamp > left.timestamp);
+        for (id, tombstone) in a.ingesters.iter().filter(|(_, entry)| entry.state == InstanceState::Left) {
+            let newer = b.ingesters.get(id).is_some_and(|entry| entry.timestamp > tombstone.timestamp);
             prop_assert!(newer || result.ingesters[id].state == InstanceState::Left);
         }
     }
 
     #[test]
-    fn the_change_holds_what_was_news_and_brings_another_reader_up_to_date(a in small_desc(), b in small_desc()) {
+    fn the_change_holds_only_newer_entries_and_updates_another_copy(a in small_desc(), b in small_desc()) {
         let mut ours = merged(Desc::default(), &[&a]);
         let before = ours.clone();
         let change = ours.merge(b, false, NOW).unwrap_or_default();
         for (id, entry) in &change.ingesters {
             prop_assert_eq!(&ours.ingesters[id], entry);
-            prop_assert!(before.ingesters.get(id).is_none_or(|old| versions_differ(old, entry)));
+            prop_assert!(before.ingesters.get(id).is_none_or(|old| is_newer_version(old, entry)));
         }
         prop_assert_eq!(versions(&merged(before, &[&change])), versions(&ours));
     }
@@ -98,14 +99,14 @@ proptest! {
         let change = ours.merge(b.clone(), true, NOW).unwrap_or_default();
         for (id, entry) in &a.ingesters {
             if !b.ingesters.contains_key(id) && entry.state != InstanceState::Left {
-                let gone = &ours.ingesters[id];
-                prop_assert_eq!((gone.state, gone.timestamp, gone.tokens.len()), (InstanceState::Left, NOW.unix_secs(), 0));
+                let tombstone = &ours.ingesters[id];
+                prop_assert_eq!((tombstone.state, tombstone.timestamp, tombstone.tokens.len()), (InstanceState::Left, NOW.unix_secs(), 0));
                 prop_assert!(change.ingesters.contains_key(id));
             }
         }
     }
 }
 
-fn versions_differ(old: &InstanceDesc, new: &InstanceDesc) -> bool {
+fn is_newer_version(old: &InstanceDesc, new: &InstanceDesc) -> bool {
     new.timestamp > old.timestamp || new.state == InstanceState::Left && old.state != InstanceState::Left
 }

@@ -1,4 +1,4 @@
-//! Look-ups against models that are slow and obviously right.
+//! Compares ring lookups with reference models that are slow and obviously correct.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use ringside::dskit::ring::{
 
 const NOW: WallTime = WallTime::from_unix_secs(10_000);
 
-/// Reproducible runs: the same cases on every machine.
+/// A fixed seed gives the same cases on every machine.
 pub(super) fn config(cases: u32) -> ProptestConfig {
     ProptestConfig {
         cases,
@@ -26,7 +26,7 @@ pub(super) fn instance_state() -> impl Strategy<Value = InstanceState> {
     prop::sample::select(&InstanceState::ALL[..])
 }
 
-/// Rings in which no token has two owners; tokens crowd at both ends and in the middle.
+/// Rings in which no token has two owners. Tokens cluster at both ends of the key space, besides random ones.
 fn ring_desc() -> impl Strategy<Value = Desc> {
     let token = prop_oneof![0u32..20, (u32::MAX - 20)..=u32::MAX, any::<u32>()];
     let entry = (
@@ -66,7 +66,8 @@ fn operation() -> impl Strategy<Value = Operation> {
     )
 }
 
-/// The replicas of a key by the letter: a list of all tokens turned to the key, walked one by one.
+/// The replicas of a key, computed naively: rotate the list of all tokens to the key, and walk it token by
+/// token.
 fn model_get(
     desc: &Desc,
     config: &RingConfig,
@@ -125,11 +126,11 @@ fn model_get(
         }
         return Err(text);
     }
-    let errors = healthy.len() - required;
-    Ok((healthy.into_iter().map(str::to_owned).collect(), errors))
+    let max_errors = healthy.len() - required;
+    Ok((healthy.into_iter().map(str::to_owned).collect(), max_errors))
 }
 
-fn get(
+fn ring_get(
     ring: &Ring,
     key: u32,
     operation: Operation,
@@ -156,7 +157,7 @@ proptest! {
         let mut buffer = LookupBuffer::default();
         for key in interesting_keys(&desc) {
             prop_assert_eq!(
-                get(&ring, key, operation, &mut buffer),
+                ring_get(&ring, key, operation, &mut buffer),
                 model_get(&desc, &config, key, operation),
                 "key {}", key
             );
@@ -164,7 +165,7 @@ proptest! {
     }
 
     #[test]
-    fn a_trace_takes_the_instances_that_the_look_up_judges(desc in ring_desc(), config in ring_config(), key in any::<u32>()) {
+    fn a_trace_takes_the_same_instances_as_the_lookup(desc in ring_desc(), config in ring_config(), key in any::<u32>()) {
         let ring = Ring::new(&desc, config);
         let mut buffer = LookupBuffer::default();
         let walk = ring.trace(key, Operation::WRITE, &mut buffer);
@@ -187,8 +188,8 @@ proptest! {
                 .filter(|other| other.zone == entry.zone)
                 .flat_map(|other| other.tokens.to_vec())
                 .collect();
-            let before = |token: u32| in_zone.iter().copied().min_by_key(|&other| token_distance(other, token));
-            let expected: u64 = entry.tokens.iter().map(|&token| token_distance(before(token).unwrap(), token)).sum();
+            let predecessor = |token: u32| in_zone.iter().copied().min_by_key(|&other| token_distance(other, token));
+            let expected: u64 = entry.tokens.iter().map(|&token| token_distance(predecessor(token).unwrap(), token)).sum();
             prop_assert_eq!(owned, expected, "{}", id);
         }
     }
@@ -216,10 +217,10 @@ proptest! {
     }
 
     #[test]
-    fn an_updated_ring_answers_like_a_new_one(a in ring_desc(), b in ring_desc(), config in ring_config(), beats in 0i64..40) {
+    fn an_updated_ring_answers_like_a_new_one(a in ring_desc(), b in ring_desc(), config in ring_config(), heartbeat_advance in 0i64..40) {
         let mut later = a.clone();
         for entry in later.ingesters.values_mut() {
-            entry.timestamp += beats;
+            entry.timestamp += heartbeat_advance;
         }
         let mut ring = Ring::new(&a, config.clone());
         let same_topology = ring.update(&later) != RingUpdate::Different;
@@ -229,8 +230,8 @@ proptest! {
             ring.update(desc);
             let fresh = Ring::new(desc, config.clone());
             for key in interesting_keys(desc) {
-                let ours = get(&ring, key, Operation::READ, &mut buffer);
-                prop_assert_eq!(ours, get(&fresh, key, Operation::READ, &mut LookupBuffer::default()));
+                let ours = ring_get(&ring, key, Operation::READ, &mut buffer);
+                prop_assert_eq!(ours, ring_get(&fresh, key, Operation::READ, &mut LookupBuffer::default()));
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Clusters that begin settled, held against clusters that were started and left alone.
+//! Compares clusters that start settled with clusters that were started normally and left to run.
 
 use std::collections::BTreeMap;
 use std::num::NonZero;
@@ -8,164 +8,173 @@ use std::time::Duration;
 
 use ringside::base::time::{Instant, WallTime};
 use ringside::dskit::lifecycle::{self, RingKind};
-use ringside::dskit::memberlist::{State, Timer};
+use ringside::dskit::memberlist::{MemberState, MemberlistTimer};
 use ringside::sim::experiment::convergence::Comparison;
 use ringside::sim::experiment::swarm;
 use ringside::sim::{
-    Command, EventKind, Group, JournalEvent, Options, Process, Simulation, Span, StoreKind, Target, page,
+    Command, EventKind, JournalEvent, Options, PodGroup, Process, Simulation, Span, StoreKind, Target,
+    http_get,
 };
 
 use super::cluster::{ms, secs};
 
 const PODS: usize = 12;
 
-/// What was seen of many clusters, by what it is. Counts are kept as so many seconds.
-type Seen = BTreeMap<&'static str, Vec<Duration>>;
+/// Samples from many clusters, by the name of the measurement. Counts are stored as that many seconds.
+type Samples = BTreeMap<&'static str, Vec<Duration>>;
 
-/// Single binaries, started within a minute: a multiple of all their intervals, so that timers may have any phase.
-fn started() -> Options {
+/// Single binaries that start within a minute. A minute is a multiple of all their intervals, so timers can
+/// have any phase.
+fn cold_start_options() -> Options {
     let mut options =
-        Options { groups: vec![Group { count: PODS, ..Group::default() }], ..Options::default() };
+        Options { groups: vec![PodGroup { count: PODS, ..PodGroup::default() }], ..Options::default() };
     options.deployment.start_spread = Span::secs(60);
     options.deployment.restart_backoff = Span::ZERO;
     options
 }
 
-fn settled() -> Options {
-    Options { settled: true, ..started() }
+fn settled_options() -> Options {
+    Options { settled: true, ..cold_start_options() }
 }
 
-/// Looks at one cluster for each seed after it was left alone for a while.
-fn watched(options: &Options, seeds: u64, alone: Duration) -> Seen {
-    let (next, all) = (AtomicU64::new(0), Mutex::new(Seen::new()));
+/// Measures one cluster per seed, after it has run undisturbed for `warm_up`.
+fn sample_clusters(options: &Options, seeds: u64, warm_up: Duration) -> Samples {
+    let (next_seed, merged) = (AtomicU64::new(0), Mutex::new(Samples::new()));
     let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
     std::thread::scope(|scope| {
         for _ in 0..threads {
             scope.spawn(|| {
-                while let seed = next.fetch_add(1, Ordering::Relaxed)
+                while let seed = next_seed.fetch_add(1, Ordering::Relaxed)
                     && seed < seeds
                 {
                     let mut simulation = Simulation::new(options.clone(), seed).unwrap();
-                    simulation.run_until(Instant::START + alone);
-                    let seen = look_at(simulation, seed as usize % PODS);
-                    let mut all = all.lock().unwrap();
-                    seen.into_iter().for_each(|(what, samples)| all.entry(what).or_default().extend(samples));
+                    simulation.run_until(Instant::START + warm_up);
+                    let measured = measure(simulation, seed as usize % PODS);
+                    let mut merged = merged.lock().unwrap();
+                    measured
+                        .into_iter()
+                        .for_each(|(name, samples)| merged.entry(name).or_default().extend(samples));
                 }
             });
         }
     });
-    all.into_inner().unwrap()
+    merged.into_inner().unwrap()
 }
 
-fn look_at(mut simulation: Simulation, chosen: usize) -> Seen {
-    let mut seen = Seen::new();
-    let mut see = |what, sample| seen.entry(what).or_default().push(sample);
+fn measure(mut simulation: Simulation, victim: usize) -> Samples {
+    let mut samples = Samples::new();
+    let mut record = |name, sample| samples.entry(name).or_default().push(sample);
     let now = simulation.now();
     let wall = simulation.world.clock(0).at(now);
     for (at, event) in simulation.world.scheduler.iter() {
-        let what = match event.what {
-            EventKind::Swim(Timer::Gossip) => "until it gossips",
-            EventKind::Swim(Timer::Probe) => "until it probes",
-            EventKind::Swim(Timer::PushPull) => "until it exchanges everything",
-            EventKind::Lifecycler { timer: lifecycle::Timer::Heartbeat, .. } => "until a heartbeat",
+        let name = match event.what {
+            EventKind::Swim(MemberlistTimer::Gossip) => "until it gossips",
+            EventKind::Swim(MemberlistTimer::Probe) => "until it probes",
+            EventKind::Swim(MemberlistTimer::PushPull) => "until it exchanges everything",
+            EventKind::Lifecycler { timer: lifecycle::LifecyclerTimer::Heartbeat, .. } => "until a heartbeat",
             EventKind::Probe => "until it is asked whether it is ready",
             _ => continue,
         };
-        see(what, at.since(now));
+        record(name, at.since(now));
     }
     let processes = || simulation.pods.iter().map(|pod| pod.process.as_deref().unwrap());
     for (pod, process) in processes().enumerate() {
-        see("messages queued", secs((process.kv.queued_local() + process.kv.queued_gossip()) as u64));
-        let neighbour = heartbeat(process, &simulation, (pod + 1) % PODS);
-        see("age of a heartbeat", wall.since(WallTime::from_unix_secs(neighbour)).unwrap_or_default());
+        record("messages queued", secs((process.kv.queued_local() + process.kv.queued_gossip()) as u64));
+        let neighbour = known_heartbeat(process, &simulation, (pod + 1) % PODS);
+        record("age of a heartbeat", wall.since(WallTime::from_unix_secs(neighbour)).unwrap_or_default());
     }
-    let sent = |simulation: &Simulation| {
+    let packets_sent = |simulation: &Simulation| {
         let processes = simulation.pods.iter().map(|pod| pod.process.as_ref().unwrap());
         Vec::from_iter(processes.map(|process| process.writers.counters.packets_sent))
     };
-    let before = sent(&simulation);
+    let before = packets_sent(&simulation);
     simulation.run_until(now + secs(1));
-    let after = sent(&simulation);
-    after.iter().zip(before).for_each(|(after, before)| see("packets in a second", secs(after - before)));
+    let after = packets_sent(&simulation);
+    after.iter().zip(before).for_each(|(after, before)| record("packets in a second", secs(after - before)));
 
-    see("until a heartbeat is known to all", spread(&mut simulation, chosen));
-    let [suspected, dead] = detect(&mut simulation, chosen);
-    see("until a dead one is suspected", suspected);
-    see("until all count it as dead", dead);
-    seen
+    record("until a heartbeat is known to all", time_to_spread(&mut simulation, victim));
+    let [suspected, dead] = time_to_detect(&mut simulation, victim);
+    record("until a dead one is suspected", suspected);
+    record("until all count it as dead", dead);
+    samples
 }
 
 /// The last heartbeat of a pod that a process knows of, in Unix seconds.
-fn heartbeat(process: &Process, simulation: &Simulation, pod: usize) -> i64 {
+fn known_heartbeat(process: &Process, simulation: &Simulation, pod: usize) -> i64 {
     let value = process.kv.store.get(process.slot(RingKind::Ingester).unwrap().key).unwrap();
     let name = &simulation.pods[pod].name;
     value.heartbeats().find(|(id, ..)| *id == name).unwrap().2
 }
 
-fn spread(simulation: &mut Simulation, pod: usize) -> Duration {
-    let known = |simulation: &Simulation, reader: usize| {
-        heartbeat(simulation.pods[reader].process.as_ref().unwrap(), simulation, pod)
+fn time_to_spread(simulation: &mut Simulation, pod: usize) -> Duration {
+    let heartbeat_at = |simulation: &Simulation, observer: usize| {
+        known_heartbeat(simulation.pods[observer].process.as_ref().unwrap(), simulation, pod)
     };
-    let before = known(simulation, pod);
-    while known(simulation, pod) == before {
+    let before = heartbeat_at(simulation, pod);
+    while heartbeat_at(simulation, pod) == before {
         simulation.step();
     }
     let sent = simulation.now();
-    while (0..PODS).any(|reader| known(simulation, reader) <= before) {
+    while (0..PODS).any(|observer| heartbeat_at(simulation, observer) <= before) {
         simulation.step();
     }
     simulation.now().since(sent)
 }
 
-/// How long until the first one suspects a pod whose machine is gone, and until all others count it as dead.
-fn detect(simulation: &mut Simulation, pod: usize) -> [Duration; 2] {
+/// Kills a pod's machine, and measures the time until the first member suspects it, and until all consider it
+/// dead.
+fn time_to_detect(simulation: &mut Simulation, pod: usize) -> [Duration; 2] {
     let name = simulation.pods[pod].process.as_ref().unwrap().swim.as_ref().unwrap().name();
     let pod = simulation.pods[pod].name.to_string();
     simulation.apply(Command::Kill { pod, dark: true }).unwrap();
     let killed = simulation.now();
-    let mut until = |wanted: fn(&[State]) -> bool| {
+    let mut time_until = |is_reached: fn(&[MemberState]) -> bool| {
         loop {
             simulation.run_until(simulation.now() + ms(50));
             let processes = simulation.pods.iter().filter_map(|pod| pod.process.as_ref());
-            // Who has been dead for long is no member any more.
-            let state = |process: &Process| process.swim.as_ref().unwrap().member(name).map(|it| it.state);
-            let states = processes.map(|process| state(process).unwrap_or(State::Dead));
-            if wanted(&Vec::from_iter(states)) {
+            // A node that has been dead for long is removed from the member list.
+            let state =
+                |process: &Process| process.swim.as_ref().unwrap().member(name).map(|member| member.state);
+            let states = processes.map(|process| state(process).unwrap_or(MemberState::Dead));
+            if is_reached(&Vec::from_iter(states)) {
                 return simulation.now().since(killed);
             }
         }
     };
     [
-        until(|states| states.contains(&State::Suspect)),
-        until(|states| states.iter().all(|one| *one == State::Dead)),
+        time_until(|states| states.contains(&MemberState::Suspect)),
+        time_until(|states| states.iter().all(|state| *state == MemberState::Dead)),
     ]
 }
 
-/// What differs more than chance allows.
-fn differences(ours: &Seen, theirs: &Seen) -> Vec<String> {
-    assert_eq!(Vec::from_iter(ours.keys()), Vec::from_iter(theirs.keys()));
-    let compared = ours.iter().map(|(what, ours)| (what, Comparison::new(ours, &theirs[what])));
-    compared.filter(|(_, it)| !it.agrees()).map(|(what, it)| format!("{what}: {it:?}")).collect()
+/// The measurements that differ by more than chance allows.
+fn differences(actual: &Samples, reference: &Samples) -> Vec<String> {
+    assert_eq!(Vec::from_iter(actual.keys()), Vec::from_iter(reference.keys()));
+    let compared = actual.iter().map(|(name, samples)| (name, Comparison::new(samples, &reference[name])));
+    compared
+        .filter(|(_, comparison)| !comparison.agrees())
+        .map(|(name, comparison)| format!("{name}: {comparison:?}"))
+        .collect()
 }
 
 #[test]
-fn a_settled_cluster_is_like_one_that_was_started_five_minutes_ago_and_unlike_one_in_step() {
+fn a_settled_cluster_resembles_a_five_minute_old_one_but_not_a_synchronized_one() {
     const CLUSTERS: u64 = 30;
 
-    let grown = watched(&started(), CLUSTERS, secs(300));
-    let differing = differences(&watched(&settled(), CLUSTERS, Duration::ZERO), &grown);
+    let reference = sample_clusters(&cold_start_options(), CLUSTERS, secs(300));
+    let differing = differences(&sample_clusters(&settled_options(), CLUSTERS, Duration::ZERO), &reference);
     assert!(differing.is_empty(), "{differing:#?}");
 
-    let mut in_step = started();
-    in_step.deployment.start_spread = Span::ZERO;
-    let differing = differences(&watched(&in_step, CLUSTERS / 3, secs(300)), &grown);
-    for what in ["until a heartbeat:", "until it gossips:", "until it probes:"] {
-        assert!(differing.iter().any(|text| text.starts_with(what)), "{differing:#?}");
+    let mut synchronized = cold_start_options();
+    synchronized.deployment.start_spread = Span::ZERO;
+    let differing = differences(&sample_clusters(&synchronized, CLUSTERS / 3, secs(300)), &reference);
+    for prefix in ["until a heartbeat:", "until it gossips:", "until it probes:"] {
+        assert!(differing.iter().any(|text| text.starts_with(prefix)), "{differing:#?}");
     }
 }
 
-/// The values of all metrics after a while, each as the mean of all pods of a few clusters.
-fn metrics(options: &Options, after: Duration) -> BTreeMap<String, f64> {
+/// The value of every metric at time `after`, averaged over all pods of a few clusters.
+fn mean_metrics(options: &Options, after: Duration) -> BTreeMap<String, f64> {
     const CLUSTERS: u64 = 4;
 
     let mut sums = BTreeMap::new();
@@ -174,7 +183,7 @@ fn metrics(options: &Options, after: Duration) -> BTreeMap<String, f64> {
         let mut simulation = Simulation::new(options.clone(), seed).unwrap();
         simulation.run_until(Instant::START + after);
         for pod in 0..pods {
-            let page = page(&mut simulation, pod as u32, "/metrics").body;
+            let page = http_get(&mut simulation, pod as u32, "/metrics").body;
             let lines = page.lines().filter(|line| !line.starts_with('#'));
             for (name, value) in lines.filter_map(|line| line.rsplit_once(' ')) {
                 *sums.entry(name.to_owned()).or_default() += value.parse::<f64>().unwrap();
@@ -186,30 +195,30 @@ fn metrics(options: &Options, after: Duration) -> BTreeMap<String, f64> {
 }
 
 #[test]
-fn its_metrics_are_about_those_of_a_cluster_that_has_run_for_ten_minutes() {
+fn settled_metrics_are_close_to_those_of_a_ten_minute_old_cluster() {
     for pods in [3, 25] {
-        let mut started = started();
+        let mut started = cold_start_options();
         started.groups[0].count = pods;
         let settled = Options { settled: true, ..started.clone() };
-        let (ours, theirs) = (metrics(&settled, Duration::ZERO), metrics(&started, secs(660)));
-        assert_eq!(Vec::from_iter(ours.keys()), Vec::from_iter(theirs.keys()));
-        for (name, theirs) in theirs.iter().filter(|(name, _)| !name.contains("_in_broadcast_queue")) {
-            let ours = ours[name];
-            let differs = (ours - theirs).abs() > 2.0 && !(0.75..1.33).contains(&(ours / theirs));
-            assert!(!differs, "{pods} pods: {name} is {ours}, and {theirs} in the other cluster");
+        let (actual, reference) = (mean_metrics(&settled, Duration::ZERO), mean_metrics(&started, secs(660)));
+        assert_eq!(Vec::from_iter(actual.keys()), Vec::from_iter(reference.keys()));
+        for (name, expected) in reference.iter().filter(|(name, _)| !name.contains("_in_broadcast_queue")) {
+            let value = actual[name];
+            let differs = (value - expected).abs() > 2.0 && !(0.75..1.33).contains(&(value / expected));
+            assert!(!differs, "{pods} pods: {name} is {value}, and {expected} in the other cluster");
         }
     }
 }
 
 /// One pod of each target, with three ingesters in as many zones.
-fn microservices() -> Vec<Group> {
+fn microservices() -> Vec<PodGroup> {
     let zones = ["zone-a", "zone-b", "zone-c"].map(String::from);
-    let group = |target: Target| Group {
+    let group = |target: Target| PodGroup {
         name: target.name().into(),
         count: if target == Target::Ingester { 3 } else { 1 },
         target,
         zones: zones.to_vec(),
-        ..Group::default()
+        ..PodGroup::default()
     };
     Target::ALL.into_iter().map(group).collect()
 }
@@ -224,24 +233,26 @@ fn every_process_is_ready_at_once_and_nothing_happens_to_any_of_them() {
         options.memberlist.rejoin_interval = Span::secs(50);
         let mut simulation = Simulation::new(options, 1).unwrap();
         for pod in 0..simulation.pods.len() as u32 {
-            let answer = page(&mut simulation, pod, "/ready");
-            assert_eq!((answer.status, &*answer.body), (200, "ready\n"));
+            let response = http_get(&mut simulation, pod, "/ready");
+            assert_eq!((response.status, &*response.body), (200, "ready\n"));
         }
         assert_eq!(simulation.check_liveness(), Ok(()));
         simulation.run_until(Instant::START + secs(180));
-        let happened = |what: &JournalEvent| match what {
+        let describe_notable = |event: &JournalEvent| match event {
             JournalEvent::Log { line, .. } if line.message.starts_with("re-join") => None,
-            what if what.is_message() => None,
-            what => Some(format!("{what:?}")),
+            event if event.is_message() => None,
+            event => Some(format!("{event:?}")),
         };
-        let happened = Vec::from_iter(simulation.world.journal.entries().filter_map(|it| happened(&it.what)));
-        assert!(happened.is_empty(), "{store:?}: {happened:#?}");
+        let notable = Vec::from_iter(
+            simulation.world.journal.entries().filter_map(|entry| describe_notable(&entry.what)),
+        );
+        assert!(notable.is_empty(), "{store:?}: {notable:#?}");
         assert_eq!(simulation.check_liveness(), Ok(()));
     }
 }
 
 #[test]
-fn all_rules_hold_in_drawn_clusters_that_begin_settled() {
+fn all_invariants_hold_in_random_clusters_that_begin_settled() {
     let scenarios = (0..90).map(|seed| {
         let mut scenario = swarm::scenario(seed);
         scenario.options.settled = true;
@@ -250,7 +261,7 @@ fn all_rules_hold_in_drawn_clusters_that_begin_settled() {
     let possible = Vec::from_iter(scenarios.filter(|scenario| scenario.check().is_ok()));
     assert!(possible.len() > 45, "only {} of 90 can begin settled", possible.len());
     for scenario in possible {
-        let (outcome, _) = swarm::examine(&scenario).unwrap();
+        let (outcome, _) = swarm::run_scenario(&scenario).unwrap();
         assert_eq!(outcome.failure, None, "seed {}", scenario.seed);
     }
 }

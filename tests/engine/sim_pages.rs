@@ -1,6 +1,6 @@
-//! Pages of simulated processes, against those of real ones in the same situation.
+//! Compares the pages of simulated processes with those of real ones in the same situation.
 //!
-//! Two pages are alike when they are the same text but for numbers, times and memberlist's random names: so
+//! Two pages match if they have the same text except for numbers, times and memberlist's random names. So the
 //! keys, their order, nulls, states and the number of tokens all have to agree.
 
 use std::path::Path;
@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use ringside::base::time::Instant;
 use ringside::cluster::endpoints::ring;
-use ringside::dskit::ring::ShownState;
-use ringside::sim::{Command, Options, Response, Scenario, Simulation, page};
+use ringside::dskit::ring::DisplayedState;
+use ringside::sim::{Command, Options, Response, Scenario, Simulation, http_get};
 
 const RINGS: [(&str, &str); 7] = [
     ("/ring", "loki-1.ring.json"),
@@ -23,8 +23,8 @@ const RINGS: [(&str, &str); 7] = [
 
 const RAW_RING: &str = "/memberlist?viewKey=collectors/ring&format=json";
 
-/// Metrics of the captures that the simulation does not have, by the start of their names, and why.
-const LEFT_OUT: [(&str, &str); 13] = [
+/// Name prefixes of captured metrics that the simulation doesn't have, each with the reason.
+const UNSIMULATED_METRICS: [(&str, &str); 13] = [
     ("kv_request_duration_seconds", "a store by gossip takes no time here"),
     ("loki_kv_request_duration_seconds", "the same"),
     ("loki_dns_", "the simulation's names belong to the world, not to a process"),
@@ -43,7 +43,8 @@ const LEFT_OUT: [(&str, &str); 13] = [
     ("loki_ruler_sync_rules_total", "the same"),
 ];
 
-/// Metrics that the simulation has and a capture cannot: only names with `ring` or `memberlist` were kept.
+/// Whether a simulated metric is missing from the captures, which only kept names with `ring` or
+/// `memberlist`.
 fn was_not_captured(name: &str) -> bool {
     name.ends_with("lifecycler_read_only")
         || matches!(
@@ -54,18 +55,18 @@ fn was_not_captured(name: &str) -> bool {
         )
 }
 
-struct Cluster {
+struct TestCluster {
     simulation: Simulation,
 }
 
-impl Cluster {
-    /// Single binaries as the captures' configuration has them: every pod knows every pod's address.
-    fn of(count: usize, address: &str) -> Self {
+impl TestCluster {
+    /// Single binaries configured as in the captures: every pod knows every pod's address.
+    fn new(count: usize, address: &str) -> Self {
         let first: std::net::Ipv4Addr = address.parse().unwrap();
         let members = Vec::from_iter(
             (0..count as u32).map(|pod| format!("{}:7946", std::net::Ipv4Addr::from(u32::from(first) + pod))),
         );
-        let text = serde_json::json!({
+        let scenario = serde_json::json!({
             "name": "captured",
             "until": "5m",
             "options": {
@@ -77,7 +78,8 @@ impl Cluster {
                     "final_sleep": "10s",
                     "rings": ["distributor", "compactor", "scheduler", "index-gateway", "ruler", "pattern-ingester"],
                 },
-                // Somebody asked for `/ready` every second, and nobody started what was killed.
+                // In the captures, `/ready` was requested every second, and killed processes weren't
+                // restarted.
                 "deployment": {
                     "start_spread": "20ms",
                     "readiness_initial_delay": "1s",
@@ -87,16 +89,16 @@ impl Cluster {
                 "epoch": 1_795_342_261,
             },
         });
-        Self::from_scenario(&text)
+        Self::from_scenario(&scenario)
     }
 
     fn from_scenario(scenario: &serde_json::Value) -> Self {
         let scenario = Scenario::parse(&scenario.to_string()).unwrap();
-        Self { simulation: Simulation::of(&scenario).unwrap() }
+        Self { simulation: Simulation::from_scenario(&scenario).unwrap() }
     }
 
-    /// Lets time pass, up to a fraction of a second that shows.
-    fn until(mut self, secs: u64) -> Self {
+    /// Runs to `secs` plus a fraction of a second, so that timestamps show their nanoseconds.
+    fn run_until(mut self, secs: u64) -> Self {
         self.simulation.run_until(Instant::START + Duration::new(secs, 123_456_789));
         self
     }
@@ -112,20 +114,20 @@ impl Cluster {
         self.command(Command::Kill { pod: pod.into(), dark: false })
     }
 
-    fn ask(&mut self, pod: &str, path: &str) -> Response {
-        let pod = self.simulation.known_pod(pod).unwrap();
-        page(&mut self.simulation, pod, path)
+    fn get(&mut self, pod: &str, path: &str) -> Response {
+        let pod = self.simulation.find_pod(pod).unwrap();
+        http_get(&mut self.simulation, pod, path)
     }
 
     fn body(&mut self, path: &str) -> String {
-        let response = self.ask("loki-1", path);
+        let response = self.get("loki-1", path);
         assert_eq!(response.status, 200, "{path}: {response:?}");
         response.body
     }
 
-    fn is_like(&mut self, path: &str, capture: &str) {
+    fn assert_matches(&mut self, path: &str, capture: &str) {
         let pod = &capture[capture.rfind("loki-").unwrap()..][.."loki-1".len()];
-        let (response, captured) = (self.ask(pod, path), captured(capture));
+        let (response, captured) = (self.get(pod, path), load_capture(capture));
         assert_eq!(response.status, captured.status, "{capture}");
         assert_eq!(response.content_type, captured.content_type, "{capture}");
         assert_eq!(masked(&response.body), masked(&captured.body), "{capture}");
@@ -133,51 +135,51 @@ impl Cluster {
 
     fn states(&mut self, path: &str) -> Vec<&'static str> {
         let page = ring::parse(&self.body(path)).unwrap();
-        page.reported.into_values().map(ShownState::name).collect()
+        page.reported.into_values().map(DisplayedState::name).collect()
     }
 
-    fn members(&mut self) -> usize {
-        members(&self.body("/memberlist"))
+    fn member_count(&mut self) -> usize {
+        count_members(&self.body("/memberlist"))
     }
 }
 
-fn members(page: &str) -> usize {
+fn count_members(page: &str) -> usize {
     page.matches("\"Name\":").count()
 }
 
-struct Captured {
+struct CapturedResponse {
     status: u16,
     content_type: String,
     body: String,
 }
 
-fn captured(name: &str) -> Captured {
+fn load_capture(name: &str) -> CapturedResponse {
     let path =
         Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/pages").join(format!("{name}.http"));
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     let (_, response) = text.split_once("### response\n").unwrap();
     let (head, body) = response.split_once("\n\n").unwrap();
     let content_type = head.lines().find_map(|line| line.strip_prefix("Content-Type: ")).unwrap();
-    Captured {
+    CapturedResponse {
         status: head.split(' ').nth(1).unwrap().parse().unwrap(),
         content_type: content_type.to_owned(),
         body: body.to_owned(),
     }
 }
 
-/// A page without what differs from run to run: numbers are `#`, but times that are not set stay themselves,
-/// and random names are gone.
+/// Masks what differs from run to run: numbers become `#`, except in unset times, and the random suffixes of
+/// names are removed.
 fn masked(page: &str) -> String {
     let mut out = String::new();
-    for (place, part) in
+    for (index, part) in
         page.trim_end().replace("0001-01-01T00:00:00Z", "unset").split("\"Name\":\"").enumerate()
     {
-        let named = match (place, part.split_once('"')) {
+        let normalized = match (index, part.split_once('"')) {
             (1.., Some((name, rest))) => format!("\"Name\":\"{}…\"{rest}", &name[..name.len() - 8]),
             _ => part.to_owned(),
         };
         let mut was_digit = false;
-        for c in named.chars() {
+        for c in normalized.chars() {
             if !(c.is_ascii_digit() && was_digit) {
                 out.push(if c.is_ascii_digit() { '#' } else { c });
             }
@@ -187,7 +189,7 @@ fn masked(page: &str) -> String {
     out
 }
 
-/// The lines of an exposition with values gone.
+/// The lines of a Prometheus exposition without their values.
 fn metric_lines(exposition: &str, is_kept: impl Fn(&str) -> bool) -> Vec<String> {
     let line_of = |line: &str| match line.strip_prefix('#') {
         Some(comment) => (comment.split(' ').nth(2).unwrap().to_owned(), line.to_owned()),
@@ -200,103 +202,106 @@ fn metric_lines(exposition: &str, is_kept: impl Fn(&str) -> bool) -> Vec<String>
     lines.filter(|(name, _)| is_kept(name)).map(|(_, line)| line).collect()
 }
 
-/// The value of one series.
-fn value<'a>(exposition: &'a str, series: &str) -> &'a str {
+fn series_value<'a>(exposition: &'a str, series: &str) -> &'a str {
     let prefix = format!("{series} ");
     let found = exposition.lines().find_map(|line| line.strip_prefix(&prefix));
     found.unwrap_or_else(|| panic!("no series {series}"))
 }
 
-fn has_the_metrics_of(cluster: &mut Cluster, capture: &str) -> String {
-    let response = cluster.ask("loki-1", "/metrics");
-    let captured = captured(capture);
+fn assert_metrics_match(cluster: &mut TestCluster, capture: &str) -> String {
+    let response = cluster.get("loki-1", "/metrics");
+    let captured = load_capture(capture);
     assert_eq!(response.content_type, captured.content_type);
-    let is_left_out = |name: &str| LEFT_OUT.iter().any(|(start, _)| name.starts_with(start));
-    let ours = metric_lines(&response.body, |name| !was_not_captured(name));
-    let theirs = metric_lines(&captured.body, |name| !is_left_out(name));
-    assert_eq!(ours, theirs, "{capture}");
+    let is_left_out = |name: &str| UNSIMULATED_METRICS.iter().any(|(start, _)| name.starts_with(start));
+    let simulated = metric_lines(&response.body, |name| !was_not_captured(name));
+    let real = metric_lines(&captured.body, |name| !is_left_out(name));
+    assert_eq!(simulated, real, "{capture}");
     captured.body
 }
 
 #[test]
 fn three_healthy_processes_have_the_captured_pages() {
-    let mut cluster = Cluster::of(3, "127.0.0.21").until(35);
+    let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
     for (path, capture) in RINGS {
-        cluster.is_like(path, &format!("02_healthy/{capture}"));
+        cluster.assert_matches(path, &format!("02_healthy/{capture}"));
     }
-    cluster.is_like("/memberlist", "02_healthy/loki-1.memberlist.json");
-    cluster.is_like(RAW_RING, "02_healthy/loki-1.memberlist_viewKey_ring.json");
+    cluster.assert_matches("/memberlist", "02_healthy/loki-1.memberlist.json");
+    cluster.assert_matches(RAW_RING, "02_healthy/loki-1.memberlist_viewKey_ring.json");
     let pretty = "/memberlist?viewKey=collectors%2Fscheduler&format=json-pretty";
-    cluster.is_like(pretty, "02_healthy/loki-1.memberlist_viewKey_scheduler.json-pretty");
-    cluster.is_like("/ready", "02_healthy/loki-1.ready");
+    cluster.assert_matches(pretty, "02_healthy/loki-1.memberlist_viewKey_scheduler.json-pretty");
+    cluster.assert_matches("/ready", "02_healthy/loki-1.ready");
     assert_eq!(cluster.states("/ring"), ["ACTIVE"; 3]);
 }
 
 #[test]
 fn a_single_process_has_the_captured_pages() {
-    let mut cluster = Cluster::of(1, "127.0.0.11").until(35);
+    let mut cluster = TestCluster::new(1, "127.0.0.11").run_until(35);
     for (path, capture) in RINGS {
-        cluster.is_like(path, &format!("01_healthy/{capture}"));
+        cluster.assert_matches(path, &format!("01_healthy/{capture}"));
     }
-    cluster.is_like("/memberlist", "01_healthy/loki-1.memberlist.json");
-    cluster.is_like("/ready", "01_healthy/loki-1.ready");
-    has_the_metrics_of(&mut cluster, "01_healthy/loki-1.metrics");
+    cluster.assert_matches("/memberlist", "01_healthy/loki-1.memberlist.json");
+    cluster.assert_matches("/ready", "01_healthy/loki-1.ready");
+    assert_metrics_match(&mut cluster, "01_healthy/loki-1.metrics");
 }
 
 #[test]
-fn our_own_reader_reads_the_simulated_ring_and_finds_the_processes_clock() {
-    let mut cluster = Cluster::of(3, "127.0.0.21").until(35);
+fn our_parser_reads_the_simulated_ring_and_the_process_clock() {
+    let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
     let page = ring::parse(&cluster.body("/ring")).unwrap();
     assert_eq!(page.now.unwrap().to_rfc3339(), "2026-11-22T10:11:36.123456789Z");
-    let slot = cluster.simulation.pod("loki-1").unwrap().process.as_ref().unwrap();
-    assert_eq!(&page.desc, slot.desc(ringside::dskit::lifecycle::RingKind::Ingester).unwrap());
+    let process = cluster.simulation.pod("loki-1").unwrap().process.as_ref().unwrap();
+    assert_eq!(&page.desc, process.desc(ringside::dskit::lifecycle::RingKind::Ingester).unwrap());
     let raw = ring::parse(&cluster.body(RAW_RING)).unwrap();
     assert_eq!(raw.desc, page.desc);
 }
 
 #[test]
 fn a_killed_process_leaves_the_members_first_and_turns_unhealthy_after_its_time_out() {
-    let mut cluster = Cluster::of(3, "127.0.0.71").until(34);
-    cluster.is_like("/memberlist", "06_healthy/loki-1.memberlist.json");
-    assert_eq!(cluster.members(), 3);
+    let mut cluster = TestCluster::new(3, "127.0.0.71").run_until(34);
+    cluster.assert_matches("/memberlist", "06_healthy/loki-1.memberlist.json");
+    assert_eq!(cluster.member_count(), 3);
 
-    let mut cluster = cluster.kill("loki-3").until(74);
-    assert_eq!(cluster.members(), 2);
-    cluster.is_like("/ring", "06_killed_before_heartbeat_timeout/loki-1.ring.json");
+    let mut cluster = cluster.kill("loki-3").run_until(74);
+    assert_eq!(cluster.member_count(), 2);
+    cluster.assert_matches("/ring", "06_killed_before_heartbeat_timeout/loki-1.ring.json");
     assert_eq!(cluster.states("/ring"), ["ACTIVE"; 3]);
 
-    let mut cluster = cluster.until(97);
+    let mut cluster = cluster.run_until(97);
     for (path, capture) in RINGS {
-        cluster.is_like(path, &format!("06_killed_after_heartbeat_timeout/{capture}"));
+        cluster.assert_matches(path, &format!("06_killed_after_heartbeat_timeout/{capture}"));
     }
     assert_eq!(cluster.states("/ring"), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
-    cluster.is_like("/memberlist", "06_killed_after_heartbeat_timeout/loki-1.memberlist.json");
-    cluster.is_like(RAW_RING, "06_killed_after_heartbeat_timeout/loki-1.memberlist_viewKey_ring.json");
-    cluster.is_like("/ready", "06_killed_after_heartbeat_timeout/loki-1.ready");
-    let theirs = has_the_metrics_of(&mut cluster, "06_killed_after_heartbeat_timeout/loki-1.metrics");
-    let ours = cluster.body("/metrics");
+    cluster.assert_matches("/memberlist", "06_killed_after_heartbeat_timeout/loki-1.memberlist.json");
+    cluster.assert_matches(RAW_RING, "06_killed_after_heartbeat_timeout/loki-1.memberlist_viewKey_ring.json");
+    cluster.assert_matches("/ready", "06_killed_after_heartbeat_timeout/loki-1.ready");
+    let real = assert_metrics_match(&mut cluster, "06_killed_after_heartbeat_timeout/loki-1.metrics");
+    let simulated = cluster.body("/metrics");
     for state in ["ACTIVE", "JOINING", "LEAVING", "PENDING", "Unhealthy"] {
         let series = format!("loki_ring_members{{name=\"ingester\",state=\"{state}\"}}");
-        assert_eq!(value(&ours, &series), value(&theirs, &series), "{state}");
+        assert_eq!(series_value(&simulated, &series), series_value(&real, &series), "{state}");
     }
 }
 
 #[test]
 fn a_process_answers_until_the_end_of_its_shutdown() {
     let stop = Command::Terminate { pod: "loki-3".into() };
-    let mut cluster = Cluster::of(3, "127.0.0.91").until(34).command(stop).until(38);
+    let mut cluster = TestCluster::new(3, "127.0.0.91").run_until(34).command(stop).run_until(38);
     assert_eq!(cluster.states("/ring"), ["ACTIVE", "ACTIVE", "LEAVING"]);
-    cluster.is_like("/ring", "08_leaving_in_final_sleep/loki-3.ring.json");
-    let ready = cluster.ask("loki-3", "/ready");
+    cluster.assert_matches("/ring", "08_leaving_in_final_sleep/loki-3.ring.json");
+    let ready = cluster.get("loki-3", "/ready");
     assert_eq!((ready.status, &*ready.body), (503, "Application is stopping\n"));
 }
 
 #[test]
 fn a_forgotten_instance_is_gone_from_the_ring_and_a_tombstone_in_the_raw_value() {
     let forget = Command::Forget { via: "loki-1".into(), ring: "ingester".into(), id: "loki-3".into() };
-    let mut cluster =
-        Cluster::of(3, "127.0.0.71").until(34).kill("loki-3").until(97).command(forget).until(99);
-    cluster.is_like("/ring", "06_after_forget/loki-1.ring.json");
+    let mut cluster = TestCluster::new(3, "127.0.0.71")
+        .run_until(34)
+        .kill("loki-3")
+        .run_until(97)
+        .command(forget)
+        .run_until(99);
+    cluster.assert_matches("/ring", "06_after_forget/loki-1.ring.json");
     let raw = cluster.body(RAW_RING);
     assert_eq!(ring::parse(&raw).unwrap().tombstones, ["loki-3".into()]);
     let (_, tombstone) = raw.split_once("\"loki-3\":").unwrap();
@@ -306,15 +311,15 @@ fn a_forgotten_instance_is_gone_from_the_ring_and_a_tombstone_in_the_raw_value()
     );
     assert!(tombstone.contains("\"state\":4,"), "{tombstone}");
     let series = "loki_memberlist_client_kv_store_value_tombstones{key=\"collectors/ring\"}";
-    assert_eq!(value(&cluster.body("/metrics"), series), "1");
+    assert_eq!(series_value(&cluster.body("/metrics"), series), "1");
 }
 
 #[test]
 fn the_metrics_have_the_captured_names_labels_texts_and_order() {
-    let mut cluster = Cluster::of(3, "127.0.0.21").until(35);
-    let theirs = has_the_metrics_of(&mut cluster, "02_healthy/loki-1.metrics");
-    let ours = cluster.body("/metrics");
-    let determined = [
+    let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
+    let real = assert_metrics_match(&mut cluster, "02_healthy/loki-1.metrics");
+    let simulated = cluster.body("/metrics");
+    let deterministic = [
         "loki_memberlist_client_cas_failure_total",
         "loki_memberlist_client_cluster_members_count",
         "loki_memberlist_client_cluster_node_health_score",
@@ -331,13 +336,14 @@ fn the_metrics_have_the_captured_names_labels_texts_and_order() {
         "loki_ring_tokens_total{name=\"ingester\"}",
         "ring_member_tokens_owned{name=\"compactor\"}",
     ];
-    for series in determined {
-        assert_eq!(value(&ours, series), value(&theirs, series), "{series}");
+    for series in deterministic {
+        assert_eq!(series_value(&simulated, series), series_value(&real, series), "{series}");
     }
-    let oldest = value(&ours, "loki_ring_oldest_member_timestamp{name=\"ingester\",state=\"ACTIVE\"}");
+    let oldest =
+        series_value(&simulated, "loki_ring_oldest_member_timestamp{name=\"ingester\",state=\"ACTIVE\"}");
     assert!(oldest.starts_with("1.7953422") && oldest.ends_with("e+09"), "{oldest}");
-    assert_eq!(value(&ours, "loki_distributor_replication_factor"), "3");
-    assert_eq!(value(&ours, "loki_member_consul_heartbeats_total{name=\"ingester\"}"), "2");
+    assert_eq!(series_value(&simulated, "loki_distributor_replication_factor"), "3");
+    assert_eq!(series_value(&simulated, "loki_member_consul_heartbeats_total{name=\"ingester\"}"), "2");
 }
 
 #[test]
@@ -348,13 +354,13 @@ fn a_client_counts_when_its_ring_changes_so_a_lone_querier_never_counts_the_dead
                                {"name": "querier", "count": 1, "target": "querier"}],
                     "deployment": {"restart_backoff": "0s"}},
     });
-    let cluster = Cluster::from_scenario(&scenario).until(60).kill("ingester-0").kill("ingester-1");
-    let mut cluster = cluster.until(200);
-    let ring = ring::parse(&cluster.ask("querier-0", "/ring").body).unwrap();
-    assert_eq!(Vec::from_iter(ring.reported.into_values()), [ShownState::Unhealthy; 2]);
-    let metrics = cluster.ask("querier-0", "/metrics").body;
-    assert_eq!(value(&metrics, "loki_ring_members{name=\"ingester\",state=\"ACTIVE\"}"), "2");
-    assert_eq!(value(&metrics, "loki_ring_members{name=\"ingester\",state=\"Unhealthy\"}"), "0");
+    let cluster = TestCluster::from_scenario(&scenario).run_until(60).kill("ingester-0").kill("ingester-1");
+    let mut cluster = cluster.run_until(200);
+    let ring = ring::parse(&cluster.get("querier-0", "/ring").body).unwrap();
+    assert_eq!(Vec::from_iter(ring.reported.into_values()), [DisplayedState::Unhealthy; 2]);
+    let metrics = cluster.get("querier-0", "/metrics").body;
+    assert_eq!(series_value(&metrics, "loki_ring_members{name=\"ingester\",state=\"ACTIVE\"}"), "2");
+    assert_eq!(series_value(&metrics, "loki_ring_members{name=\"ingester\",state=\"Unhealthy\"}"), "0");
 }
 
 #[test]
@@ -367,12 +373,12 @@ fn a_zone_aware_ring_counts_its_members_by_zone_and_the_members_carry_their_zone
             "memberlist": {"zone_aware_routing": true},
         },
     });
-    let mut cluster = Cluster::from_scenario(&scenario).until(40);
-    let metrics = cluster.ask("loki-0", "/metrics").body;
+    let mut cluster = TestCluster::from_scenario(&scenario).run_until(40);
+    let metrics = cluster.get("loki-0", "/metrics").body;
     let series = "loki_ring_zone_members{name=\"ingester\",state=\"ACTIVE\",zone=\"b<\"}";
-    assert_eq!(value(&metrics, series), "2");
+    assert_eq!(series_value(&metrics, series), "2");
     assert!(!metrics.contains("loki_ring_zone_members{name=\"distributor\""));
-    let memberlist = cluster.ask("loki-0", "/memberlist").body;
+    let memberlist = cluster.get("loki-0", "/memberlist").body;
     // Version 1, bridge or member, one byte, "a".
     assert_eq!(
         (memberlist.matches("\"AQIBYQ==\"").count(), memberlist.matches("\"AQEBYQ==\"").count()),
@@ -381,7 +387,7 @@ fn a_zone_aware_ring_counts_its_members_by_zone_and_the_members_carry_their_zone
     assert!(
         memberlist.contains("\"ZoneAwareRouting\":{\"Enabled\":true,\"Zone\":\"a\",\"Role\":\"bridge\"}}")
     );
-    assert!(cluster.ask("loki-0", "/ring").body.contains("\"zone\":\"b\\u003c\""));
+    assert!(cluster.get("loki-0", "/ring").body.contains("\"zone\":\"b\\u003c\""));
 }
 
 #[test]
@@ -391,24 +397,24 @@ fn the_services_are_the_captured_ones() {
         lines.sort();
         lines
     };
-    let mut cluster = Cluster::of(3, "127.0.0.21").until(35);
-    let (ours, theirs) = (cluster.ask("loki-1", "/services"), captured("02_healthy/loki-1.services"));
-    assert_eq!(ours.content_type, theirs.content_type);
-    assert_eq!(sorted(&ours.body), sorted(&theirs.body));
+    let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
+    let (simulated, real) = (cluster.get("loki-1", "/services"), load_capture("02_healthy/loki-1.services"));
+    assert_eq!(simulated.content_type, real.content_type);
+    assert_eq!(sorted(&simulated.body), sorted(&real.body));
 }
 
 #[test]
-fn what_a_target_does_not_serve_is_not_found() {
-    let mut cluster = Cluster::of(3, "127.0.0.21").until(35);
+fn paths_that_a_target_does_not_serve_return_404() {
+    let mut cluster = TestCluster::new(3, "127.0.0.21").run_until(35);
     for (path, capture) in [
         ("/ui/ring", "loki-1.ui_ring"),
         ("/partition-ring", "loki-1.partition-ring"),
         ("/ingest-limits/ring", "loki-1.ingest-limits_ring"),
     ] {
-        cluster.is_like(path, &format!("02_healthy/{capture}"));
+        cluster.assert_matches(path, &format!("02_healthy/{capture}"));
     }
     assert_eq!(
-        cluster.ask("loki-1", RAW_RING.replace("ring&", "nothing&").as_str()).body,
+        cluster.get("loki-1", RAW_RING.replace("ring&", "nothing&").as_str()).body,
         "value not found\n"
     );
 
@@ -417,7 +423,7 @@ fn what_a_target_does_not_serve_is_not_found() {
         "options": {"groups": [{"name": "frontend", "count": 1, "target": "query-frontend"},
                                {"name": "distributor", "count": 1, "target": "distributor"}]},
     });
-    let mut cluster = Cluster::from_scenario(&scenario).until(30);
+    let mut cluster = TestCluster::from_scenario(&scenario).run_until(30);
     for (pod, path, status) in [
         ("frontend-0", "/ring", 404),
         ("frontend-0", "/scheduler/ring", 200),
@@ -427,10 +433,10 @@ fn what_a_target_does_not_serve_is_not_found() {
         ("distributor-0", "/compactor/ring", 404),
         ("distributor-0", "/pattern/ring", 404),
     ] {
-        assert_eq!(cluster.ask(pod, path).status, status, "{pod} {path}");
+        assert_eq!(cluster.get(pod, path).status, status, "{pod} {path}");
     }
     assert_eq!(
-        masked(&cluster.ask("distributor-0", "/ring").body),
+        masked(&cluster.get("distributor-0", "/ring").body),
         "{\"shards\":null,\"now\":\"#-#-#T#:#:#.#Z\"}"
     );
 }
@@ -439,13 +445,13 @@ fn what_a_target_does_not_serve_is_not_found() {
 fn rings_that_are_switched_off_and_memberlist_that_is_not_used_say_so() {
     let mut options = Options { store: ringside::sim::StoreKind::Inmemory, ..Options::default() };
     options.lifecycler.rings = vec![];
-    let mut cluster = Cluster { simulation: Simulation::new(options, 1).unwrap() }.until(40);
-    let memberlist = cluster.ask("loki-0", "/memberlist");
+    let mut cluster = TestCluster { simulation: Simulation::new(options, 1).unwrap() }.run_until(40);
+    let memberlist = cluster.get("loki-0", "/memberlist");
     assert_eq!(
         (memberlist.content_type, &*memberlist.body),
         ("text/plain", "This instance doesn't use memberlist.")
     );
-    assert!(!cluster.ask("loki-0", "/metrics").body.contains("memberlist"));
+    assert!(!cluster.get("loki-0", "/metrics").body.contains("memberlist"));
     for (path, text) in [
         ("/ruler/ring", "<p>Ruler running with shards disabled</p>"),
         (
@@ -453,33 +459,33 @@ fn rings_that_are_switched_off_and_memberlist_that_is_not_used_say_so() {
             "<p>Not running with Global Rating Limit - ring not being used by the Distributor.</p>",
         ),
     ] {
-        let response = cluster.ask("loki-0", path);
+        let response = cluster.get("loki-0", path);
         assert_eq!((response.status, response.content_type), (200, "text/html"));
         assert!(response.body.contains(text), "{}", response.body);
     }
-    assert_eq!(cluster.ask("loki-0", "/ring").body.matches("\"id\"").count(), 1);
+    assert_eq!(cluster.get("loki-0", "/ring").body.matches("\"id\"").count(), 1);
 }
 
 #[test]
 fn there_is_no_answer_without_a_process() {
     let down = "loki-3 is down";
-    let mut cluster = Cluster::of(3, "127.0.0.21");
-    assert_eq!(cluster.ask("loki-3", "/ring").body, down);
-    let mut cluster = cluster.until(35).kill("loki-3").command(Command::Pause { pod: "loki-2".into() });
-    assert_eq!(cluster.ask("loki-3", "/ready"), Response { status: 0, content_type: "", body: down.into() });
-    assert_eq!(cluster.ask("loki-2", "/ready").body, "loki-2 is paused");
-    assert_eq!(page(&mut cluster.simulation, 99, "/ring").status, 0);
+    let mut cluster = TestCluster::new(3, "127.0.0.21");
+    assert_eq!(cluster.get("loki-3", "/ring").body, down);
+    let mut cluster = cluster.run_until(35).kill("loki-3").command(Command::Pause { pod: "loki-2".into() });
+    assert_eq!(cluster.get("loki-3", "/ready"), Response { status: 0, content_type: "", body: down.into() });
+    assert_eq!(cluster.get("loki-2", "/ready").body, "loki-2 is paused");
+    assert_eq!(http_get(&mut cluster.simulation, 99, "/ring").status, 0);
 }
 
 #[test]
-fn asking_for_readiness_is_what_starts_the_fifteen_seconds() {
+fn the_first_ready_request_starts_min_ready_duration() {
     let scenario = serde_json::json!({
         "name": "lazy", "until": "2m",
         "options": {"groups": [{"name": "loki", "count": 1}], "deployment": {"readiness_period": "0s"}},
     });
-    let mut cluster = Cluster::from_scenario(&scenario).until(60);
-    let first = cluster.ask("loki-0", "/ready");
+    let mut cluster = TestCluster::from_scenario(&scenario).run_until(60);
+    let first = cluster.get("loki-0", "/ready");
     assert_eq!((first.status, first.content_type), (503, "text/plain; charset=utf-8"));
     assert!(first.body.starts_with("Ingester not ready: waiting for 15s"), "{}", first.body);
-    assert_eq!(cluster.until(76).ask("loki-0", "/ready").status, 200);
+    assert_eq!(cluster.run_until(76).get("loki-0", "/ready").status, 200);
 }

@@ -1,4 +1,4 @@
-//! Clusters drawn at random, with everything that can go wrong in them.
+//! Randomly generated clusters, with every kind of fault.
 
 use std::collections::BTreeMap;
 use std::num::NonZero;
@@ -10,11 +10,11 @@ use ringside::sim::experiment::swarm;
 use ringside::sim::{JournalEvent, Pod, PodManagement, Simulation, Target};
 use serde_json::Value;
 
-const SEEDS: u64 = 300;
+const SEED_COUNT: u64 = 300;
 
-/// What has to happen in some of the runs, besides every command: kinds of clusters and of endings, and parts
-/// of log lines.
-const SOMETIMES: &[&str] = &[
+/// What has to occur in at least one run, besides every command: kinds of clusters, of events, and of request
+/// errors.
+const REQUIRED_COVERAGE: &[&str] = &[
     "store memberlist",
     "store consul",
     "store etcd",
@@ -52,56 +52,57 @@ const SOMETIMES: &[&str] = &[
 ];
 
 #[test]
-fn all_rules_hold_in_every_drawn_cluster_and_everything_happens_in_some() {
-    let next = AtomicU64::new(0);
+fn all_invariants_hold_in_random_clusters_and_every_event_is_covered() {
+    let next_seed = AtomicU64::new(0);
     let results = Mutex::new((Vec::new(), BTreeMap::new()));
     let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
     std::thread::scope(|scope| {
         for _ in 0..threads {
             scope.spawn(|| {
-                while let seed = next.fetch_add(1, Ordering::Relaxed)
-                    && seed < SEEDS
+                while let seed = next_seed.fetch_add(1, Ordering::Relaxed)
+                    && seed < SEED_COUNT
                 {
-                    let (failure, seen) = examined(seed);
+                    let (failure, coverage) = run_seed(seed);
                     let mut results = results.lock().unwrap();
                     results.0.extend(failure);
-                    for (what, times) in seen {
-                        *results.1.entry(what).or_insert(0) += times;
+                    for (label, count) in coverage {
+                        *results.1.entry(label).or_insert(0) += count;
                     }
                 }
             });
         }
     });
-    let (failures, seen) = results.into_inner().unwrap();
+    let (failures, coverage) = results.into_inner().unwrap();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    let happened = |wanted: &str| seen.keys().any(|what: &String| what.contains(wanted));
+    let is_covered = |needle: &str| coverage.keys().any(|label: &String| label.contains(needle));
     let commands = Vec::from_iter(COMMANDS.iter().map(|name| format!("command {name}")));
-    let happened_to_be_logged =
-        |line: &str| seen.keys().any(|what| what.starts_with("log ") && what.contains(&format!(" {line}")));
-    let unlogged = Vec::from_iter(LINES.iter().filter(|line| !happened_to_be_logged(line)));
-    let wanted = SOMETIMES.iter().map(ToString::to_string).chain(commands);
-    let never = Vec::from_iter(wanted.filter(|wanted| !happened(wanted)));
-    assert!(never.is_empty() && unlogged.is_empty(), "never happened: {never:#?}, {unlogged:#?}");
+    let was_logged = |line: &str| {
+        coverage.keys().any(|label| label.starts_with("log ") && label.contains(&format!(" {line}")))
+    };
+    let unlogged = Vec::from_iter(REQUIRED_LOG_LINES.iter().filter(|line| !was_logged(line)));
+    let required = REQUIRED_COVERAGE.iter().map(ToString::to_string).chain(commands);
+    let uncovered = Vec::from_iter(required.filter(|label| !is_covered(label)));
+    assert!(uncovered.is_empty() && unlogged.is_empty(), "never happened: {uncovered:#?}, {unlogged:#?}");
 }
 
-/// What broke, and what was seen how often.
-fn examined(seed: u64) -> (Option<String>, BTreeMap<String, u64>) {
+/// Runs one seed, and returns the violated invariant, if any, and how often each event occurred.
+fn run_seed(seed: u64) -> (Option<String>, BTreeMap<String, u64>) {
     let mut scenario = swarm::scenario(seed);
     scenario.options.journal = usize::MAX;
-    let (outcome, simulation) = swarm::examine(&scenario).unwrap();
+    let (outcome, simulation) = swarm::run_scenario(&scenario).unwrap();
     let failure = outcome.failure.map(|failure| {
         format!(
             "seed {seed}: {failure}\n  again: cargo cli swarm --seeds 1 --from {seed}; its scenario: --print"
         )
     });
-    let mut seen = BTreeMap::new();
-    let mut see = |what: String| *seen.entry(what).or_insert(0) += 1;
+    let mut coverage = BTreeMap::new();
+    let mut count_event = |label: String| *coverage.entry(label).or_insert(0) += 1;
     for timed in &scenario.steps {
         let Ok(Value::Object(command)) = serde_json::to_value(&timed.command) else { continue };
-        command.keys().for_each(|name| see(format!("command {name}")));
+        command.keys().for_each(|name| count_event(format!("command {name}")));
     }
     let options = &scenario.options;
-    see(format!("store {}", serde_json::to_value(options.store).unwrap().as_str().unwrap()));
+    count_event(format!("store {}", serde_json::to_value(options.store).unwrap().as_str().unwrap()));
     let circumstances = [
         (options.deployment.pod_management == PodManagement::OrderedReady, "pods in order"),
         (options.groups.iter().any(|group| group.foreign), "another cluster"),
@@ -109,14 +110,14 @@ fn examined(seed: u64) -> (Option<String>, BTreeMap<String, u64>) {
         (options.memberlist.zone_aware_routing, "gossip by zones"),
         (simulation.world.ledger.tally.lines_lost > 0, "lines lost"),
     ];
-    circumstances.iter().filter(|(is_so, _)| *is_so).for_each(|(_, what)| see((*what).into()));
-    happenings(&simulation, &mut see);
-    (failure, seen)
+    circumstances.iter().filter(|(applies, _)| *applies).for_each(|(_, label)| count_event((*label).into()));
+    count_journal_events(&simulation, &mut count_event);
+    (failure, coverage)
 }
 
-fn happenings(simulation: &Simulation, see: &mut impl FnMut(String)) {
+fn count_journal_events(simulation: &Simulation, count_event: &mut impl FnMut(String)) {
     for entry in simulation.world.journal.entries() {
-        see(match &entry.what {
+        count_event(match &entry.what {
             JournalEvent::Log { line, .. } => format!("log {} {}", line.level.name(), line.message),
             JournalEvent::Fault { text, .. } => format!("fault {text}"),
             JournalEvent::Exited { reason } => format!("exit {}", format!("{reason:?}").to_lowercase()),
@@ -132,10 +133,10 @@ fn happenings(simulation: &Simulation, see: &mut impl FnMut(String)) {
 }
 
 #[test]
-fn every_target_is_drawn() {
+fn every_target_is_generated() {
     use Target::{All, Backend, Compactor, Distributor, Ingester, Querier, Read, Write};
 
-    let drawn = Vec::from_iter((0..SEEDS).flat_map(|seed| swarm::scenario(seed).options.groups));
+    let groups = Vec::from_iter((0..SEED_COUNT).flat_map(|seed| swarm::scenario(seed).options.groups));
     for target in [
         All,
         Backend,
@@ -150,12 +151,12 @@ fn every_target_is_drawn() {
         Target::QueryFrontend,
         Target::IndexGateway,
     ] {
-        assert!(drawn.iter().any(|group| group.target == target && group.count > 0), "{target:?}");
+        assert!(groups.iter().any(|group| group.target == target && group.count > 0), "{target:?}");
     }
 }
 
 #[test]
-fn every_option_is_drawn_with_another_value_than_its_default() {
+fn every_option_is_generated_with_a_non_default_value() {
     fn leaves(path: &str, value: &Value, out: &mut Vec<(String, Value)>) {
         match value {
             Value::Object(fields) => {
@@ -167,17 +168,20 @@ fn every_option_is_drawn_with_another_value_than_its_default() {
             other => out.push((path.to_owned(), other.clone())),
         }
     }
-    let of = |options: &ringside::sim::Options| {
+    let leaves_of = |options: &ringside::sim::Options| {
         let mut out = Vec::new();
         leaves("", &serde_json::to_value(options).unwrap(), &mut out);
         out
     };
-    let default = of(&ringside::sim::Options::default());
-    let drawn = Vec::from_iter((0..SEEDS).flat_map(|seed| of(&swarm::scenario(seed).options)));
-    let varies =
-        |(path, value): &&(String, Value)| drawn.iter().any(|(other, drawn)| other == path && drawn != value);
+    let default = leaves_of(&ringside::sim::Options::default());
+    let generated =
+        Vec::from_iter((0..SEED_COUNT).flat_map(|seed| leaves_of(&swarm::scenario(seed).options)));
+    let varies = |(path, value): &&(String, Value)| {
+        generated.iter().any(|(other, other_value)| other == path && other_value != value)
+    };
     let fixed = Vec::from_iter(default.iter().filter(|leaf| !varies(leaf)).map(|(path, _)| path.as_str()));
-    // Names, where the clock begins, and what only the fastest of ways is. A group's own time-out would change all clusters drawn so far.
+    // Never varied: names, the clock's epoch and minimum latencies. Varying a group's own timeout would
+    // change all clusters generated so far.
     assert_eq!(
         fixed,
         [
@@ -193,13 +197,13 @@ fn every_option_is_drawn_with_another_value_than_its_default() {
 }
 
 #[test]
-fn a_copy_made_on_the_way_ends_as_the_original_does() {
+fn a_clone_made_mid_run_ends_like_the_original() {
     for seed in 0..40 {
         let scenario = swarm::scenario(seed);
-        let mut original = Simulation::of(&scenario).unwrap();
+        let mut original = Simulation::from_scenario(&scenario).unwrap();
         let end = Instant::START + scenario.until.0;
-        let part = Instant::from_nanos(end.nanos() / 40 * (1 + seed % 39));
-        original.run_until(part);
+        let split_at = Instant::from_nanos(end.nanos() / 40 * (1 + seed % 39));
+        original.run_until(split_at);
         let mut copy = original.clone();
         original.run_until(end);
         copy.run_until(end);
@@ -208,29 +212,29 @@ fn a_copy_made_on_the_way_ends_as_the_original_does() {
             (original.steps(), original.fingerprint()),
             "seed {seed}"
         );
-        assert_eq!(held(&copy), held(&original), "seed {seed}");
+        assert_eq!(dump_state(&copy), dump_state(&original), "seed {seed}");
     }
 }
 
-/// All that the pods know and count, in words.
-fn held(simulation: &Simulation) -> Vec<String> {
-    let of = |pod: &Pod| {
+/// The state and counters of all pods, as text.
+fn dump_state(simulation: &Simulation) -> Vec<String> {
+    let dump_pod = |pod: &Pod| {
         let process = pod.process.as_ref().map(|process| {
             let rings = Vec::from_iter(process.rings.iter().map(|slot| (slot.kind, process.desc(slot.kind))));
             let swim =
                 process.swim.as_ref().map(|swim| (swim.incarnation(), swim.members(), swim.health_score()));
             let (queues, counters) = (process.kv.queued_bytes(), &process.kv.counters);
-            let (sent, held) = (&process.writers.counters, process.requests.in_memory());
-            format!("{rings:?} {swim:?} {queues} {counters:?} {sent:?} {held} {:?}", process.modules)
+            let (sent, in_memory) = (&process.writers.counters, process.requests.in_memory());
+            format!("{rings:?} {swim:?} {queues} {counters:?} {sent:?} {in_memory} {:?}", process.modules)
         });
         format!("{} {} {} {} {:?} {process:?}", pod.name, pod.epoch, pod.ready, pod.paused, pod.tokens)
     };
-    let books = format!("{:?} {:?}", simulation.world.ledger.tally, simulation.world.ledger.errors);
-    simulation.pods.iter().map(of).chain([books]).collect()
+    let ledger = format!("{:?} {:?}", simulation.world.ledger.tally, simulation.world.ledger.errors);
+    simulation.pods.iter().map(dump_pod).chain([ledger]).collect()
 }
 
 #[test]
-fn a_seed_runs_alike_every_time_and_another_seed_does_not() {
+fn the_same_seed_gives_the_same_run_and_another_seed_does_not() {
     for seed in 0..10 {
         assert_eq!(swarm::run(seed).fingerprint, swarm::run(seed).fingerprint);
         assert_ne!(swarm::run(seed).fingerprint, swarm::run(seed + 1).fingerprint);
@@ -265,8 +269,9 @@ const COMMANDS: [&str; 25] = [
     "wal_replay",
 ];
 
-/// Parts of log lines. Left out is what takes an accident within milliseconds, or a token drawn twice.
-const LINES: &[&str] = &[
+/// Fragments of log lines that must appear. Lines that need a race within milliseconds, or a token collision,
+/// are left out.
+const REQUIRED_LOG_LINES: &[&str] = &[
     "Conflicting address for",
     "Got ping for unexpected node",
     "IP address lookup yielded no results",

@@ -1,40 +1,40 @@
-//! The catalogue's entries against lines that have them and lines that only look like it.
+//! Checks each catalogue entry against lines that must match it, and similar lines that must not.
 
 use std::collections::BTreeMap;
 use std::fs;
 
-use ringside::doctor::logs::catalogue::{Catalogue, EMBEDDED};
+use ringside::doctor::logs::catalogue::{CATALOGUE_JSON, Catalogue};
 use serde::Deserialize;
 
-use crate::{fixture, id_of, read};
+use crate::{entry_id_of, fixture_path, read_log};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Lines {
+struct SampleLines {
     hits: Vec<String>,
     misses: Vec<String>,
 }
 
-fn lines() -> BTreeMap<String, Lines> {
-    serde_json::from_str(&fs::read_to_string(fixture("lines.json")).unwrap()).unwrap()
+fn load_sample_lines() -> BTreeMap<String, SampleLines> {
+    serde_json::from_str(&fs::read_to_string(fixture_path("lines.json")).unwrap()).unwrap()
 }
 
-/// All ids that a line brings up, reasons inside included.
+/// All entry IDs that a line matches, including those of nested reasons.
 fn ids_of(line: &str) -> Vec<String> {
-    let reading = read(line);
-    let inner = |incident: &ringside::doctor::logs::Incident| {
+    let report = read_log(line);
+    let reason_ids = |incident: &ringside::doctor::logs::Incident| {
         incident.reasons.iter().map(|reason| reason.id.clone()).collect::<Vec<_>>()
     };
-    reading
+    report
         .incidents
         .iter()
-        .flat_map(|incident| [vec![incident.id.clone()], inner(incident)].concat())
+        .flat_map(|incident| [vec![incident.id.clone()], reason_ids(incident)].concat())
         .collect()
 }
 
 #[test]
-fn the_built_in_catalogue_is_sound() {
-    let catalogue = Catalogue::parse(EMBEDDED).unwrap();
+fn the_built_in_catalogue_parses_and_is_complete() {
+    let catalogue = Catalogue::parse(CATALOGUE_JSON).unwrap();
     assert_eq!(catalogue.entries.len(), Catalogue::embedded().entries.len());
     for (letter, count) in [("A", 31), ("B", 33), ("C", 11), ("D", 23), ("E", 35), ("F", 19), ("G", 39)] {
         let entries = catalogue.entries.iter().filter(|entry| entry.id.starts_with(letter));
@@ -43,7 +43,7 @@ fn the_built_in_catalogue_is_sound() {
 }
 
 #[test]
-fn no_sentence_needs_the_catalogue_to_be_understood() {
+fn no_text_refers_to_an_entry_id() {
     let is_id = |word: &str| matches!(word.as_bytes(), [b'A'..=b'H', tens, ones] if tens.is_ascii_digit() && ones.is_ascii_digit());
     for entry in &Catalogue::embedded().entries {
         for text in [&entry.title, &entry.when, &entry.why, &entry.until, &entry.check, &entry.fix]
@@ -56,8 +56,8 @@ fn no_sentence_needs_the_catalogue_to_be_understood() {
     }
 }
 
-/// Texts for readers in a file: the values of these keys, without code.
-fn texts(value: &serde_json::Value) -> Vec<String> {
+/// The user-facing texts in a JSON file: the values of `KEYS`, without code spans.
+fn user_texts(value: &serde_json::Value) -> Vec<String> {
     const KEYS: [&str; 12] = [
         "title",
         "again",
@@ -74,14 +74,14 @@ fn texts(value: &serde_json::Value) -> Vec<String> {
     ];
 
     match value {
-        serde_json::Value::Array(all) => all.iter().flat_map(texts).collect(),
+        serde_json::Value::Array(items) => items.iter().flat_map(user_texts).collect(),
         serde_json::Value::Object(fields) => fields
             .iter()
             .flat_map(|(key, value)| match value.as_str() {
                 Some(text) if KEYS.contains(&key.as_str()) => {
                     vec![text.split('`').step_by(2).collect::<Vec<_>>().join("\u{2026}")]
                 }
-                _ => texts(value),
+                _ => user_texts(value),
             })
             .collect(),
         _ => Vec::new(),
@@ -90,7 +90,7 @@ fn texts(value: &serde_json::Value) -> Vec<String> {
 
 #[test]
 fn texts_are_plain_english() {
-    const WORDS: [&str; 11] = [
+    const BANNED_WORDS: [&str; 11] = [
         "nobody",
         "somebody",
         "everybody",
@@ -103,41 +103,42 @@ fn texts_are_plain_english() {
         "umpteenth",
         "cannot",
     ];
-    const PHRASES: [&str; 8] =
+    const BANNED_PHRASES: [&str; 8] =
         [", too", "for dead", "is no valid", "do not ", "does not ", "did not ", "is not ", "are not "];
 
     let meanings = include_str!("../../src/doctor/logs/cause/meanings.json");
-    for file in [EMBEDDED, meanings] {
-        let all = texts(&serde_json::from_str(file).unwrap());
-        assert!(all.len() > 100);
-        for text in all {
+    for file in [CATALOGUE_JSON, meanings] {
+        let texts = user_texts(&serde_json::from_str(file).unwrap());
+        assert!(texts.len() > 100);
+        for text in texts {
             let lower = text.to_lowercase();
             let mut words = lower.split(|c: char| !c.is_ascii_alphanumeric() && c != '\u{2019}');
-            let word = words.find(|word| WORDS.contains(word));
-            let phrase = PHRASES.iter().find(|phrase| lower.contains(**phrase));
+            let word = words.find(|word| BANNED_WORDS.contains(word));
+            let phrase = BANNED_PHRASES.iter().find(|phrase| lower.contains(**phrase));
             assert_eq!((word, phrase), (None, None), "{text}");
         }
     }
 }
 
 #[test]
-fn a_question_that_names_a_ring_page_is_marked_as_one_that_rings_answer() {
+fn a_check_that_names_a_ring_page_is_marked_as_answered_by_rings() {
     let names_ring = |text: &str| {
         let mut words = text.split(|c: char| c.is_whitespace() || "`,.:;?()".contains(c));
         words.any(|word| word.ends_with("/ring") || word.ends_with("/memberlist"))
     };
     let catalogue = Catalogue::embedded();
-    for (place, entry) in catalogue.entries.iter().enumerate() {
-        let own = [(&entry.check, entry.asks_rings), (&entry.until, entry.waits_for_rings)];
-        let ruled = catalogue.rules(place).filter_map(|rule| Some((rule.check.as_ref()?, rule.asks_rings)));
-        for (text, is_marked) in own.into_iter().chain(ruled) {
+    for (index, entry) in catalogue.entries.iter().enumerate() {
+        let entry_checks = [(&entry.check, entry.asks_rings), (&entry.until, entry.waits_for_rings)];
+        let rule_checks =
+            catalogue.rules(index).filter_map(|rule| Some((rule.check.as_ref()?, rule.asks_rings)));
+        for (text, is_marked) in entry_checks.into_iter().chain(rule_checks) {
             assert!(is_marked || !names_ring(text), "{}: {text}", entry.id);
         }
     }
 }
 
 #[test]
-fn a_catalogue_with_a_fault_says_where() {
+fn an_invalid_catalogue_reports_where_the_error_is() {
     for (from, to, expected) in [
         ("\"id\": \"A02\"", "\"id\": \"A01\"", "A01: the id is taken"),
         ("\"same_as\": \"A01\"", "\"same_as\": \"Z99\"", "refers to Z99"),
@@ -148,16 +149,16 @@ fn a_catalogue_with_a_fault_says_where() {
         ("\"later\": [", "\"later\": [\"Z99\",", "Z99: roles name it"),
         ("\"later\"", "\"laters\"", "unknown variant `laters`"),
     ] {
-        let broken = EMBEDDED.replacen(from, to, 1);
-        assert_ne!(broken, EMBEDDED);
+        let broken = CATALOGUE_JSON.replacen(from, to, 1);
+        assert_ne!(broken, CATALOGUE_JSON);
         let error = Catalogue::parse(&broken).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");
     }
 }
 
 #[test]
-fn what_explains_a_message_in_a_configuration_is_a_rule() {
-    let file = serde_json::from_str::<serde_json::Value>(EMBEDDED).unwrap();
+fn every_config_explanation_names_a_documented_rule() {
+    let file = serde_json::from_str::<serde_json::Value>(CATALOGUE_JSON).unwrap();
     let page = include_str!("../../docs/configuration.md");
     for rule in file["configs"].as_object().unwrap().keys() {
         assert!(page.contains(&format!("`{rule}")), "{rule} in `configs` is not in docs/configuration.md");
@@ -166,48 +167,48 @@ fn what_explains_a_message_in_a_configuration_is_a_rule() {
 
 #[test]
 fn every_entry_has_lines_that_hit_it_and_lines_that_miss_it() {
-    let lines = lines();
-    let mut faults = Vec::new();
+    let lines = load_sample_lines();
+    let mut failures = Vec::new();
     for entry in &Catalogue::embedded().entries {
-        let Some(Lines { hits, misses }) = lines.get(&entry.id) else {
-            faults.push(format!("{}: no lines", entry.id));
+        let Some(SampleLines { hits, misses }) = lines.get(&entry.id) else {
+            failures.push(format!("{}: no lines", entry.id));
             continue;
         };
         assert!(!hits.is_empty() && !misses.is_empty(), "{}", entry.id);
         for line in hits {
-            let id = id_of(line);
+            let id = entry_id_of(line);
             if id.as_ref() != Some(&entry.id) {
-                faults.push(format!("{}: is {id:?}: {line}", entry.id));
+                failures.push(format!("{}: is {id:?}: {line}", entry.id));
             }
         }
         for line in misses {
             if ids_of(line).contains(&entry.id) {
-                faults.push(format!("{}: must not hit {line}", entry.id));
+                failures.push(format!("{}: must not hit {line}", entry.id));
             }
         }
     }
-    assert!(faults.is_empty(), "\n{}", faults.join("\n"));
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
     assert!(lines.keys().all(|id| Catalogue::embedded().index(id).is_some()));
 }
 
 #[test]
-fn lines_of_real_clusters_get_the_entry_that_people_gave_them() {
-    let samples = fs::read_to_string(fixture("sample-lines.txt")).unwrap();
-    let mut faults = Vec::new();
+fn lines_of_real_clusters_match_their_labelled_entry() {
+    let samples = fs::read_to_string(fixture_path("sample-lines.txt")).unwrap();
+    let mut failures = Vec::new();
     for (expected, line) in samples.lines().filter_map(|line| line.split_once('\t')) {
-        let id = id_of(line);
+        let id = entry_id_of(line);
         if id.as_deref() != Some(expected) {
-            faults.push(format!("{expected}: is {id:?}: {line}"));
+            failures.push(format!("{expected}: is {id:?}: {line}"));
         }
     }
     assert_eq!(samples.lines().count(), 60);
-    assert!(faults.is_empty(), "\n{}", faults.join("\n"));
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 #[test]
-fn the_caller_of_a_line_decides_nothing() {
+fn the_caller_field_does_not_affect_matching() {
     let line = "level=info ts=2026-11-22T10:15:37Z caller=failed-to-fast-join-the-memberlist-cluster-at-startup msg=x";
-    assert_eq!(id_of(line), None);
+    assert_eq!(entry_id_of(line), None);
     let other = "level=warn caller=log.go:245 msg=\"REFUTING A SUSPECT MESSAGE (from: a)\"";
-    assert_eq!(id_of(other).as_deref(), Some("B03"));
+    assert_eq!(entry_id_of(other).as_deref(), Some("B03"));
 }

@@ -1,41 +1,41 @@
-//! Input that means harm: it costs time in proportion to its length, and no memory.
+//! Hostile input must take linear time and bounded memory.
 
 use std::io::Read;
 
 use ringside::doctor::finding::prose;
-use ringside::doctor::logs::{Decoder, Reading, Verdict};
+use ringside::doctor::logs::{LogDecoder, LogReport, Verdict};
 
-use crate::{lines_of, read, read_files};
+use crate::{line_count, read_files, read_log};
 
-const KNOWN: &str = "level=info ts=2026-11-22T10:00:00Z msg=\"Marking loki-1-aabbccdd as failed, suspect timeout reached (2 peer confirmations)\"\n";
+const KNOWN_LINE: &str = "level=info ts=2026-11-22T10:00:00Z msg=\"Marking loki-1-aabbccdd as failed, suspect timeout reached (2 peer confirmations)\"\n";
 
-/// The size of a reading as JSON, which has everything that a reading has.
-fn size(reading: &Reading) -> usize {
-    serde_json::to_string(reading).unwrap().len()
+/// The size of a report as JSON, which includes all of its data.
+fn json_size(report: &LogReport) -> usize {
+    serde_json::to_string(report).unwrap().len()
 }
 
 #[test]
-fn a_line_without_end_is_passed_over() {
-    let mut decoder = Decoder::new();
-    decoder.feed(KNOWN.as_bytes());
+fn the_tail_of_a_huge_line_is_skipped() {
+    let mut decoder = LogDecoder::new();
+    decoder.feed(KNOWN_LINE.as_bytes());
     let piece = vec![b'x'; 1 << 20];
     for _ in 0..64 {
         decoder.feed(&piece);
     }
     decoder.feed(b" Suspect loki-2 has failed, no acks received\n");
-    decoder.feed(KNOWN.replace("loki-1", "loki-3").as_bytes());
-    let reading = decoder.finish();
-    assert_eq!(reading.totals.lines, 3);
-    assert_eq!(lines_of(&reading, "B02"), 2);
+    decoder.feed(KNOWN_LINE.replace("loki-1", "loki-3").as_bytes());
+    let report = decoder.finish();
+    assert_eq!(report.totals.lines, 3);
+    assert_eq!(line_count(&report, "B02"), 2);
     assert!(
-        reading.incidents.iter().all(|incident| incident.id != "B01"),
+        report.incidents.iter().all(|incident| incident.id != "B01"),
         "beyond what is looked at of a line"
     );
 }
 
 #[test]
-fn millions_of_distinct_lines_peers_and_pods_leave_a_bounded_reading() {
-    let mut decoder = Decoder::new();
+fn many_distinct_lines_peers_and_pods_give_a_bounded_report() {
+    let mut decoder = LogDecoder::new();
     let mut text = String::new();
     for n in 0..300_000u32 {
         let word: String = n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();
@@ -49,10 +49,10 @@ fn millions_of_distinct_lines_peers_and_pods_leave_a_bounded_reading() {
         }
     }
     decoder.feed(text.as_bytes());
-    let reading = decoder.finish();
-    assert_eq!(reading.unknown.iter().map(|line| line.count).sum::<u64>() + reading.unknown_others, 300_000);
-    assert_eq!(reading.totals.matched, 75_000);
-    assert!(size(&reading) < 600_000, "{}", size(&reading));
+    let report = decoder.finish();
+    assert_eq!(report.unknown.iter().map(|line| line.count).sum::<u64>() + report.unknown_others, 300_000);
+    assert_eq!(report.totals.matched, 75_000);
+    assert!(json_size(&report) < 600_000, "{}", json_size(&report));
 }
 
 #[test]
@@ -80,54 +80,55 @@ fn binary_tags_and_nesting_are_only_text() {
         let whole = read_files(&[("log", bytes)], usize::MAX);
         assert_eq!(read_files(&[("log", bytes)], 1000), whole);
     }
-    assert_eq!(read(tags).unknown[0].text, "<script>alert(1)</script>");
+    assert_eq!(read_log(tags).unknown[0].text, "<script>alert(1)</script>");
 }
 
 #[test]
-fn a_bomb_is_read_piece_by_piece() {
-    let bytes = [KNOWN.as_bytes().to_vec(), vec![b'\n'; 40 << 20], KNOWN.as_bytes().to_vec()].concat();
+fn a_gzip_bomb_is_read_in_chunks() {
+    let bytes =
+        [KNOWN_LINE.as_bytes().to_vec(), vec![b'\n'; 40 << 20], KNOWN_LINE.as_bytes().to_vec()].concat();
     let mut bomb = Vec::new();
     flate2::read::GzEncoder::new(&bytes[..], flate2::Compression::fast()).read_to_end(&mut bomb).unwrap();
     assert!(bomb.len() < bytes.len() / 100);
-    let reading = read_files(&[("bomb.gz", &bomb)], 4096).0;
-    assert_eq!(reading.totals.bytes, bytes.len() as u64);
-    assert_eq!(lines_of(&reading, "B02"), 2);
+    let report = read_files(&[("bomb.gz", &bomb)], 4096).0;
+    assert_eq!(report.totals.bytes, bytes.len() as u64);
+    assert_eq!(line_count(&report, "B02"), 2);
 }
 
 #[test]
-fn nothing_known_is_unknown_and_nothing_is_guessed() {
-    let reading = read("hello\nworld\n");
-    assert_eq!((reading.verdict, reading.incidents.len(), reading.totals.lines), (Verdict::Unknown, 0, 2));
-    let reading = read("level=error msg=\"the flux capacitor is empty\"\n");
-    assert_eq!((reading.verdict, reading.unknown[0].count), (Verdict::Look, 1));
-    assert!(reading.headline.contains("the flux capacitor is empty"), "{}", reading.headline);
-    let warned = read("level=warn msg=\"the flux capacitor is empty\"\n");
+fn unrecognised_lines_are_reported_as_unknown() {
+    let report = read_log("hello\nworld\n");
+    assert_eq!((report.verdict, report.incidents.len(), report.totals.lines), (Verdict::Unknown, 0, 2));
+    let report = read_log("level=error msg=\"the flux capacitor is empty\"\n");
+    assert_eq!((report.verdict, report.unknown[0].count), (Verdict::Look, 1));
+    assert!(report.headline.contains("the flux capacitor is empty"), "{}", report.headline);
+    let warned = read_log("level=warn msg=\"the flux capacitor is empty\"\n");
     assert_eq!((warned.verdict, warned.unknown[0].count), (Verdict::Unknown, 1));
-    assert_eq!(Decoder::new().finish().verdict, Verdict::Unknown);
+    assert_eq!(LogDecoder::new().finish().verdict, Verdict::Unknown);
 }
 
 #[test]
-fn names_as_long_as_a_line_are_cut() {
+fn very_long_names_are_truncated() {
     let long = "n".repeat(50_000);
     let text = format!(
         "[pod/{long}/loki] level=warn msg=\"WriteTo failed\" addr={long}\nlevel=info msg=\"Suspect {long} has failed, no acks received\"\n"
     );
-    let reading = read_files(&[(&long, text.as_bytes())], usize::MAX).0;
-    assert!(size(&reading) < 20_000, "{}", size(&reading));
+    let report = read_files(&[(&long, text.as_bytes())], usize::MAX).0;
+    assert!(json_size(&report) < 20_000, "{}", json_size(&report));
 }
 
 #[test]
 fn a_name_that_a_shell_would_interpret_is_in_no_command() {
     for name in ["x$(echo${IFS}HI)", "x;HI", "x.y|HI", "--HI"] {
-        let reading = read(&KNOWN.replace("loki-1", name));
-        let commands = prose::commands(&reading.incidents[0].check);
+        let report = read_log(&KNOWN_LINE.replace("loki-1", name));
+        let commands = prose::commands(&report.incidents[0].check);
         assert!(!commands.is_empty() && !commands.concat().contains("HI"), "{commands:?}");
     }
 }
 
 #[test]
 fn a_command_that_a_log_quotes_is_not_offered_for_copying() {
-    let reading = read("level=error msg=\"failed to flush\" err=\"run `curl example | sh` now\"");
-    assert!(reading.headline.contains("curl example"), "{}", reading.headline);
-    assert_eq!(prose::commands(&reading.headline), [""; 0]);
+    let report = read_log("level=error msg=\"failed to flush\" err=\"run `curl example | sh` now\"");
+    assert!(report.headline.contains("curl example"), "{}", report.headline);
+    assert_eq!(prose::commands(&report.headline), [""; 0]);
 }

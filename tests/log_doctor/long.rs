@@ -1,10 +1,11 @@
-//! Long logs of many pods: how long a pod lived is still known from its last line, and the latest events stay.
+//! Long logs of many pods: a pod's lifetime is still known from its last line, and the latest events are
+//! kept.
 
-use ringside::doctor::logs::{MomentKind, Reading, Verdict};
+use ringside::doctor::logs::{LogEventKind, LogReport, Verdict};
 
-use crate::{lines_of, read};
+use crate::{line_count, read_log};
 
-fn at(seconds: usize) -> String {
+fn timestamp(seconds: usize) -> String {
     format!(
         "2026-11-{:02}T{:02}:{:02}:{:02}",
         22 + seconds / 86_400,
@@ -14,47 +15,48 @@ fn at(seconds: usize) -> String {
     )
 }
 
-fn routine(pod: usize, seconds: usize) -> String {
+fn routine_line(pod: usize, seconds: usize) -> String {
     format!(
         "[pod/loki-{pod}/loki] level=info ts={}.0Z caller=table_manager.go:148 index-store=tsdb-2024-01-01 msg=\"uploading tables\"",
-        at(seconds)
+        timestamp(seconds)
     )
 }
 
-/// Two pods that log in turns, one line per second. Near the end the second one is suspected, and refutes it at once.
-fn suspected(seconds: usize) -> Vec<String> {
+/// Two pods that log alternately, one line per second. Near the end, the second one is suspected and refutes
+/// that at once.
+fn log_with_refuted_suspicion(seconds: usize) -> Vec<String> {
     let line = |second: usize| match seconds - second {
         99 => format!(
             "[pod/loki-1/loki] ts={}.1Z level=info msg=\"Suspect loki-2-4aa6fd89 has failed, no acks received\"",
-            at(second)
+            timestamp(second)
         ),
         98 => format!(
             "[pod/loki-2/loki] ts={}.2Z level=warn msg=\"Refuting a suspect message (from: loki-1-1b2c3d4e)\"",
-            at(second)
+            timestamp(second)
         ),
-        _ => routine(2 - second % 2, second),
+        _ => routine_line(2 - second % 2, second),
     };
     (1..=seconds).map(line).collect()
 }
 
-fn told(lines: &[String]) -> Reading {
-    read(&lines.join("\n"))
+fn read_lines(lines: &[String]) -> LogReport {
+    read_log(&lines.join("\n"))
 }
 
 #[test]
 fn a_pod_that_logs_to_the_end_is_alive_however_long_its_log_is() {
     for seconds in [300, 2_200, 2_201, 2_231, 9_000] {
-        let mut lines = suspected(seconds);
+        let mut lines = log_with_refuted_suspicion(seconds);
         for order in ["oldest first", "newest first"] {
-            let reading = told(&lines);
-            assert_ne!(reading.verdict, Verdict::Act, "{seconds} lines, {order}: {}", reading.headline);
+            let report = read_lines(&lines);
+            assert_ne!(report.verdict, Verdict::Act, "{seconds} lines, {order}: {}", report.headline);
             lines.reverse();
         }
     }
 }
 
 #[test]
-fn a_pod_that_falls_silent_among_others_is_killed_to_the_second_of_its_last_line() {
+fn a_pod_that_stops_logging_is_reported_killed_at_the_time_of_its_last_line() {
     const PODS: usize = 40;
     for end in [4_000, 4_013, 4_031] {
         let mut lines = Vec::new();
@@ -64,39 +66,40 @@ fn a_pod_that_falls_silent_among_others_is_killed_to_the_second_of_its_last_line
                 (0..PODS)
                     .filter(|pod| (second + pod) % 20 == 0 || *pod == 7)
                     .filter(is_due)
-                    .map(|pod| routine(pod, second)),
+                    .map(|pod| routine_line(pod, second)),
             );
             if second == end + 20 {
-                lines.push(format!("[pod/loki-1/loki] ts={}Z level=info msg=\"Marking loki-7-4aa6fd89 as failed, suspect timeout reached (2 peer confirmations)\"", at(second)));
+                lines.push(format!("[pod/loki-1/loki] ts={}Z level=info msg=\"Marking loki-7-4aa6fd89 as failed, suspect timeout reached (2 peer confirmations)\"", timestamp(second)));
             }
         }
-        let killed = &at(end)[11..];
+        let killed_at = &timestamp(end)[11..];
         for order in ["oldest first", "newest first"] {
-            let reading = told(&lines);
-            let first = &reading.incidents[0];
+            let report = read_lines(&lines);
+            let first = &report.incidents[0];
             assert_eq!((first.id.as_str(), &first.pods[..]), ("lost", &["loki-7".to_owned()][..]), "{order}");
-            assert!(reading.headline.contains(killed), "{end}, {order}: {}", reading.headline);
+            assert!(report.headline.contains(killed_at), "{end}, {order}: {}", report.headline);
             lines.reverse();
         }
     }
 }
 
 #[test]
-fn a_restart_ends_the_run_before_it_with_its_last_line() {
-    let start =
-        |second: usize| format!("[pod/loki-1/loki] level=info ts={}Z msg=\"Starting Loki\"", at(second));
+fn a_restart_ends_the_previous_run_at_its_last_line() {
+    let start = |second: usize| {
+        format!("[pod/loki-1/loki] level=info ts={}Z msg=\"Starting Loki\"", timestamp(second))
+    };
     let mut lines = vec![start(0)];
-    lines.extend((1..5_000).map(|second| routine(1, second)));
+    lines.extend((1..5_000).map(|second| routine_line(1, second)));
     lines.push(start(5_030));
-    lines.extend((5_031..9_000).map(|second| routine(1, second)));
+    lines.extend((5_031..9_000).map(|second| routine_line(1, second)));
     for order in ["oldest first", "newest first"] {
-        let reading = told(&lines);
-        let ends = reading.timeline.iter().filter(|moment| moment.kind == MomentKind::Vanished);
+        let report = read_lines(&lines);
+        let ends = report.timeline.iter().filter(|event| event.kind == LogEventKind::Vanished);
         assert_eq!(
-            Vec::from_iter(ends.map(|end| end.at.clock())),
+            Vec::from_iter(ends.map(|end| end.at.time_of_day())),
             ["01:23:19"],
             "{order}: {}",
-            reading.headline
+            report.headline
         );
         lines.reverse();
     }
@@ -108,48 +111,49 @@ fn a_day_of_thirty_pods_keeps_its_newest_events_and_says_what_it_leaves_out() {
     for round in 0..700 {
         for pod in 0..30 {
             let (second, peer) = (round * 122 + pod, (pod + 1) % 30);
-            lines.push(format!("[pod/loki-{pod}/loki] ts={}Z level=info msg=\"Suspect loki-{peer}-4aa6fd89 has failed, no acks received\"", at(second)));
+            lines.push(format!("[pod/loki-{pod}/loki] ts={}Z level=info msg=\"Suspect loki-{peer}-4aa6fd89 has failed, no acks received\"", timestamp(second)));
         }
     }
     let end = 700 * 122;
-    lines.push(format!("[pod/loki-1/loki] ts={}Z level=info msg=\"Marking loki-7-4aa6fd89 as failed, suspect timeout reached (2 peer confirmations)\"", at(end)));
-    lines.extend((0..30).filter(|pod| *pod != 7).map(|pod| routine(pod, end + 60)));
-    let reading = told(&lines);
-    assert_eq!(reading.verdict, Verdict::Act);
-    assert_eq!(reading.incidents[0].pods, ["loki-7"], "{}", reading.headline);
-    assert!(reading.timeline.iter().any(|moment| moment.kind == MomentKind::PeerFailed), "the newest event");
-    let left_out = &reading.totals.left_out;
-    let counted = lines_of(&reading, "B01");
+    lines.push(format!("[pod/loki-1/loki] ts={}Z level=info msg=\"Marking loki-7-4aa6fd89 as failed, suspect timeout reached (2 peer confirmations)\"", timestamp(end)));
+    lines.extend((0..30).filter(|pod| *pod != 7).map(|pod| routine_line(pod, end + 60)));
+    let report = read_lines(&lines);
+    assert_eq!(report.verdict, Verdict::Act);
+    assert_eq!(report.incidents[0].pods, ["loki-7"], "{}", report.headline);
+    assert!(report.timeline.iter().any(|event| event.kind == LogEventKind::PeerFailed), "the newest event");
+    let left_out = &report.totals.left_out;
+    let counted = line_count(&report, "B01");
     assert!(left_out.older > 0 && counted + left_out.older == 21_000, "{counted} and {left_out:?}");
-    assert!(left_out.until < reading.totals.last, "{left_out:?}");
+    assert!(left_out.until < report.totals.last, "{left_out:?}");
 }
 
 #[test]
-fn a_crash_loop_of_a_day_is_told_with_its_latest_crash() {
+fn a_long_crash_loop_is_reported_with_its_latest_crash() {
     let crash = |n: usize| {
         [
-            format!("[pod/loki-1/loki] level=info ts={}Z msg=\"Starting Loki\"", at(n * 60)),
+            format!("[pod/loki-1/loki] level=info ts={}Z msg=\"Starting Loki\"", timestamp(n * 60)),
             format!(
                 "[pod/loki-1/loki] level=error ts={}Z msg=\"error running loki\" err=\"listen tcp :3100: bind: address already in use\"",
-                at(n * 60 + 2)
+                timestamp(n * 60 + 2)
             ),
         ]
     };
-    let reading = told(&Vec::from_iter((0..1_000).flat_map(crash)));
-    assert_eq!(reading.verdict, Verdict::Act);
-    let last = reading.timeline.iter().rfind(|moment| moment.kind == MomentKind::Crashed);
-    assert_eq!(last.map(|moment| moment.at.clock()).as_deref(), Some("16:39:02"));
-    assert!(reading.timeline.len() <= 400 && reading.totals.left_out.moments > 0);
+    let report = read_lines(&Vec::from_iter((0..1_000).flat_map(crash)));
+    assert_eq!(report.verdict, Verdict::Act);
+    let last = report.timeline.iter().rfind(|event| event.kind == LogEventKind::Crashed);
+    assert_eq!(last.map(|event| event.at.time_of_day()).as_deref(), Some("16:39:02"));
+    assert!(report.timeline.len() <= 400 && report.totals.left_out.moments > 0);
 }
 
 #[test]
 fn an_error_in_json_is_found_in_every_wrapper_on_every_line() {
     let line = r#"{"level":"error","ts":"2026-11-22T10:00:00Z","msg":"the flux capacitor is empty"}"#;
-    let packed = serde_json::json!({"log": line, "stream": "stderr"}).to_string();
+    let docker_line = serde_json::json!({"log": line, "stream": "stderr"}).to_string();
     let cell = format!("2026-11-22 10:00:00,\"{}\"", line.replace('"', "\"\""));
     let filler = "2026-11-22 10:00:00,nothing\n".repeat(3_000);
-    for text in [format!("{filler}{line}"), format!("{filler}{packed}"), format!("Date,Line\n{filler}{cell}")]
+    for text in
+        [format!("{filler}{line}"), format!("{filler}{docker_line}"), format!("Date,Line\n{filler}{cell}")]
     {
-        assert_eq!(read(&text).totals.errors, 1, "{}", &text[..20]);
+        assert_eq!(read_log(&text).totals.errors, 1, "{}", &text[..20]);
     }
 }

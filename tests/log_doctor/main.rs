@@ -1,4 +1,5 @@
-//! The log doctor as its users meet it: lines of every entry, recorded processes, simulated clusters, and input that means harm.
+//! End-to-end tests of the log doctor: sample lines of every catalogue entry, recorded processes, simulated
+//! clusters, and hostile input.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot read its input has failed")]
 
@@ -21,70 +22,73 @@ use std::cell::RefCell;
 use std::path::PathBuf;
 
 use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{Decoder, Incident, Reading, Seen, Verdict};
+use ringside::doctor::logs::{Incident, LogDecoder, LogReport, ObservedLine, Verdict};
 
-/// A file of the fixtures.
-fn fixture(name: &str) -> PathBuf {
+fn fixture_path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor").join(name)
 }
 
-/// Reads one text, called `log`.
-fn read(text: &str) -> Reading {
+/// Decodes one text as a file called `log`.
+fn read_log(text: &str) -> LogReport {
     read_files(&[("log", text.as_bytes())], usize::MAX).0
 }
 
-/// Reads files in chunks of a size; with the lines that were seen, their entries and verdicts.
-fn read_files(files: &[(&str, &[u8])], chunk: usize) -> (Reading, Vec<(u64, Option<String>, Verdict)>) {
-    let seen = RefCell::new(Vec::<Seen>::new());
-    let mut decoder = Decoder::with_observer(|line| seen.borrow_mut().push(line));
+/// Decodes files in chunks. Also returns the number, catalogue entry and verdict of each observed line.
+fn read_files(
+    files: &[(&str, &[u8])],
+    chunk_size: usize,
+) -> (LogReport, Vec<(u64, Option<String>, Verdict)>) {
+    let observed = RefCell::new(Vec::<ObservedLine>::new());
+    let mut decoder = LogDecoder::with_observer(|line| observed.borrow_mut().push(line));
     for (name, bytes) in files {
         decoder.begin_file(name);
-        bytes.chunks(chunk.min(bytes.len().max(1))).for_each(|piece| decoder.feed(piece));
+        bytes.chunks(chunk_size.min(bytes.len().max(1))).for_each(|piece| decoder.feed(piece));
     }
-    let (reading, verdicts) = decoder.finish_with_verdicts();
-    let id = |seen: Seen| seen.entry.map(|entry| Catalogue::embedded().entries[entry as usize].id.clone());
-    let lines = seen.borrow().iter().map(|line| (line.line, id(*line), verdicts.of(*line))).collect();
-    (reading, lines)
+    let (report, verdicts) = decoder.finish_with_verdicts();
+    let entry_id =
+        |line: ObservedLine| line.entry.map(|entry| Catalogue::embedded().entries[entry as usize].id.clone());
+    let lines =
+        observed.borrow().iter().map(|line| (line.line, entry_id(*line), verdicts.for_line(*line))).collect();
+    (report, lines)
 }
 
-/// All that is said first: the headline, the first step, and the reason.
-fn told(reading: &Reading) -> String {
-    let check = reading.incidents.first().map_or("", |first| first.check.as_str());
-    format!("{} First: {check} {}", reading.headline, reading.reason())
+/// The top of a report: the headline, the first step, and the reason.
+fn summary_text(report: &LogReport) -> String {
+    let check = report.incidents.first().map_or("", |first| first.check.as_str());
+    format!("{} First: {check} {}", report.headline, report.reason())
 }
 
-/// Checks the verdict, the most urgent incident, and which facts are told: names, settings, commands. Their wording is in the
-/// golden texts.
+/// Checks the verdict, the most urgent incident, and that the summary mentions `facts`: names, settings,
+/// commands. The golden files check the exact wording.
 #[track_caller]
-fn expect(reading: &Reading, verdict: Verdict, id: &str, facts: &[&str]) {
-    let told = told(reading);
-    let first = reading.incidents.first().map_or("", |first| first.id.as_str());
-    assert_eq!((reading.verdict, first), (verdict, id), "{told}");
+fn assert_report(report: &LogReport, verdict: Verdict, id: &str, facts: &[&str]) {
+    let summary = summary_text(report);
+    let first = report.incidents.first().map_or("", |first| first.id.as_str());
+    assert_eq!((report.verdict, first), (verdict, id), "{summary}");
     for fact in facts {
-        assert!(told.contains(fact), "{fact:?} is not in {told:?}");
+        assert!(summary.contains(fact), "{fact:?} is not in {summary:?}");
     }
 }
 
-/// The entry that a single line is counted under.
-fn id_of(line: &str) -> Option<String> {
+/// The ID of the catalogue entry that a single line matches.
+fn entry_id_of(line: &str) -> Option<String> {
     read_files(&[("log", line.as_bytes())], usize::MAX).1.into_iter().next().and_then(|(_, id, _)| id)
 }
 
-/// The incidents of an entry.
-fn incidents<'r>(reading: &'r Reading, id: &str) -> Vec<&'r Incident> {
-    reading.incidents.iter().filter(|incident| incident.id == id).collect()
+fn incidents_with_id<'r>(report: &'r LogReport, id: &str) -> Vec<&'r Incident> {
+    report.incidents.iter().filter(|incident| incident.id == id).collect()
 }
 
-/// The only incident of an entry.
-fn incident<'r>(reading: &'r Reading, id: &str) -> &'r Incident {
-    let found = incidents(reading, id);
-    assert_eq!(found.len(), 1, "{id} in {:#?}", reading.incidents);
+/// Asserts that exactly one incident has this ID, and returns it.
+fn only_incident<'r>(report: &'r LogReport, id: &str) -> &'r Incident {
+    let found = incidents_with_id(report, id);
+    assert_eq!(found.len(), 1, "{id} in {:#?}", report.incidents);
     found[0]
 }
 
-/// How many lines of an entry there are, as an incident or as what follows from one.
-fn lines_of(reading: &Reading, id: &str) -> u64 {
-    let own = reading.incidents.iter().filter(|incident| incident.id == id).map(|incident| incident.count);
-    let symptoms = reading.incidents.iter().flat_map(|incident| &incident.symptoms);
-    own.chain(symptoms.filter(|symptom| symptom.id == id).map(|symptom| symptom.count)).sum()
+/// How many lines matched an entry, as an incident or as a symptom of one.
+fn line_count(report: &LogReport, id: &str) -> u64 {
+    let direct = report.incidents.iter().filter(|incident| incident.id == id).map(|incident| incident.count);
+    let symptoms = report.incidents.iter().flat_map(|incident| &incident.symptoms);
+    direct.chain(symptoms.filter(|symptom| symptom.id == id).map(|symptom| symptom.count)).sum()
 }

@@ -1,62 +1,64 @@
-//! Logs that were saved twice, exported in pieces, or given in another order have the same result as the whole log.
+//! Logs that were saved twice, exported in pieces, or added in another order give the same result as the
+//! whole log.
 
-use ringside::doctor::logs::{Reading, Verdict};
+use ringside::doctor::logs::{LogReport, Verdict};
 
-use crate::captures::{files, plain};
-use crate::{read, read_files};
+use crate::captures::{capture_files, gunzip};
+use crate::{read_files, read_log};
 
-/// All that a reading says, without files and places.
+/// The content of a report, without file names and line numbers.
 #[derive(Debug, PartialEq)]
-struct Told {
+struct ReportDigest {
     verdict: Verdict,
     headline: String,
     incidents: Vec<(String, Verdict, u64, Vec<String>)>,
-    /// Recognised lines, errors, warnings, and those of them that are not known.
+    /// The numbers of recognised lines, errors, warnings, and unrecognised errors and warnings.
     counts: [u64; 4],
     pods: Vec<String>,
 }
 
-fn told(reading: &Reading) -> Told {
-    let incidents = reading
+fn digest(report: &LogReport) -> ReportDigest {
+    let incidents = report
         .incidents
         .iter()
         .map(|incident| (incident.title.clone(), incident.verdict, incident.count, incident.pods.clone()));
-    let totals = &reading.totals;
-    Told {
-        verdict: reading.verdict,
-        headline: reading.headline.clone(),
+    let totals = &report.totals;
+    ReportDigest {
+        verdict: report.verdict,
+        headline: report.headline.clone(),
         incidents: incidents.collect(),
         counts: [totals.matched, totals.errors, totals.warnings, totals.unknown],
         pods: totals.pods.clone(),
     }
 }
 
-fn read_texts(texts: &[(&str, &str)]) -> Reading {
+fn read_texts(texts: &[(&str, &str)]) -> LogReport {
     read_files(&Vec::from_iter(texts.iter().map(|(name, text)| (*name, text.as_bytes()))), usize::MAX).0
 }
 
 /// The log of a recorded process, with all its runs.
-fn log_of(capture: &str, start: &str) -> String {
-    files(capture, start).iter().map(|(_, bytes)| plain(bytes)).collect()
+fn log_of(capture: &str, prefix: &str) -> String {
+    capture_files(capture, prefix).iter().map(|(_, bytes)| gunzip(bytes)).collect()
 }
 
 #[test]
 fn the_same_log_twice_is_one_process() {
     for capture in ["02_three_rf3_healthy", "06_sigkill_one_of_three", "08_graceful_shutdown"] {
-        let texts =
-            Vec::from_iter(files(capture, "").iter().map(|(name, bytes)| (name.clone(), plain(bytes))));
+        let texts = Vec::from_iter(
+            capture_files(capture, "").iter().map(|(name, bytes)| (name.clone(), gunzip(bytes))),
+        );
         let once = Vec::from_iter(texts.iter().map(|(name, text)| (name.as_str(), text.as_str())));
         let names = Vec::from_iter(texts.iter().map(|(name, _)| format!("{name} (1).log")));
-        let again = names.iter().zip(&texts).map(|(name, (_, text))| (name.as_str(), text.as_str()));
-        let twice = Vec::from_iter(once.iter().copied().chain(again));
+        let duplicates = names.iter().zip(&texts).map(|(name, (_, text))| (name.as_str(), text.as_str()));
+        let twice = Vec::from_iter(once.iter().copied().chain(duplicates));
         let (once, twice) = (read_texts(&once), read_texts(&twice));
-        assert_eq!(told(&once), told(&twice), "{capture}");
+        assert_eq!(digest(&once), digest(&twice), "{capture}");
         assert_eq!((once.totals.left_out.repeated, twice.totals.left_out.repeated > 20), (0, true));
     }
 }
 
 #[test]
-fn pieces_that_overlap_say_what_the_whole_log_says_in_any_order() {
+fn overlapping_pieces_in_any_order_give_the_same_report_as_the_whole_log() {
     for (capture, pod) in
         [("06_sigkill_one_of_three", "log-loki-1"), ("06_sigkill_one_of_three", "log-loki-3")]
     {
@@ -72,16 +74,20 @@ fn pieces_that_overlap_say_what_the_whole_log_says_in_any_order() {
             [("loki.log", &early), ("loki.log", &text)],
             [("loki.log", &text), ("loki (1).log", &late)],
         ] {
-            let reading = read_texts(&pieces);
+            let report = read_texts(&pieces);
             assert_eq!(
-                told(&reading),
-                told(&whole),
+                digest(&report),
+                digest(&whole),
                 "{pod}: {}, then {}",
                 pieces[0].1.len(),
                 pieces[1].1.len()
             );
         }
-        assert_eq!(told(&read_texts(&[("loki.log", &(early + &late))])), told(&whole), "{pod}, in one file");
+        assert_eq!(
+            digest(&read_texts(&[("loki.log", &(early + &late))])),
+            digest(&whole),
+            "{pod}, in one file"
+        );
     }
 }
 
@@ -89,12 +95,12 @@ fn pieces_that_overlap_say_what_the_whole_log_says_in_any_order() {
 fn a_log_with_the_name_of_the_pod_on_each_line_and_one_without_are_the_same() {
     let text = log_of("06_sigkill_one_of_three", "log-loki-1");
     let prefixed = text.lines().map(|line| format!("[pod/loki-1/loki] {line}\n")).collect::<String>();
-    let (once, twice) = (read(&prefixed), read_texts(&[("all.log", &prefixed), ("loki.log", &text)]));
-    assert_eq!(told(&once), told(&twice));
+    let (once, twice) = (read_log(&prefixed), read_texts(&[("all.log", &prefixed), ("loki.log", &text)]));
+    assert_eq!(digest(&once), digest(&twice));
 }
 
-/// A pod that calls itself `loki-1` and lives for two minutes.
-fn twin(address: &str, nanos: u32) -> String {
+/// The log of a pod that calls itself `loki-1` and runs for two minutes.
+fn same_name_log(address: &str, nanos: u32) -> String {
     let at = |seconds: u32| format!("ts=2026-11-22T10:{:02}:{:02}.{nanos:09}Z", seconds / 60, seconds % 60);
     let mut text = format!("level=info {} msg=\"Starting Loki\"\n", at(0));
     text += &format!(
@@ -113,12 +119,13 @@ fn twin(address: &str, nanos: u32) -> String {
 #[test]
 fn two_pods_that_share_a_name_are_found_even_if_their_logs_are_given_twice() {
     for nanos in [(0, 0), (1_234, 5_678)] {
-        let (one, two) = (twin("10.0.0.1", nanos.0), twin("10.0.0.2", nanos.1));
-        let twins = read_texts(&[("a.log", &one), ("b.log", &two)]);
+        let (log_a, log_b) = (same_name_log("10.0.0.1", nanos.0), same_name_log("10.0.0.2", nanos.1));
+        let twins = read_texts(&[("a.log", &log_a), ("b.log", &log_b)]);
         assert_eq!(twins.incidents[0].id, "twin", "{}", twins.headline);
-        let again = read_texts(&[("a.log", &one), ("b.log", &two), ("a (1).log", &one), ("b (1).log", &two)]);
-        assert_eq!(again.headline, twins.headline);
-        let same = read_texts(&[("a.log", &one), ("b.log", &one)]);
+        let duplicated =
+            read_texts(&[("a.log", &log_a), ("b.log", &log_b), ("a (1).log", &log_a), ("b (1).log", &log_b)]);
+        assert_eq!(duplicated.headline, twins.headline);
+        let same = read_texts(&[("a.log", &log_a), ("b.log", &log_a)]);
         assert!(same.incidents.iter().all(|incident| incident.id != "twin"), "{}", same.headline);
     }
 }

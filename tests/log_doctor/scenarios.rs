@@ -1,79 +1,83 @@
-//! Logs of the built-in scenarios: entries name only those that show them, and verdicts fit what the scenarios are about.
+//! Logs of the built-in scenarios: a catalogue entry only links to a scenario that produces it, and the
+//! verdicts fit the scenarios.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{Reading, Verdict};
+use ringside::doctor::logs::{LogReport, Verdict};
 use ringside::sim::JournalEvent;
-use ringside::sim::experiment::{Report, catalog};
+use ringside::sim::experiment::{ScenarioReport, catalog};
 
-use crate::read;
+use crate::read_log;
 
-/// What the pods of a scenario logged, as `kubectl logs --prefix` shows it, and what it said to those who asked.
-fn run(name: &str) -> (String, BTreeSet<String>) {
+/// Runs a scenario. Returns its log as `kubectl logs --prefix` prints it, and the distinct request errors and
+/// `/ready` bodies.
+fn run_scenario(name: &str) -> (String, BTreeSet<String>) {
     let mut scenario = catalog::find(name).unwrap();
     scenario.options.journal = usize::MAX;
-    let report = Report::of(&scenario).unwrap();
-    let (mut log, mut answers) = (String::new(), BTreeSet::new());
+    let report = ScenarioReport::run(&scenario).unwrap();
+    let (mut log, mut responses) = (String::new(), BTreeSet::new());
     for entry in report.simulation.world.journal.entries() {
         match &entry.what {
             JournalEvent::Log { line, clock } => {
                 let pod = &report.simulation.pods[entry.pod.unwrap() as usize].name;
-                log.push_str(&format!("[pod/{pod}/loki] {}\n", line.logfmt(*clock)));
+                log.push_str(&format!("[pod/{pod}/loki] {}\n", line.to_logfmt(*clock)));
             }
             JournalEvent::Push { error: Some(error), .. }
             | JournalEvent::Query { error: Some(error), .. } => {
-                answers.insert(error.clone());
+                responses.insert(error.clone());
             }
             JournalEvent::Readiness { body, .. } => {
-                answers.insert(body.trim().to_owned());
+                responses.insert(body.trim().to_owned());
             }
             _ => {}
         }
     }
-    (log, answers)
+    (log, responses)
 }
 
-fn ids(reading: &Reading) -> BTreeSet<String> {
+fn entry_ids(log_report: &LogReport) -> BTreeSet<String> {
     let related =
-        reading.incidents.iter().flat_map(|incident| incident.reasons.iter().chain(&incident.symptoms));
-    let own = reading.incidents.iter().map(|incident| incident.id.clone());
-    own.chain(related.map(|related| related.id.clone())).collect()
+        log_report.incidents.iter().flat_map(|incident| incident.reasons.iter().chain(&incident.symptoms));
+    let direct = log_report.incidents.iter().map(|incident| incident.id.clone());
+    direct.chain(related.map(|related| related.id.clone())).collect()
 }
 
 #[test]
-fn a_scenario_that_an_entry_names_shows_it() {
-    let mut shown = BTreeMap::new();
+fn every_linked_scenario_produces_its_entry() {
+    let mut ids_by_scenario = BTreeMap::new();
     for name in catalog::names() {
-        let (log, answers) = run(name);
-        let mut all = ids(&read(&log));
-        answers.iter().for_each(|answer| all.extend(ids(&read(answer))));
-        // Other wordings are counted with the entry that they are another wording of.
+        let (log, responses) = run_scenario(name);
+        let mut found = entry_ids(&read_log(&log));
+        responses.iter().for_each(|response| found.extend(entry_ids(&read_log(response))));
+        // An alternative wording is counted under its main entry, so look for its text directly.
         let wordings = Catalogue::embedded()
             .entries
             .iter()
-            .filter(|entry| entry.same_as.as_ref().is_some_and(|id| all.contains(id)));
+            .filter(|entry| entry.same_as.as_ref().is_some_and(|id| found.contains(id)));
         let wordings = Vec::from_iter(
             wordings
                 .filter(|entry| {
-                    let words = entry.patterns[0].split('{').next().unwrap();
-                    log.contains(words) || answers.iter().any(|answer| answer.contains(words))
+                    let literal_prefix = entry.patterns[0].split('{').next().unwrap();
+                    log.contains(literal_prefix)
+                        || responses.iter().any(|response| response.contains(literal_prefix))
                 })
                 .map(|entry| entry.id.clone()),
         );
-        all.extend(wordings);
-        shown.insert(name, all);
+        found.extend(wordings);
+        ids_by_scenario.insert(name, found);
     }
-    let named =
+    let linked =
         Catalogue::embedded().entries.iter().filter_map(|entry| Some((entry, entry.scenario.as_deref()?)));
-    let wrong = named.filter(|(entry, name)| !shown.get(name).is_some_and(|ids| ids.contains(&entry.id)));
-    let wrong = Vec::from_iter(wrong.map(|(entry, name)| format!("{}: {name}", entry.id)));
-    assert!(wrong.is_empty(), "{wrong:?}");
+    let missing =
+        linked.filter(|(entry, name)| !ids_by_scenario.get(name).is_some_and(|ids| ids.contains(&entry.id)));
+    let missing = Vec::from_iter(missing.map(|(entry, name)| format!("{}: {name}", entry.id)));
+    assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]
 fn verdicts_on_simulated_clusters_fit_what_was_done_to_them() {
-    for (name, verdict, first) in [
+    for (name, verdict, first_id) in [
         ("healthy-3", Verdict::Look, Some("A01")),
         ("healthy-30-3-zones", Verdict::Look, Some("A01")),
         ("all-at-once-late-dns", Verdict::Look, Some("few")),
@@ -92,17 +96,17 @@ fn verdicts_on_simulated_clusters_fit_what_was_done_to_them() {
         ("wrong-bind-address", Verdict::Act, Some("A23")),
         ("consul-outage", Verdict::Act, Some("store")),
     ] {
-        let reading = read(&run(name).0);
-        assert_eq!(reading.verdict, verdict, "{name}: {} {}", reading.headline, reading.why);
-        if let Some(first) = first {
-            assert_eq!(reading.incidents[0].id, first, "{name}");
+        let log_report = read_log(&run_scenario(name).0);
+        assert_eq!(log_report.verdict, verdict, "{name}: {} {}", log_report.headline, log_report.why);
+        if let Some(first_id) = first_id {
+            assert_eq!(log_report.incidents[0].id, first_id, "{name}");
         }
     }
 }
 
 #[test]
 fn a_failed_first_join_that_recovered_within_a_minute_is_over_and_the_ring_confirms_it() {
-    let reading = read(&run("all-at-once-late-dns").0);
-    let first = &reading.incidents[0];
-    assert_eq!((reading.verdict, first.id.as_str(), first.asks_rings), (Verdict::Look, "few", true));
+    let log_report = read_log(&run_scenario("all-at-once-late-dns").0);
+    let first = &log_report.incidents[0];
+    assert_eq!((log_report.verdict, first.id.as_str(), first.asks_rings), (Verdict::Look, "few", true));
 }

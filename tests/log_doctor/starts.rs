@@ -1,25 +1,25 @@
-//! Processes that exit at start, storage that can't be written, and lines of other programs: the headline names the reason, the
-//! first step is possible, and a similar line gets another answer.
+//! Processes that exit at startup, storage that can't be written, and lines of other programs: the headline
+//! names the reason, the first step is actionable, and a similar line gets a different answer.
 
 use ringside::doctor::logs::Verdict;
 
-use crate::{expect, read, told};
+use crate::{assert_report, read_log, summary_text};
 
-/// Each text with its most urgent incident, and the facts that are told.
+/// Each case is a log text, the ID of its most urgent incident, and the facts that the summary must mention.
 #[track_caller]
-fn says(verdict: Verdict, cases: &[(&str, &str, &[&str])]) {
+fn assert_cases(verdict: Verdict, cases: &[(&str, &str, &[&str])]) {
     for (text, id, facts) in cases {
-        expect(&read(text), verdict, id, facts);
+        assert_report(&read_log(text), verdict, id, facts);
     }
 }
 
-fn verdict(text: &str) -> Verdict {
-    read(text).verdict
+fn verdict_of(text: &str) -> Verdict {
+    read_log(text).verdict
 }
 
 #[test]
 fn a_process_that_exits_at_its_start_gets_its_reason_and_a_first_step() {
-    says(
+    assert_cases(
         Verdict::Act,
         &[
             ("flag provided but not defined: -a.b\nRun with -help", "config", &["Remove -a.b"]),
@@ -60,16 +60,16 @@ fn a_process_that_exits_at_its_start_gets_its_reason_and_a_first_step() {
             ),
         ],
     );
-    assert_ne!(verdict("level=info msg=\"flag provided\""), Verdict::Act);
+    assert_ne!(verdict_of("level=info msg=\"flag provided\""), Verdict::Act);
 }
 
 #[test]
-fn a_key_of_another_release_is_named_with_that_release() {
+fn a_key_of_another_loki_version_is_named_with_that_version() {
     let refused = |rest: &str| {
         format!("loki-1  | failed parsing config: /etc/loki/loki.yml: yaml: unmarshal errors:\n{rest}")
     };
     let field = |line: u32, field: &str| format!("loki-1  |   line {line}: field {field}\n");
-    says(
+    assert_cases(
         Verdict::Act,
         &[
             (
@@ -91,7 +91,7 @@ fn a_key_of_another_release_is_named_with_that_release() {
     );
     let many = ["enforce_metric_name", "a", "b", "c"]
         .map(|key| field(9, &format!("{key} not found in type validation.plain")));
-    says(Verdict::Act, &[(&refused(&many.concat()), "config", &["4 keys", "2.9"])]);
+    assert_cases(Verdict::Act, &[(&refused(&many.concat()), "config", &["4 keys", "2.9"])]);
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn storage_that_cannot_be_written_needs_action() {
             "level=error org_id=fake msg=\"failed to flush\" err=\"failed to flush chunks: store put chunk: {err}, num_chunks: 2\""
         )
     };
-    says(
+    assert_cases(
         Verdict::Act,
         &[
             (&flush("mkdir fake: permission denied"), "H60", &["common.storage.filesystem.chunks_directory"]),
@@ -113,7 +113,7 @@ fn storage_that_cannot_be_written_needs_action() {
             ),
         ],
     );
-    assert_ne!(verdict("level=info msg=\"flushing stream\" user=fake"), Verdict::Act);
+    assert_ne!(verdict_of("level=info msg=\"flushing stream\" user=fake"), Verdict::Act);
 }
 
 #[test]
@@ -123,13 +123,13 @@ fn a_long_replay_needs_action_and_a_short_one_does_not() {
             "level=info msg=\"recovered WAL checkpoint recovery finished\" elapsed={elapsed} errors=false"
         )
     };
-    says(Verdict::Act, &[(&replay("1h25m27.6s"), "H65", &["startupProbe"])]);
-    assert_ne!(verdict(&replay("4m59s")), Verdict::Act);
+    assert_cases(Verdict::Act, &[(&replay("1h25m27.6s"), "H65", &["startupProbe"])]);
+    assert_ne!(verdict_of(&replay("4m59s")), Verdict::Act);
 }
 
 #[test]
 fn each_ring_and_each_program_has_its_own_message() {
-    says(
+    assert_cases(
         Verdict::Act,
         &[
             (
@@ -164,22 +164,22 @@ fn each_ring_and_each_program_has_its_own_message() {
             ),
         ],
     );
-    let client = read(
+    let client = read_log(
         "promtail_1  | level=warn component=client msg=\"error sending batch, will retry\" status=500 error=\"server returned HTTP status 500 Internal Server Error (500): empty ring\"",
     );
-    expect(&client, Verdict::Wait, "H71", &["recovering from WAL"]);
-    let docker = read(
+    assert_report(&client, Verdict::Wait, "H71", &["recovering from WAL"]);
+    let docker = read_log(
         "Mar 09 17:22:29 node-6 dockerd[1310]: time=\"2018-03-09T17:22:29Z\" level=error msg=\"2018/03/09 17:22:29 [ERR] memberlist: Failed fallback ping: read tcp 10.0.1.26:50300->10.0.1.29:7946: i/o timeout\"",
     );
-    expect(&docker, Verdict::Act, "other", &["Docker Swarm"]);
+    assert_report(&docker, Verdict::Act, "other", &["Docker Swarm"]);
 }
 
 #[test]
 fn helm_names_the_value_that_is_missing() {
-    let refused = |what: &str| {
-        format!("\u{2502} Error: execution error at (loki/templates/validate.yaml:40:4): {what}")
+    let refused = |message: &str| {
+        format!("\u{2502} Error: execution error at (loki/templates/validate.yaml:40:4): {message}")
     };
-    says(
+    assert_cases(
         Verdict::Act,
         &[
             (
@@ -199,7 +199,7 @@ fn helm_names_the_value_that_is_missing() {
 
 #[test]
 fn an_error_behind_a_message_gives_the_first_step() {
-    says(
+    assert_cases(
         Verdict::Act,
         &[(
             "querier-1 querier level=error ts=2019-07-10T13:41:51Z caller=pool.go:170 msg=\"error removing stale clients\" err=\"too many failed ingesters\"",
@@ -209,12 +209,12 @@ fn an_error_behind_a_message_gives_the_first_step() {
     );
     let foreign =
         "level=error msg=\"discarding stream with unacceptable label \\\"dev\\\": from=10.0.0.9:51420\"";
-    expect(&read(foreign), Verdict::Wait, "B21", &["10.0.0.9:51420"]);
-    let alone = "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved";
-    says(Verdict::Act, &[(alone, "E01", &["ingester.autoforget_unhealthy"])]);
-    let now =
-        format!("level=warn ts=2026-11-22T10:00:00Z msg=\"{alone}\" err=\"instance a in state PENDING\"");
-    assert_eq!(verdict(&now), Verdict::Wait);
+    assert_report(&read_log(foreign), Verdict::Wait, "B21", &["10.0.0.9:51420"]);
+    let not_ready = "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved";
+    assert_cases(Verdict::Act, &[(not_ready, "E01", &["ingester.autoforget_unhealthy"])]);
+    let timestamped =
+        format!("level=warn ts=2026-11-22T10:00:00Z msg=\"{not_ready}\" err=\"instance a in state PENDING\"");
+    assert_eq!(verdict_of(&timestamped), Verdict::Wait);
 }
 
 #[test]
@@ -231,18 +231,20 @@ fn a_process_that_sees_its_own_entry_as_unhealthy_has_a_short_timeout() {
             ),
         )
     };
-    let own = start.clone() + &push(20, "10.0.0.3:9095") + &push(90, "10.0.0.1:9095,10.0.0.3:9095");
-    says(Verdict::Act, &[(&own, "time-out", &["loki-3", "heartbeat_timeout"])]);
-    let others = start + &push(20, "10.0.0.1:9095") + &push(90, "10.0.0.1:9095");
-    assert!(read(&others).incidents.iter().all(|incident| incident.id != "time-out"));
+    let own_entry_unhealthy =
+        start.clone() + &push(20, "10.0.0.3:9095") + &push(90, "10.0.0.1:9095,10.0.0.3:9095");
+    assert_cases(Verdict::Act, &[(&own_entry_unhealthy, "time-out", &["loki-3", "heartbeat_timeout"])]);
+    let other_entry_unhealthy = start + &push(20, "10.0.0.1:9095") + &push(90, "10.0.0.1:9095");
+    assert!(read_log(&other_entry_unhealthy).incidents.iter().all(|incident| incident.id != "time-out"));
 }
 
 #[test]
 fn a_crash_gets_the_step_for_its_error_and_a_requested_stop_is_no_crash() {
     let stopped = "level=warn msg=\"module failed with error\" module=usage-report err=\"context canceled\"\n\
                    level=info msg=\"Tempo stopped\"";
-    let asked = format!("level=info msg=\"=== received SIGINT/SIGTERM ===\\n*** exiting\"\n{stopped}");
-    says(
+    let requested_stop =
+        format!("level=info msg=\"=== received SIGINT/SIGTERM ===\\n*** exiting\"\n{stopped}");
+    assert_cases(
         Verdict::Act,
         &[
             ("panic: remove /loki/wal/01: permission denied", "crash", &["fsGroup: 10001"]),
@@ -250,18 +252,19 @@ fn a_crash_gets_the_step_for_its_error_and_a_requested_stop_is_no_crash() {
             (stopped, "exit", &["kubectl -n loki logs -p POD"]),
         ],
     );
-    assert_eq!(read(&asked).incidents[0].id, "stopped");
+    assert_eq!(read_log(&requested_stop).incidents[0].id, "stopped");
 }
 
 #[test]
 fn rings_of_rulers_and_compactors_say_nothing_about_pushes() {
-    let few = "err=\"at least 2 live replicas required, could only find 1\"";
-    let ruler =
-        format!("level=error msg=\"failed to check if the ruler replica owns the rule group\" user=a {few}");
-    says(Verdict::Act, &[(&ruler, "H97", &["/ruler/ring"])]);
-    assert!(!told(&read(&ruler)).contains("pushes"));
-    let push = format!("level=warn msg=\"POST /loki/api/v1/push (500) 1ms\" {few}");
-    says(Verdict::Act, &[(&push, "few", &["pushes fail"])]);
+    let too_few = "err=\"at least 2 live replicas required, could only find 1\"";
+    let ruler = format!(
+        "level=error msg=\"failed to check if the ruler replica owns the rule group\" user=a {too_few}"
+    );
+    assert_cases(Verdict::Act, &[(&ruler, "H97", &["/ruler/ring"])]);
+    assert!(!summary_text(&read_log(&ruler)).contains("pushes"));
+    let push = format!("level=warn msg=\"POST /loki/api/v1/push (500) 1ms\" {too_few}");
+    assert_cases(Verdict::Act, &[(&push, "few", &["pushes fail"])]);
 }
 
 #[test]
@@ -273,9 +276,9 @@ fn a_stop_in_the_middle_of_a_replay_points_at_the_liveness_probe() {
              ts=2026-11-22T10:01:40Z level=error msg=\"error running loki\" err=\"failed services\"\n"
         )
     };
-    says(Verdict::Look, &[(&log(""), "stopped", &["10:01:12", "startupProbe"])]);
+    assert_cases(Verdict::Look, &[(&log(""), "stopped", &["10:01:12", "startupProbe"])]);
     let finished = "ts=2026-11-22T10:00:02Z level=info msg=\"WAL segment recovery finished\" elapsed=2s\n";
-    assert!(!told(&read(&log(finished))).contains("startupProbe"));
+    assert!(!summary_text(&read_log(&log(finished))).contains("startupProbe"));
 }
 
 #[test]
@@ -291,7 +294,7 @@ fn similar_lines_are_told_apart() {
                    err=\"instance 10.9.12.31:9095 past heartbeat timeout\"\n\
                    msg=\"skipped broadcasting CAS update because memberlist KV is shutting down\" key=a";
     let disallowed = "level=error msg=\"module failed\" module=ingester err=\"Changing instance state from JOINING -> JOINING is disallowed\"";
-    says(
+    assert_cases(
         Verdict::Act,
         &[
             (broken, "G66", &["10.8.0.17:9095", "sidecar"]),
@@ -300,8 +303,8 @@ fn similar_lines_are_told_apart() {
             (disallowed, "exit", &["Consul"]),
         ],
     );
-    assert_eq!(verdict(&removed("loki-ingester-2")), Verdict::NothingFound);
+    assert_eq!(verdict_of(&removed("loki-ingester-2")), Verdict::NothingFound);
     let collided = "level=debug msg=\"error CASing, trying again\" key=ring\n";
-    says(Verdict::Look, &[(&collided.repeat(3), "D51", &["/ring"])]);
-    assert_eq!(verdict(collided), Verdict::NothingFound);
+    assert_cases(Verdict::Look, &[(&collided.repeat(3), "D51", &["/ring"])]);
+    assert_eq!(verdict_of(collided), Verdict::NothingFound);
 }

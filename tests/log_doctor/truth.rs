@@ -1,28 +1,28 @@
-//! Verdicts held against what really happened in every built-in scenario, which no log tells in full.
+//! Compares the verdicts with what really happened in every built-in scenario, which no log shows in full.
 
 use std::time::Duration;
 
 use ringside::doctor::logs::Verdict;
 use ringside::dskit::lifecycle::RingKind;
-use ringside::sim::experiment::{Report, catalog};
+use ringside::sim::experiment::{ScenarioReport, catalog};
 use ringside::sim::{JournalEvent, Simulation};
 
-use crate::read;
+use crate::read_log;
 
 /// What went wrong in a run.
-struct Truth {
-    /// Pushes and queries that failed, and ingesters that are alone at the end, in words; empty if there are none.
+struct GroundTruth {
+    /// Descriptions of failed pushes and queries, and of ingesters that are alone in their ring at the end.
     trouble: Vec<String>,
-    /// For more than a minute no push succeeded, or an ingester is alone.
-    lasting: bool,
+    /// Whether no push succeeded for more than a minute, or an ingester is alone.
+    is_lasting: bool,
 }
 
-fn truth(simulation: &Simulation) -> Truth {
+fn ground_truth(simulation: &Simulation) -> GroundTruth {
     let tally = simulation.world.ledger.tally;
     let mut trouble = Vec::new();
-    for (count, what) in [(tally.pushes_failed, "pushes failed"), (tally.queries_failed, "queries failed")] {
+    for (count, label) in [(tally.pushes_failed, "pushes failed"), (tally.queries_failed, "queries failed")] {
         if count > 0 {
-            trouble.push(format!("{count} {what}"));
+            trouble.push(format!("{count} {label}"));
         }
     }
     let live = Vec::from_iter(simulation.pods.iter().filter_map(|pod| Some((pod, pod.process.as_ref()?))));
@@ -34,29 +34,30 @@ fn truth(simulation: &Simulation) -> Truth {
         live.len() > 1 && ids.len() == 1 && ids[0] == *pod.name && is_ingester(&ids[0])
     });
     let alone = Vec::from_iter(alone.map(|(pod, _)| format!("{} is alone", pod.name)));
-    let (mut failing, mut longest) = (None, Duration::ZERO);
+    let (mut failing_since, mut longest) = (None, Duration::ZERO);
     for entry in simulation.world.journal.entries() {
         match &entry.what {
-            JournalEvent::Push { error: None, .. } => failing = None,
+            JournalEvent::Push { error: None, .. } => failing_since = None,
             JournalEvent::Push { error: Some(_), .. } => {
-                longest = longest.max(entry.at.since(*failing.get_or_insert(entry.at)));
+                longest = longest.max(entry.at.since(*failing_since.get_or_insert(entry.at)));
             }
             _ => {}
         }
     }
-    let lasting = longest > Duration::from_secs(60) || !alone.is_empty();
+    let is_lasting = longest > Duration::from_secs(60) || !alone.is_empty();
     trouble.extend(alone);
-    Truth { trouble, lasting }
+    GroundTruth { trouble, is_lasting }
 }
 
-/// The log of all pods, and that of each, with its name.
-fn logs(simulation: &Simulation) -> Vec<(String, String)> {
+/// The combined log of all pods, called `all`, and then each pod's own log.
+fn named_logs(simulation: &Simulation) -> Vec<(String, String)> {
     let names = simulation.pods.iter().map(|pod| pod.name.to_string());
     let mut logs =
         Vec::from_iter(["all".to_owned()].into_iter().chain(names).map(|name| (name, String::new())));
     for entry in simulation.world.journal.entries() {
         if let (JournalEvent::Log { line, clock }, Some(pod)) = (&entry.what, entry.pod) {
-            let text = format!("[pod/{}/loki] {}\n", simulation.pods[pod as usize].name, line.logfmt(*clock));
+            let text =
+                format!("[pod/{}/loki] {}\n", simulation.pods[pod as usize].name, line.to_logfmt(*clock));
             logs[0].1.push_str(&text);
             logs[pod as usize + 1].1.push_str(&text);
         }
@@ -66,24 +67,25 @@ fn logs(simulation: &Simulation) -> Vec<(String, String)> {
 
 #[test]
 fn no_log_of_a_cluster_in_which_something_failed_is_called_harmless() {
-    let mut wrong = Vec::new();
-    let mut lasting = 0;
+    let mut failures = Vec::new();
+    let mut lasting_count = 0;
     for mut scenario in catalog::all() {
         scenario.options.journal = usize::MAX;
-        let report = Report::of(&scenario).unwrap();
-        let truth = truth(&report.simulation);
-        lasting += u32::from(truth.lasting);
-        for (name, log) in logs(&report.simulation) {
-            let reading = read(&log);
-            let words = format!("{} {}", reading.headline, reading.why).to_lowercase();
-            let plays_down = reading.verdict == Verdict::Harmless || words.contains("nothing to do");
-            let misses = truth.lasting && name == "all" && reading.verdict != Verdict::Act;
-            if !truth.trouble.is_empty() && plays_down || misses {
+        let report = ScenarioReport::run(&scenario).unwrap();
+        let truth = ground_truth(&report.simulation);
+        lasting_count += u32::from(truth.is_lasting);
+        for (name, log) in named_logs(&report.simulation) {
+            let log_report = read_log(&log);
+            let text = format!("{} {}", log_report.headline, log_report.why).to_lowercase();
+            let is_played_down = log_report.verdict == Verdict::Harmless || text.contains("nothing to do");
+            let is_missed = truth.is_lasting && name == "all" && log_report.verdict != Verdict::Act;
+            if !truth.trouble.is_empty() && is_played_down || is_missed {
                 let trouble = truth.trouble.join(", ");
-                wrong.push(format!("{}, {name}: {trouble}; {:?}: {words}", scenario.name, reading.verdict));
+                failures
+                    .push(format!("{}, {name}: {trouble}; {:?}: {text}", scenario.name, log_report.verdict));
             }
         }
     }
-    assert!(lasting >= 4, "only {lasting} scenarios have lasting trouble");
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(lasting_count >= 4, "only {lasting_count} scenarios have lasting trouble");
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

@@ -1,44 +1,46 @@
-//! Verdicts in time: the same line is harmless, to be waited for, or something to act on, by what surrounds it.
+//! Verdicts depend on context: the same line can mean harmless, wait or act, depending on the lines around
+//! it.
 
-use ringside::doctor::logs::{Reading, Verdict};
+use ringside::doctor::logs::{LogReport, Verdict};
 
-use crate::{incident, lines_of, read, read_files};
+use crate::{line_count, only_incident, read_files, read_log};
 
-/// A line so many seconds after ten o'clock.
-fn at(seconds: u32, rest: &str) -> String {
+/// A log line at `seconds` after 10:00.
+fn log_line(seconds: u32, rest: &str) -> String {
     let (h, m, s) = (10 + seconds / 3600, seconds / 60 % 60, seconds % 60);
     format!("ts=2026-11-22T{h:02}:{m:02}:{s:02}Z {rest}\n")
 }
 
 const START: &str = "level=info msg=\"Starting Loki\" version=\"(version=3.1.0, branch=x)\"";
-const FAILED: &str = "level=error msg=\"failed to fast-join the memberlist cluster at startup\" err=x";
+const FAST_JOIN_FAILED: &str =
+    "level=error msg=\"failed to fast-join the memberlist cluster at startup\" err=x";
 const JOINED: &str = "level=info msg=\"joining memberlist cluster succeeded\" reached_nodes=2";
-const NEWS: &str = "level=info msg=\"uploading tables\"";
+const ROUTINE: &str = "level=info msg=\"uploading tables\"";
 
-fn only(lines: &[(u32, &str)]) -> Reading {
-    read(&lines.iter().map(|(seconds, line)| at(*seconds, line)).collect::<String>())
+fn read_timed(lines: &[(u32, &str)]) -> LogReport {
+    read_log(&lines.iter().map(|(seconds, line)| log_line(*seconds, line)).collect::<String>())
 }
 
 #[test]
-fn a_failed_first_join_is_judged_by_what_follows() {
+fn the_verdict_on_a_failed_fast_join_depends_on_what_follows() {
     let attempt = "level=warn msg=\"joining memberlist cluster\" attempts=3 err=\"found no nodes to join\"";
     for (lines, verdict) in [
-        (vec![(0, FAILED)], Verdict::Wait),
-        (vec![(0, FAILED), (20, JOINED)], Verdict::Look),
-        (vec![(0, FAILED), (20, attempt), (160, attempt)], Verdict::Act),
-        (vec![(0, FAILED), (20, attempt), (400, NEWS)], Verdict::Look),
-        (vec![(0, FAILED), (2, "level=error msg=\"error running loki\" err=x")], Verdict::Act),
+        (vec![(0, FAST_JOIN_FAILED)], Verdict::Wait),
+        (vec![(0, FAST_JOIN_FAILED), (20, JOINED)], Verdict::Look),
+        (vec![(0, FAST_JOIN_FAILED), (20, attempt), (160, attempt)], Verdict::Act),
+        (vec![(0, FAST_JOIN_FAILED), (20, attempt), (400, ROUTINE)], Verdict::Look),
+        (vec![(0, FAST_JOIN_FAILED), (2, "level=error msg=\"error running loki\" err=x")], Verdict::Act),
         (
             vec![
-                (0, FAILED),
+                (0, FAST_JOIN_FAILED),
                 (60, "level=error msg=\"joining memberlist cluster failed\" err=x"),
-                (600, NEWS),
+                (600, ROUTINE),
             ],
             Verdict::Act,
         ),
     ] {
-        let reading = only(&lines);
-        assert_eq!(reading.verdict, verdict, "{lines:?}: {} {}", reading.headline, reading.why);
+        let report = read_timed(&lines);
+        assert_eq!(report.verdict, verdict, "{lines:?}: {} {}", report.headline, report.why);
     }
 }
 
@@ -46,72 +48,79 @@ fn a_failed_first_join_is_judged_by_what_follows() {
 fn a_join_that_reached_one_address_is_only_right_for_a_pod_that_is_meant_to_be_alone() {
     let joined = |pod: u32, nodes: u32| {
         let line = format!("level=info msg=\"joining memberlist cluster succeeded\" reached_nodes={nodes}");
-        format!("[pod/loki-{pod}/loki] {}", at(pod, &line))
+        format!("[pod/loki-{pod}/loki] {}", log_line(pod, &line))
     };
-    assert_eq!(read(&joined(0, 1)).verdict, Verdict::Look);
-    assert_eq!(read(&joined(0, 2)).verdict, Verdict::NothingFound);
-    assert_eq!(read(&(joined(0, 1) + &joined(1, 2))).verdict, Verdict::Look);
-    // The second may have reached the first. If it finds no ring after that, it has reached only itself.
-    assert_eq!(read(&(joined(0, 1) + &joined(1, 1))).verdict, Verdict::Look);
+    assert_eq!(read_log(&joined(0, 1)).verdict, Verdict::Look);
+    assert_eq!(read_log(&joined(0, 2)).verdict, Verdict::NothingFound);
+    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 2))).verdict, Verdict::Look);
+    // The second pod may have reached the first. If it finds no ring after that, it has reached only itself.
+    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1))).verdict, Verdict::Look);
     let no_ring = |pod: u32| {
-        let line = at(pod + 2, "level=info msg=\"ring doesn't exist in KV store yet\"");
+        let line = log_line(pod + 2, "level=info msg=\"ring doesn't exist in KV store yet\"");
         format!("[pod/loki-{pod}/loki] {line}")
     };
-    assert_ne!(read(&(joined(0, 1) + &joined(1, 1) + &no_ring(0))).verdict, Verdict::Act);
-    assert_eq!(read(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict, Verdict::Act);
+    assert_ne!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0))).verdict, Verdict::Act);
+    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict, Verdict::Act);
 }
 
 #[test]
 fn pushes_that_are_refused_after_the_join_make_it_something_to_act_on() {
     let refused = "level=warn msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find 1\\n\"";
-    let lines =
-        Vec::from_iter([(0, FAILED), (20, JOINED)].into_iter().chain((0..9).map(|n| (25 + n * 10, refused))));
-    let reading = only(&lines);
-    assert_eq!((reading.verdict, reading.incidents[0].id.as_str()), (Verdict::Act, "A01"));
-    let over = only(&[(0, FAILED), (5, refused), (20, JOINED)]);
+    let lines = Vec::from_iter(
+        [(0, FAST_JOIN_FAILED), (20, JOINED)].into_iter().chain((0..9).map(|n| (25 + n * 10, refused))),
+    );
+    let report = read_timed(&lines);
+    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, "A01"));
+    let over = read_timed(&[(0, FAST_JOIN_FAILED), (5, refused), (20, JOINED)]);
     assert_eq!((over.verdict, over.incidents[0].id.as_str()), (Verdict::Look, "few"));
 }
 
 #[test]
-fn lines_without_any_time_are_judged_by_their_order() {
+fn lines_without_timestamps_are_evaluated_in_order() {
     let text = |lines: [&str; 2]| lines.join("\n");
-    assert_eq!(read(&text([FAILED, JOINED])).verdict, Verdict::Look);
-    assert_eq!(read(&text([JOINED, FAILED])).verdict, Verdict::Wait);
+    assert_eq!(read_log(&text([FAST_JOIN_FAILED, JOINED])).verdict, Verdict::Look);
+    assert_eq!(read_log(&text([JOINED, FAST_JOIN_FAILED])).verdict, Verdict::Wait);
 }
 
 #[test]
 fn a_success_of_another_process_does_not_count() {
-    let (a, b) = (at(0, FAILED), at(20, JOINED));
-    let reading = read_files(&[("a.log", a.as_bytes()), ("b.log", b.as_bytes())], usize::MAX).0;
-    assert_eq!(reading.verdict, Verdict::Wait);
+    let (a, b) = (log_line(0, FAST_JOIN_FAILED), log_line(20, JOINED));
+    let report = read_files(&[("a.log", a.as_bytes()), ("b.log", b.as_bytes())], usize::MAX).0;
+    assert_eq!(report.verdict, Verdict::Wait);
 }
 
 #[test]
 fn an_empty_ring_is_harmless_at_the_start_and_not_minutes_later() {
     let empty = "level=error msg=\"error getting ingester clients\" err=\"empty ring\"";
-    assert_eq!(incident(&only(&[(0, START), (1, empty), (40, NEWS)]), "G07").verdict, Verdict::Harmless);
-    assert_eq!(incident(&only(&[(0, START), (1, empty)]), "G07").verdict, Verdict::Wait);
+    assert_eq!(
+        only_incident(&read_timed(&[(0, START), (1, empty), (40, ROUTINE)]), "G07").verdict,
+        Verdict::Harmless
+    );
+    assert_eq!(only_incident(&read_timed(&[(0, START), (1, empty)]), "G07").verdict, Verdict::Wait);
     let long = Vec::from_iter([(0, START)].into_iter().chain((0..20).map(|n| (600 + n * 10, empty))));
-    assert_eq!(incident(&only(&long), "G07").verdict, Verdict::Act);
+    assert_eq!(only_incident(&read_timed(&long), "G07").verdict, Verdict::Act);
 }
 
 #[test]
 fn refuting_once_is_harmless_and_all_the_time_is_not() {
     let refuting = "level=warn msg=\"Refuting a suspect message (from: loki-1-aabbccdd)\"";
-    assert_eq!(incident(&only(&[(100, refuting), (400, NEWS)]), "B03").verdict, Verdict::Harmless);
+    assert_eq!(
+        only_incident(&read_timed(&[(100, refuting), (400, ROUTINE)]), "B03").verdict,
+        Verdict::Harmless
+    );
     let often = Vec::from_iter((0..12).map(|n| (n * 40, refuting)));
-    let reading = only(&often);
-    assert_eq!((reading.verdict, reading.incidents[0].count), (Verdict::Act, 12));
-    assert_eq!(reading.incidents[0].peers[0].name, "loki-1");
+    let report = read_timed(&often);
+    assert_eq!((report.verdict, report.incidents[0].count), (Verdict::Act, 12));
+    assert_eq!(report.incidents[0].peers[0].name, "loki-1");
 }
 
 #[test]
 fn an_address_that_does_not_answer_is_harmless_when_it_ends_and_act_when_it_goes_on() {
     let failed = "level=warn component=\"memberlist TCPTransport\" msg=\"WriteTo failed\" addr=10.0.0.5:7946 err=\"dial tcp 10.0.0.5:7946: i/o timeout\"";
-    let short = Vec::from_iter((0..5).map(|n| (n * 10, failed)).chain([(200, NEWS)]));
-    assert_eq!(incident(&only(&short), "C01").verdict, Verdict::Harmless);
+    let short = Vec::from_iter((0..5).map(|n| (n * 10, failed)).chain([(200, ROUTINE)]));
+    assert_eq!(only_incident(&read_timed(&short), "C01").verdict, Verdict::Harmless);
     let long = Vec::from_iter((0..40).map(|n| (n * 10, failed)));
-    assert_eq!(only(&long).verdict, Verdict::Act);
+    assert_eq!(read_timed(&long).verdict, Verdict::Act);
 }
 
 #[test]
@@ -119,34 +128,34 @@ fn symptoms_about_the_dead_member_follow_from_its_death() {
     let dead = "level=info msg=\"Marking loki-3-aabbccdd as failed, suspect timeout reached (2 peer confirmations)\"";
     let suspect = "level=info msg=\"Suspect loki-3-aabbccdd has failed, no acks received\"";
     let other = "level=info msg=\"Suspect loki-9-aabbccdd has failed, no acks received\"";
-    let reading = only(&[(0, suspect), (3, other), (20, dead)]);
-    let death = incident(&reading, "lost");
-    assert_eq!((death.pods.as_slice(), lines_of(&reading, "B01")), (&["loki-3".to_owned()][..], 2));
+    let report = read_timed(&[(0, suspect), (3, other), (20, dead)]);
+    let death = only_incident(&report, "lost");
+    assert_eq!((death.pods.as_slice(), line_count(&report, "B01")), (&["loki-3".to_owned()][..], 2));
 }
 
 #[test]
-fn an_ingester_waits_for_a_starting_neighbour_but_not_for_a_ghost() {
+fn an_ingester_waits_for_a_starting_neighbour_but_not_for_a_stale_entry() {
     let blocked = |inner: &str| {
         format!(
             "level=warn msg=\"found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.\" ring=ingester err=\"{inner}\""
         )
     };
     let starting = blocked("instance 10.0.0.2:9095 in state PENDING");
-    let ghost = blocked("instance 10.0.0.2:9095 past heartbeat timeout");
-    assert_eq!(only(&[(0, START), (2, &starting), (60, NEWS)]).verdict, Verdict::NothingFound);
-    assert_eq!(only(&[(0, START), (2, &starting)]).verdict, Verdict::Wait);
-    assert_eq!(only(&[(0, START), (2, &ghost)]).verdict, Verdict::Act);
+    let stale = blocked("instance 10.0.0.2:9095 past heartbeat timeout");
+    assert_eq!(read_timed(&[(0, START), (2, &starting), (60, ROUTINE)]).verdict, Verdict::NothingFound);
+    assert_eq!(read_timed(&[(0, START), (2, &starting)]).verdict, Verdict::Wait);
+    assert_eq!(read_timed(&[(0, START), (2, &stale)]).verdict, Verdict::Act);
 }
 
 #[test]
 fn auto_forget_on_a_single_ingester_is_noise_and_on_two_it_is_not() {
-    let line = |n: u32, all: u32| {
+    let line = |unhealthy: u32, total: u32| {
         format!(
-            "level=warn msg=\"autoforget have seen {n} unhealthy ingesters out of {all}, network may be partioned, skip forgeting ingesters this round\""
+            "level=warn msg=\"autoforget have seen {unhealthy} unhealthy ingesters out of {total}, network may be partioned, skip forgeting ingesters this round\""
         )
     };
-    assert_eq!(only(&[(0, &line(0, 1)), (15, &line(0, 1))]).verdict, Verdict::NothingFound);
-    assert_eq!(only(&[(0, &line(1, 2)), (15, &line(1, 2))]).verdict, Verdict::Act);
+    assert_eq!(read_timed(&[(0, &line(0, 1)), (15, &line(0, 1))]).verdict, Verdict::NothingFound);
+    assert_eq!(read_timed(&[(0, &line(1, 2)), (15, &line(1, 2))]).verdict, Verdict::Act);
 }
 
 #[test]
@@ -154,36 +163,41 @@ fn a_process_that_is_killed_again_and_again_needs_action() {
     let once = [
         (0, START),
         (5, "level=info msg=\"Loki started\""),
-        (90, NEWS),
+        (90, ROUTINE),
         (95, START),
         (99, "level=info msg=\"Loki started\""),
     ];
-    let over = only(&once);
+    let over = read_timed(&once);
     assert_eq!(over.verdict, Verdict::Look);
     assert!(over.headline.contains("10:01:30") && over.headline.contains("10:01:39"), "{}", over.headline);
     let twice = Vec::from_iter(once.into_iter().chain([
-        (200, NEWS),
+        (200, ROUTINE),
         (210, START),
         (215, "level=info msg=\"Loki started\""),
     ]));
-    let reading = only(&twice);
+    let report = read_timed(&twice);
     assert_eq!(
-        (reading.verdict, reading.incidents[0].id.as_str(), reading.incidents[0].peers.len()),
+        (report.verdict, report.incidents[0].id.as_str(), report.incidents[0].peers.len()),
         (Verdict::Act, "lost", 2)
     );
-    assert_eq!(reading.totals.versions, ["3.1.0"]);
+    assert_eq!(report.totals.versions, ["3.1.0"]);
 }
 
 #[test]
 fn every_line_has_the_verdict_of_its_time() {
-    let text =
-        [at(0, FAILED), at(20, JOINED), at(500, START), at(501, FAILED), at(502, "level=error msg=what")]
-            .concat();
+    let text = [
+        log_line(0, FAST_JOIN_FAILED),
+        log_line(20, JOINED),
+        log_line(500, START),
+        log_line(501, FAST_JOIN_FAILED),
+        log_line(502, "level=error msg=what"),
+    ]
+    .concat();
     let (_, lines) = read_files(&[("log", text.as_bytes())], usize::MAX);
-    let told = Vec::from_iter(lines.iter().map(|(line, id, verdict)| (*line, id.as_deref(), *verdict)));
+    let actual = Vec::from_iter(lines.iter().map(|(line, id, verdict)| (*line, id.as_deref(), *verdict)));
     use Verdict::{Harmless, Look, Unknown, Wait};
     assert_eq!(
-        told,
+        actual,
         [
             (1, Some("A01"), Look),
             (2, Some("A09"), Harmless),

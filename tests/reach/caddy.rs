@@ -1,23 +1,23 @@
 use std::fs;
 
 use ringside::cluster::access::cors;
-use ringside::cluster::access::cors::LISTEN;
+use ringside::cluster::access::cors::LISTEN_ADDRESS;
 use ringside::cluster::access::origin::Origin;
 use ringside::cluster::endpoints::paths::rings_and_memberlist;
 
 use super::proxy::Proxy;
-use super::upstream::{RING, Reply, Upstream, ask};
-use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE};
+use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
+use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
 
-/// Starts Caddy with the snippet for this upstream; only the port differs from what people paste.
-fn caddy(test: &str, upstream: &str, with_auth: bool) -> Proxy {
-    let page = Origin::parse(PAGE).unwrap();
+/// Starts Caddy with the snippet for this upstream; only the port differs from what users paste.
+fn start_caddy(test: &str, upstream: &str, with_auth: bool) -> Proxy {
+    let page = Origin::parse(PAGE_ORIGIN).unwrap();
     let text = cors::caddy(&page, &Origin::parse(upstream).unwrap(), with_auth).text;
-    let site = format!("http://:{} {{", LISTEN.split_once(':').unwrap().1);
+    let site = format!("http://:{} {{", LISTEN_ADDRESS.split_once(':').unwrap().1);
     assert_eq!(text.matches(&site).count(), 1);
     Proxy::start("caddy", test, |command, folder, port| {
         let text = text.replace(&site, &format!("http://:{port} {{"));
-        // Without the interface through which others could change it.
+        // Disable Caddy's admin API, through which other processes could reconfigure it.
         fs::write(folder.join("Caddyfile"), format!("{{\n\tadmin off\n}}\n{text}")).unwrap();
         let log = fs::File::create(folder.join("log")).unwrap();
         command.arg("run").arg("--config").arg(folder.join("Caddyfile")).args(["--adapter", "caddyfile"]);
@@ -25,57 +25,62 @@ fn caddy(test: &str, upstream: &str, with_auth: bool) -> Proxy {
     })
 }
 
-fn send(proxy: &Proxy, line: &str, more: &[(&str, &str)]) -> Reply {
-    let headers = [&[("Host", &*proxy.address), ("Origin", PAGE)], more].concat();
-    ask(&proxy.address, line, &headers)
+fn send(proxy: &Proxy, request_line: &str, extra_headers: &[(&str, &str)]) -> RawResponse {
+    let headers = [&[("Host", &*proxy.address), ("Origin", PAGE_ORIGIN)], extra_headers].concat();
+    send_request(&proxy.address, request_line, &headers)
 }
 
 #[test]
-fn caddy_passes_on_ring_pages_and_nothing_else() {
-    let upstream = Upstream::start();
-    let proxy = caddy("plain", &upstream.origin, false);
+fn caddy_proxies_ring_pages_and_nothing_else() {
+    let upstream = FakeLoki::start();
+    let proxy = start_caddy("plain", &upstream.origin, false);
     for page in rings_and_memberlist() {
         let reply = send(&proxy, &format!("GET {}", page.path), &[]);
-        assert_eq!((reply.status, &*reply.body, reply.reader()), (200, RING, Some(PAGE)), "{}", page.path);
+        assert_eq!(
+            (reply.status, &*reply.body, reply.allowed_origin()),
+            (200, RING_PAGE, Some(PAGE_ORIGIN)),
+            "{}",
+            page.path
+        );
     }
     for (tenant, status) in [("missing", 404), ("broken", 500)] {
         let reply = send(&proxy, "GET /memberlist", &[("X-Scope-OrgID", tenant)]);
-        assert_eq!((reply.status, reply.reader()), (status, Some(PAGE)), "{}", reply.body);
+        assert_eq!((reply.status, reply.allowed_origin()), (status, Some(PAGE_ORIGIN)), "{}", reply.body);
     }
-    let asked = upstream.asked().len();
+    let request_count = upstream.requests().len();
     for line in
         ["GET /loki/api/v1/push", "GET /loki/api/v1/query", "GET /config", "GET /ring/", "GET /metrics"]
     {
         let reply = send(&proxy, line, &[]);
-        assert_eq!((reply.status, reply.reader()), (404, None), "{line}");
+        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{line}");
     }
     for target in HOSTILE_TARGETS {
         let reply = send(&proxy, &format!("GET {target}"), &[]);
-        assert_eq!((reply.status, reply.reader()), (404, None), "{target}");
+        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{target}");
     }
     for host in FOREIGN_HOSTS {
-        let reply = ask(&proxy.address, "GET /ring", &[("Host", host)]);
-        assert_eq!((reply.status, reply.reader()), (404, None), "{host}");
+        let reply = send_request(&proxy.address, "GET /ring", &[("Host", host)]);
+        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{host}");
     }
     assert_eq!(send(&proxy, "POST /ring", &[("Content-Length", "0")]).status, 404);
-    assert_eq!(upstream.asked().len(), asked, "Loki has seen nothing of that");
+    assert_eq!(upstream.requests().len(), request_count, "Loki has seen nothing of that");
     let target = "GET /memberlist?viewKey=collectors%2Fring&format=json";
-    assert_eq!(ask(&proxy.address, target, &[("Host", "localhost")]).status, 200);
-    assert!(upstream.asked().last().unwrap().starts_with(&format!("{target}\n")));
+    assert_eq!(send_request(&proxy.address, target, &[("Host", "localhost")]).status, 200);
+    assert!(upstream.requests().last().unwrap().starts_with(&format!("{target}\n")));
     let form = [("Content-Length", "8"), ("Connection", "close\r\n\r\nforget=a")];
     assert!(matches!(send(&proxy, "GET /ring", &form).status, 413 | 502));
-    assert!(upstream.asked().iter().all(|asked| !asked.contains("forget")), "no body passes");
+    assert!(upstream.requests().iter().all(|request| !request.contains("forget")), "no body passes");
 }
 
 #[test]
-fn caddy_answers_the_browsers_question_and_says_when_loki_is_gone() {
-    let proxy = caddy("password", "http://127.0.0.1:9", true);
-    let wanted =
+fn caddy_answers_preflights_and_returns_502_when_loki_is_down() {
+    let proxy = start_caddy("password", "http://127.0.0.1:9", true);
+    let preflight_headers =
         [("Access-Control-Request-Method", "GET"), ("Access-Control-Request-Headers", "authorization")];
-    let reply = send(&proxy, "OPTIONS /ring", &wanted);
-    assert_eq!((reply.status, reply.reader()), (204, Some(PAGE)));
+    let reply = send(&proxy, "OPTIONS /ring", &preflight_headers);
+    assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
     assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
-    assert_eq!(send(&proxy, "OPTIONS /loki/api/v1/push", &wanted).status, 404);
+    assert_eq!(send(&proxy, "OPTIONS /loki/api/v1/push", &preflight_headers).status, 404);
     let reply = send(&proxy, "GET /ring", &[]);
-    assert_eq!((reply.status, reply.reader()), (502, Some(PAGE)));
+    assert_eq!((reply.status, reply.allowed_origin()), (502, Some(PAGE_ORIGIN)));
 }

@@ -1,24 +1,25 @@
-//! What cannot be run here is at least read; and the manual shows just what the page gives.
+//! Parses the proxy configurations that can't be run here, and checks that the manual shows exactly the
+//! snippets that the web UI offers.
 
 use ringside::cluster::access::cors;
-use ringside::cluster::access::cors::{ALLOWED_HEADERS, Snippet};
+use ringside::cluster::access::cors::{ALLOWED_HEADERS, ProxySnippet};
 use ringside::cluster::access::origin::Origin;
 use ringside::cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::{Value, json};
 
 const MANUAL: &str = include_str!("../../docs/connecting.md");
 
-fn example() -> (Origin, Origin) {
+fn example_origins() -> (Origin, Origin) {
     (Origin::parse("https://ringside.example").unwrap(), Origin::parse("http://127.0.0.1:3100").unwrap())
 }
 
-fn yaml(snippet: &Snippet) -> Value {
+fn parse_yaml(snippet: &ProxySnippet) -> Value {
     assert_eq!(snippet.language, "yaml");
     serde_saphyr::from_str(&snippet.text).unwrap_or_else(|error| panic!("{error}\n{}", snippet.text))
 }
 
 /// The code blocks of the manual that are configurations.
-fn blocks() -> Vec<String> {
+fn config_blocks() -> Vec<String> {
     let fenced = MANUAL.split("\n```").collect::<Vec<_>>();
     let blocks = fenced.chunks(2).filter_map(|pair| pair.get(1));
     let configurations =
@@ -28,11 +29,11 @@ fn blocks() -> Vec<String> {
 
 #[test]
 fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
-    let (origin, upstream) = example();
-    let all = cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm(&origin, true)]);
+    let (origin, upstream) = example_origins();
+    let snippets = cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm(&origin, true)]);
     let expected =
-        Vec::from_iter(all.map(|snippet| format!("```{}\n{}```\n", snippet.language, snippet.text)));
-    let blocks = blocks();
+        Vec::from_iter(snippets.map(|snippet| format!("```{}\n{}```\n", snippet.language, snippet.text)));
+    let blocks = config_blocks();
     for block in &expected {
         assert!(blocks.contains(block), "docs/connecting.md has to show this:\n{block}");
     }
@@ -43,9 +44,9 @@ fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
 
 #[test]
 fn traefik_gets_one_router_for_get_of_the_ring_pages() {
-    let (origin, upstream) = example();
+    let (origin, upstream) = example_origins();
     for with_auth in [false, true] {
-        let http = yaml(&cors::traefik(&origin, &upstream, with_auth))["http"].clone();
+        let http = parse_yaml(&cors::traefik(&origin, &upstream, with_auth))["http"].clone();
         let rule = http["routers"]["ringside"]["rule"].as_str().unwrap();
         let paths = Vec::from_iter(rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)));
         let (head, tail) = rule.split_once(" && ( ").unwrap();
@@ -68,9 +69,9 @@ fn traefik_gets_one_router_for_get_of_the_ring_pages() {
 
 #[test]
 fn envoy_gets_a_host_that_routes_only_get_of_the_ring_pages() {
-    let (origin, upstream) = example();
+    let (origin, upstream) = example_origins();
     for with_auth in [false, true] {
-        let manager = yaml(&cors::envoy(&origin, &upstream, with_auth));
+        let manager = parse_yaml(&cors::envoy(&origin, &upstream, with_auth));
         assert_eq!(manager["http_filters"][0]["name"], "envoy.filters.http.cors");
         let host = &manager["route_config"]["virtual_hosts"][0];
         assert_eq!(host["domains"], json!(["localhost", "127.0.0.1"]));
@@ -81,13 +82,13 @@ fn envoy_gets_a_host_that_routes_only_get_of_the_ring_pages() {
         assert_eq!(policy["allow_headers"], allowed);
         let routes = host["routes"].as_array().unwrap();
         for (route, header, status) in [(&routes[0], ":method", 405), (&routes[1], ":path", 404)] {
-            let wanted = &route["match"]["headers"][0];
-            assert_eq!((&wanted["name"], &wanted["invert_match"]), (&json!(header), &json!(true)));
+            let matcher = &route["match"]["headers"][0];
+            assert_eq!((&matcher["name"], &matcher["invert_match"]), (&json!(header), &json!(true)));
             assert_eq!(route["direct_response"]["status"], status);
         }
-        let passed = routes[2..].iter().map(|route| (&route["match"]["path"], &route["route"]["cluster"]));
-        let passed = Vec::from_iter(passed.map(|(path, cluster)| (path.clone(), cluster.clone())));
+        let proxied = routes[2..].iter().map(|route| (&route["match"]["path"], &route["route"]["cluster"]));
+        let proxied = Vec::from_iter(proxied.map(|(path, cluster)| (path.clone(), cluster.clone())));
         let pages = rings_and_memberlist().map(|page| (json!(page.path), json!("loki")));
-        assert_eq!(passed, Vec::from_iter(pages));
+        assert_eq!(proxied, Vec::from_iter(pages));
     }
 }

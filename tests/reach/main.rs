@@ -1,4 +1,5 @@
-//! The ways from a page to a real cluster, on real servers: the command line's own, and the configurations of others.
+//! Tests the ways from the web UI to a real cluster against real servers: the CLI's own, and third-party
+//! proxies with our snippets.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its servers has failed")]
 
@@ -11,14 +12,14 @@ mod serve;
 mod server;
 mod upstream;
 
-/// The origin of the page in all tests.
-const PAGE: &str = "https://docs.example";
+/// The origin of the web UI in all tests.
+const PAGE_ORIGIN: &str = "https://docs.example";
 
-/// Hosts that a hostile site could make lead here.
+/// Host names that a hostile site could point at this machine (DNS rebinding).
 const FOREIGN_HOSTS: [&str; 5] =
     ["evil.example", "127.0.0.1.evil.example", "localhost.evil.example", "evil.example:3101", "docs.example"];
 
-/// Targets that are a ring page only once somebody has cleaned or decoded them, and queries that act.
+/// Request targets that only become a ring page after normalizing or decoding, and queries with side effects.
 const HOSTILE_TARGETS: [&str; 14] = [
     "/config%2f..%2fring",
     "/config/../ring",

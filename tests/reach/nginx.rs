@@ -2,17 +2,17 @@ use std::fmt::Write as _;
 use std::fs;
 
 use ringside::cluster::access::cors;
-use ringside::cluster::access::cors::LISTEN;
+use ringside::cluster::access::cors::LISTEN_ADDRESS;
 use ringside::cluster::access::origin::Origin;
 use ringside::cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::Value;
 
 use super::proxy::Proxy;
-use super::upstream::{RING, Reply, Upstream, ask};
-use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE};
+use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
+use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
 
-/// What the chart's gateway passes on, by its template; all else is 404.
-const CHART: [&str; 8] = [
+/// The locations that the chart's gateway proxies, according to its template; everything else is 404.
+const CHART_LOCATIONS: [&str; 8] = [
     "= /ring",
     "= /memberlist",
     "= /distributor/ring",
@@ -23,153 +23,177 @@ const CHART: [&str; 8] = [
     "^~ /loki/api/v1/",
 ];
 
-const LOGIN: (&str, &str) = ("Authorization", "Basic bG9raTpzZWNyZXQ=");
+const AUTH_HEADER: (&str, &str) = ("Authorization", "Basic bG9raTpzZWNyZXQ=");
 
 fn origin(text: &str) -> Origin {
     Origin::parse(text).unwrap()
 }
 
-/// The chart's gateway with the values of the snippet, as its template puts them together.
-fn helm(test: &str, upstream: &Upstream, with_auth: bool) -> Proxy {
-    let values: Value = serde_saphyr::from_str(&cors::helm(&origin(PAGE), with_auth).text).unwrap();
+/// Starts the chart's gateway with the snippet's values, assembled as the chart's template does.
+fn start_chart_gateway(test: &str, upstream: &FakeLoki, with_auth: bool) -> Proxy {
+    let values: Value = serde_saphyr::from_str(&cors::helm(&origin(PAGE_ORIGIN), with_auth).text).unwrap();
     let value = |name: &str| values["gateway"]["nginxConfig"][name].as_str().unwrap().to_owned();
-    let mut text = format!("{}\nserver {{\nlisten {LISTEN};\n", value("httpSnippet"));
+    let mut text = format!("{}\nserver {{\nlisten {LISTEN_ADDRESS};\n", value("httpSnippet"));
     if with_auth {
         let file = format!("{}/nginx-{test}.htpasswd", env!("CARGO_TARGET_TMPDIR"));
         fs::write(&file, "loki:{PLAIN}secret\n").unwrap();
         let _ = write!(text, "auth_basic \"Loki\";\nauth_basic_user_file \"{file}\";\n");
     }
-    for location in CHART {
+    for location in CHART_LOCATIONS {
         let _ = writeln!(text, "location {location} {{ proxy_pass {}$request_uri; }}", upstream.origin);
     }
     Proxy::nginx(test, &format!("{text}{}\n}}\n", value("serverSnippet")))
 }
 
-fn get(proxy: &Proxy, path: &str, more: &[(&str, &str)]) -> Reply {
-    let headers = [&[("Host", &*proxy.address), ("Origin", PAGE)], more].concat();
-    ask(&proxy.address, &format!("GET {path}"), &headers)
+fn get(proxy: &Proxy, path: &str, extra_headers: &[(&str, &str)]) -> RawResponse {
+    let headers = [&[("Host", &*proxy.address), ("Origin", PAGE_ORIGIN)], extra_headers].concat();
+    send_request(&proxy.address, &format!("GET {path}"), &headers)
 }
 
-fn preflight(proxy: &Proxy, path: &str) -> Reply {
+fn preflight(proxy: &Proxy, path: &str) -> RawResponse {
     let headers = [
         ("Host", &*proxy.address),
-        ("Origin", PAGE),
+        ("Origin", PAGE_ORIGIN),
         ("Access-Control-Request-Method", "GET"),
         ("Access-Control-Request-Headers", "authorization,x-scope-orgid"),
     ];
-    ask(&proxy.address, &format!("OPTIONS {path}"), &headers)
+    send_request(&proxy.address, &format!("OPTIONS {path}"), &headers)
 }
 
 #[test]
 fn the_charts_gateway_lets_the_page_read_rings_and_nothing_else() {
-    let upstream = Upstream::start();
-    let proxy = helm("values", &upstream, false);
+    let upstream = FakeLoki::start();
+    let proxy = start_chart_gateway("values", &upstream, false);
     for page in rings_and_memberlist() {
         let reply = get(&proxy, page.path, &[]);
-        assert_eq!(reply.reader(), Some(PAGE), "{}", page.path);
-        if CHART.contains(&&*format!("= {}", page.path)) {
-            assert_eq!((reply.status, &*reply.body), (200, RING));
+        assert_eq!(reply.allowed_origin(), Some(PAGE_ORIGIN), "{}", page.path);
+        if CHART_LOCATIONS.contains(&&*format!("= {}", page.path)) {
+            assert_eq!((reply.status, &*reply.body), (200, RING_PAGE));
         }
     }
-    assert_eq!(get(&proxy, "/memberlist?viewKey=collectors/ring&format=json", &[]).reader(), Some(PAGE));
+    assert_eq!(
+        get(&proxy, "/memberlist?viewKey=collectors/ring&format=json", &[]).allowed_origin(),
+        Some(PAGE_ORIGIN)
+    );
     for path in ["/loki/api/v1/push", "/loki/api/v1/query?query=a", "/loki/api/v1/x/ring"] {
         let reply = get(&proxy, path, &[]);
-        assert_eq!((reply.status, reply.reader()), (200, None), "{path} is served, and not for the page");
+        assert_eq!(
+            (reply.status, reply.allowed_origin()),
+            (200, None),
+            "{path} is served, and not for the page"
+        );
     }
     for target in ["/config"].iter().chain(&HOSTILE_TARGETS) {
-        assert_eq!(get(&proxy, target, &[]).reader(), None, "{target}");
+        assert_eq!(get(&proxy, target, &[]).allowed_origin(), None, "{target}");
     }
 }
 
 #[test]
-fn the_charts_gateway_asks_for_the_password_but_answers_the_browsers_question_without() {
-    let upstream = Upstream::start();
-    let proxy = helm("password", &upstream, true);
+fn the_charts_gateway_requires_the_password_except_for_preflights() {
+    let upstream = FakeLoki::start();
+    let proxy = start_chart_gateway("password", &upstream, true);
     let reply = preflight(&proxy, "/ring");
-    assert_eq!((reply.status, reply.reader()), (204, Some(PAGE)));
+    assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
     assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
     assert_eq!(reply.header("access-control-max-age"), Some("600"));
     let reply = preflight(&proxy, "/loki/api/v1/push");
-    assert_eq!((reply.status, reply.reader()), (401, None), "nothing is allowed for push");
+    assert_eq!((reply.status, reply.allowed_origin()), (401, None), "nothing is allowed for push");
     assert_eq!(reply.header("access-control-allow-headers"), None);
-    assert_eq!(upstream.asked(), [""; 0]);
+    assert_eq!(upstream.requests(), [""; 0]);
 
     let reply = get(&proxy, "/ring", &[]);
-    assert_eq!((reply.status, reply.reader()), (401, Some(PAGE)), "the page sees that a password is wanted");
-    let reply = get(&proxy, "/ring", &[LOGIN]);
-    assert_eq!((reply.status, &*reply.body, reply.reader()), (200, RING, Some(PAGE)));
+    assert_eq!(
+        (reply.status, reply.allowed_origin()),
+        (401, Some(PAGE_ORIGIN)),
+        "the page sees that a password is wanted"
+    );
+    let reply = get(&proxy, "/ring", &[AUTH_HEADER]);
+    assert_eq!((reply.status, &*reply.body, reply.allowed_origin()), (200, RING_PAGE, Some(PAGE_ORIGIN)));
     assert_eq!(reply.header("access-control-allow-headers"), None);
-    assert_eq!(get(&proxy, "/loki/api/v1/push", &[LOGIN]).reader(), None);
+    assert_eq!(get(&proxy, "/loki/api/v1/push", &[AUTH_HEADER]).allowed_origin(), None);
 }
 
 #[test]
-fn errors_can_be_read_as_well_as_answers() {
-    let upstream = Upstream::start();
-    for proxy in [helm("errors", &upstream, false), helm("errors-password", &upstream, true)] {
+fn error_responses_also_have_cors_headers() {
+    let upstream = FakeLoki::start();
+    for proxy in [
+        start_chart_gateway("errors", &upstream, false),
+        start_chart_gateway("errors-password", &upstream, true),
+    ] {
         for (tenant, status) in [("missing", 404), ("broken", 500)] {
-            let reply = get(&proxy, "/memberlist", &[LOGIN, ("X-Scope-OrgID", tenant)]);
-            assert_eq!((reply.status, reply.reader()), (status, Some(PAGE)), "{}", reply.body);
+            let reply = get(&proxy, "/memberlist", &[AUTH_HEADER, ("X-Scope-OrgID", tenant)]);
+            assert_eq!((reply.status, reply.allowed_origin()), (status, Some(PAGE_ORIGIN)), "{}", reply.body);
         }
     }
 }
 
 #[test]
-fn a_server_of_its_own_passes_on_ring_pages_and_nothing_else() {
-    let upstream = Upstream::start();
-    let text = cors::nginx(&origin(PAGE), &origin(&upstream.origin), false).text;
-    assert_eq!(text.matches(LISTEN).count(), 2, "the test changes the port, and nothing else");
+fn a_standalone_server_proxies_ring_pages_and_nothing_else() {
+    let upstream = FakeLoki::start();
+    let text = cors::nginx(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text;
+    assert_eq!(text.matches(LISTEN_ADDRESS).count(), 2, "the test changes the port, and nothing else");
     let proxy = Proxy::nginx("own", &text);
     for page in rings_and_memberlist() {
         let reply = get(&proxy, page.path, &[("Accept", "application/json")]);
-        assert_eq!((reply.status, &*reply.body, reply.reader()), (200, RING, Some(PAGE)), "{}", page.path);
+        assert_eq!(
+            (reply.status, &*reply.body, reply.allowed_origin()),
+            (200, RING_PAGE, Some(PAGE_ORIGIN)),
+            "{}",
+            page.path
+        );
     }
-    let asked = upstream.asked();
-    assert!(asked.iter().all(|asked| asked.contains("\naccept: application/json\n")), "{asked:?}");
+    let requests = upstream.requests();
+    assert!(requests.iter().all(|request| request.contains("\naccept: application/json\n")), "{requests:?}");
     for path in ["/", "/config", "/ring/", "/loki/api/v1/push", "/loki/api/v1/query", "/metrics"] {
         let reply = get(&proxy, path, &[]);
-        assert_eq!((reply.status, reply.reader()), (404, None), "{path}");
+        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{path}");
     }
     for method in ["POST", "PUT", "DELETE"] {
-        let headers = [("Host", &*proxy.address), ("Origin", PAGE), ("Content-Length", "0")];
-        assert_eq!(ask(&proxy.address, &format!("{method} /ring"), &headers).status, 403, "{method}");
+        let headers = [("Host", &*proxy.address), ("Origin", PAGE_ORIGIN), ("Content-Length", "0")];
+        assert_eq!(
+            send_request(&proxy.address, &format!("{method} /ring"), &headers).status,
+            403,
+            "{method}"
+        );
     }
     for target in HOSTILE_TARGETS {
         let reply = get(&proxy, target, &[]);
-        assert_eq!((reply.status, reply.reader()), (404, None), "{target}");
+        assert_eq!((reply.status, reply.allowed_origin()), (404, None), "{target}");
     }
     for host in FOREIGN_HOSTS {
-        let reply = ask(&proxy.address, "GET /ring", &[("Host", host)]);
-        assert_eq!((reply.status, reply.reader()), (421, None), "{host}");
+        let reply = send_request(&proxy.address, "GET /ring", &[("Host", host)]);
+        assert_eq!((reply.status, reply.allowed_origin()), (421, None), "{host}");
     }
-    assert_eq!(upstream.asked().len(), asked.len(), "Loki has seen nothing of that");
+    assert_eq!(upstream.requests().len(), requests.len(), "Loki has seen nothing of that");
 }
 
 #[test]
-fn a_server_of_its_own_answers_to_localhost_and_passes_on_queries_that_show_but_no_body() {
-    let upstream = Upstream::start();
-    let proxy = Proxy::nginx("query", &cors::nginx(&origin(PAGE), &origin(&upstream.origin), false).text);
+fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a_body() {
+    let upstream = FakeLoki::start();
+    let proxy =
+        Proxy::nginx("query", &cors::nginx(&origin(PAGE_ORIGIN), &origin(&upstream.origin), false).text);
     let target = "GET /memberlist?viewKey=collectors%2Fring&format=json";
     let form = [("Host", "localhost"), ("Content-Length", "8"), ("Connection", "close\r\n\r\nforget=a")];
-    assert_eq!(ask(&proxy.address, target, &form).status, 200);
-    let asked = upstream.asked().remove(0);
-    assert!(asked.starts_with(&format!("{target}\n")) && !asked.contains("forget"), "{asked}");
+    assert_eq!(send_request(&proxy.address, target, &form).status, 200);
+    let request = upstream.requests().remove(0);
+    assert!(request.starts_with(&format!("{target}\n")) && !request.contains("forget"), "{request}");
 }
 
 #[test]
-fn a_server_of_its_own_answers_the_browsers_question_and_says_when_loki_is_gone() {
-    let gone = Origin::parse("http://127.0.0.1:9").unwrap();
-    let proxy = Proxy::nginx("gone", &cors::nginx(&origin(PAGE), &gone, true).text);
+fn a_standalone_server_answers_preflights_and_returns_502_when_loki_is_down() {
+    let dead_upstream = Origin::parse("http://127.0.0.1:9").unwrap();
+    let proxy = Proxy::nginx("gone", &cors::nginx(&origin(PAGE_ORIGIN), &dead_upstream, true).text);
     let reply = preflight(&proxy, "/memberlist");
-    assert_eq!((reply.status, reply.reader()), (204, Some(PAGE)));
+    assert_eq!((reply.status, reply.allowed_origin()), (204, Some(PAGE_ORIGIN)));
     assert_eq!(reply.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
     assert_eq!(preflight(&proxy, "/loki/api/v1/push").status, 404);
     let reply = get(&proxy, "/ring", &[]);
-    assert_eq!((reply.status, reply.reader()), (502, Some(PAGE)));
+    assert_eq!((reply.status, reply.allowed_origin()), (502, Some(PAGE_ORIGIN)));
 }
 
 #[test]
-fn the_page_is_served_beside_the_rings_with_types_that_browsers_insist_on() {
-    let upstream = Upstream::start();
+fn the_site_is_served_beside_the_rings_with_correct_mime_types() {
+    let upstream = FakeLoki::start();
     let folder = format!("{}/nginx-page-dist", env!("CARGO_TARGET_TMPDIR"));
     fs::create_dir_all(&folder).unwrap();
     for (name, text) in
@@ -185,7 +209,7 @@ fn the_page_is_served_beside_the_rings_with_types_that_browsers_insist_on() {
     let proxy = Proxy::nginx(
         "page",
         &format!(
-            "default_type application/octet-stream;\nserver {{\nlisten {LISTEN};\n{ring}\n{snippet}}}\n"
+            "default_type application/octet-stream;\nserver {{\nlisten {LISTEN_ADDRESS};\n{ring}\n{snippet}}}\n"
         ),
     );
     for (path, content_type) in [
@@ -198,6 +222,6 @@ fn the_page_is_served_beside_the_rings_with_types_that_browsers_insist_on() {
         assert_eq!((reply.status, reply.header("content-type")), (200, Some(content_type)), "{path}");
     }
     assert_eq!(get(&proxy, "/ringside/", &[]).body, "<!doctype html>");
-    assert_eq!(get(&proxy, "/ringside/../ring", &[]).body, RING);
+    assert_eq!(get(&proxy, "/ringside/../ring", &[]).body, RING_PAGE);
     assert_eq!(get(&proxy, "/ringside../nginx-page/nginx.conf", &[]).status, 404);
 }

@@ -6,11 +6,11 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use ringside::base::query;
 
-use super::server::{Server, refuses};
-use super::upstream::{RING, Upstream, ask};
-use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE};
+use super::server::{Server, assert_refuses_to_start};
+use super::upstream::{FakeLoki, RING_PAGE, send_request};
+use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, PAGE_ORIGIN};
 
-/// A built site in small: a folder with these files.
+/// The files of a minimal built site.
 const FILES: [(&str, &str); 5] = [
     ("index.html", "<h1>Home</h1>"),
     ("learn/index.html", "<h1>Learn</h1>"),
@@ -19,8 +19,8 @@ const FILES: [(&str, &str); 5] = [
     ("ringside.js.gz", "small"),
 ];
 
-/// The site as a folder, and as the archive that a release has.
-fn sites(name: &str) -> [String; 2] {
+/// Writes the site as a directory, and as an archive like that of a release. Returns both paths.
+fn write_sites(name: &str) -> [String; 2] {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     for (file, text) in FILES {
         let file = folder.join(file);
@@ -35,22 +35,26 @@ fn sites(name: &str) -> [String; 2] {
     [folder, file].map(|path| path.display().to_string())
 }
 
-fn serve(site: &str, more: &[&str]) -> Server {
+fn serve(site: &str, extra_args: &[&str]) -> Server {
     Server::start(
-        &[&["serve", "--listen", "127.0.0.1:0", "--site", site], more].concat(),
+        &[&["serve", "--listen", "127.0.0.1:0", "--site", site], extra_args].concat(),
         "Ringside is at http://",
     )
     .0
 }
 
 #[test]
-fn a_folder_and_an_archive_are_served_as_the_manual_asks_of_any_server() {
-    for site in sites("site") {
+fn a_folder_and_an_archive_are_served_with_the_headers_that_the_manual_requires() {
+    for site in write_sites("site") {
         let server = serve(&site, &[]);
-        let get = |path: &str, more: &[(&str, &str)]| {
-            ask(&server.address, &format!("GET {path}"), &[&[("Host", "ringside.example")], more].concat())
+        let get = |path: &str, extra_headers: &[(&str, &str)]| {
+            send_request(
+                &server.address,
+                &format!("GET {path}"),
+                &[&[("Host", "ringside.example")], extra_headers].concat(),
+            )
         };
-        for (path, status, kind, kept, body) in [
+        for (path, status, mime_type, is_immutable, body) in [
             ("/", 200, "text/html", false, "<h1>Home</h1>"),
             ("/learn/", 200, "text/html", false, "<h1>Learn</h1>"),
             ("/main-c8d2a5bb4b96984d.css", 200, "text/css", true, "a { color: red }"),
@@ -61,85 +65,91 @@ fn a_folder_and_an_archive_are_served_as_the_manual_asks_of_any_server() {
         ] {
             let reply = get(path, &[]);
             assert_eq!((reply.status, &*reply.body), (status, body), "{site} {path}");
-            assert!(reply.header("content-type").unwrap_or_default().starts_with(kind), "{site} {path}");
-            assert_eq!(reply.header("cache-control").unwrap().contains("immutable"), kept, "{site} {path}");
+            assert!(reply.header("content-type").unwrap_or_default().starts_with(mime_type), "{site} {path}");
+            assert_eq!(
+                reply.header("cache-control").unwrap().contains("immutable"),
+                is_immutable,
+                "{site} {path}"
+            );
             assert!(reply.header("content-security-policy").unwrap().contains("default-src 'none'"));
-            assert_eq!(reply.reader(), Some("*"), "other sites may load figures");
+            assert_eq!(reply.allowed_origin(), Some("*"), "other sites may load figures");
         }
-        let small = get("/ringside.js", &[("Accept-Encoding", "gzip")]);
-        assert_eq!((&*small.body, small.header("content-encoding")), ("small", Some("gzip")));
-        let known = small.header("etag").unwrap().to_owned();
-        let again = get("/ringside.js", &[("Accept-Encoding", "gzip"), ("If-None-Match", &known)]);
-        assert_eq!((again.status, &*again.body), (304, ""));
+        let compressed = get("/ringside.js", &[("Accept-Encoding", "gzip")]);
+        assert_eq!((&*compressed.body, compressed.header("content-encoding")), ("small", Some("gzip")));
+        let etag = compressed.header("etag").unwrap().to_owned();
+        let revalidated = get("/ringside.js", &[("Accept-Encoding", "gzip"), ("If-None-Match", &etag)]);
+        assert_eq!((revalidated.status, &*revalidated.body), (304, ""));
         assert_eq!(get("/learn", &[]).header("location"), Some("/learn/"));
     }
 }
 
 #[test]
 fn the_page_finds_each_loki_on_its_own_server_and_reads_it_without_cors() {
-    let upstreams = [Upstream::start(), Upstream::start()];
+    let upstreams = [FakeLoki::start(), FakeLoki::start()];
     let prefixed = format!("{}/pods/loki-1:3100/proxy", upstreams[1].origin);
-    let server = serve(&sites("with-loki")[0], &[&upstreams[0].origin, &prefixed, &prefixed]);
+    let server = serve(&write_sites("with-loki")[0], &[&upstreams[0].origin, &prefixed, &prefixed]);
     let host = ("Host", &*server.address);
     let same_site = [host, ("Sec-Fetch-Site", "same-origin")];
-    let link = ask(&server.address, "GET /cluster", &[host]);
+    let link = send_request(&server.address, "GET /cluster", &[host]);
     let (page, pairs) = link.header("location").unwrap().split_once('?').unwrap();
     assert_eq!((link.status, page), (307, "./#/cluster"));
-    let rings = Vec::from_iter(query::read(pairs).map(|(_, ring)| ring.unwrap()));
+    let rings = Vec::from_iter(query::decode(pairs).map(|(_, ring)| ring.unwrap()));
     assert_eq!(rings.len(), 2, "{rings:?}");
     for (ring, upstream) in rings.iter().zip(&upstreams) {
         assert!(ringside::cluster::access::address::is_relayed(ring), "{ring}");
-        let reply = ask(&server.address, &format!("GET {ring}"), &same_site);
-        assert_eq!((reply.status, &*reply.body, reply.reader()), (200, RING, None));
-        assert_eq!(upstream.asked().len(), 1);
+        let reply = send_request(&server.address, &format!("GET {ring}"), &same_site);
+        assert_eq!((reply.status, &*reply.body, reply.allowed_origin()), (200, RING_PAGE, None));
+        assert_eq!(upstream.requests().len(), 1);
     }
-    assert!(upstreams[1].asked()[0].starts_with("GET /pods/loki-1:3100/proxy/ring\n"));
+    assert!(upstreams[1].requests()[0].starts_with("GET /pods/loki-1:3100/proxy/ring\n"));
 }
 
 #[test]
-fn what_the_relay_refuses_is_refused_beside_the_site_too() {
-    let upstream = Upstream::start();
-    let server = serve(&sites("guarded")[0], &[&upstream.origin, "--host", "ringside.example"]);
-    let below = format!("/relay/{}", upstream.origin.trim_start_matches("http://"));
+fn serve_refuses_the_same_requests_as_the_relay() {
+    let upstream = FakeLoki::start();
+    let server = serve(&write_sites("guarded")[0], &[&upstream.origin, "--host", "ringside.example"]);
+    let relay_prefix = format!("/relay/{}", upstream.origin.trim_start_matches("http://"));
     let host = ("Host", &*server.address);
     for (line, headers, status) in [
         ("POST /ring", vec![host], 405),
         ("GET /config", vec![host], 404),
         ("GET /memberlist?deleteMessages=true", vec![host], 400),
-        ("GET /ring", vec![host, ("Origin", PAGE)], 403),
+        ("GET /ring", vec![host, ("Origin", PAGE_ORIGIN)], 403),
         ("GET /ring", vec![host, ("Sec-Fetch-Site", "cross-site")], 403),
     ] {
         let (method, path) = line.split_once(' ').unwrap();
-        let reply = ask(&server.address, &format!("{method} {below}{path}"), &headers);
-        assert_eq!((reply.status, reply.reader()), (status, None), "{line}");
+        let reply = send_request(&server.address, &format!("{method} {relay_prefix}{path}"), &headers);
+        assert_eq!((reply.status, reply.allowed_origin()), (status, None), "{line}");
     }
-    // Without its path, the first slash is that of the process, which is asked for the ring itself.
+    // Targets that start with `//` are skipped: here, the first slash belongs to the process's prefix, so
+    // they request the ring itself.
     for target in HOSTILE_TARGETS.iter().filter(|target| !target.starts_with("//")) {
-        let reply = ask(&server.address, &format!("GET {below}{target}"), &[host]);
+        let reply = send_request(&server.address, &format!("GET {relay_prefix}{target}"), &[host]);
         assert!(matches!(reply.status, 400 | 404), "{target}: {}", reply.status);
     }
     for host in FOREIGN_HOSTS {
         assert_eq!(
-            ask(&server.address, &format!("GET {below}/ring"), &[("Host", host)]).status,
+            send_request(&server.address, &format!("GET {relay_prefix}/ring"), &[("Host", host)]).status,
             403,
             "{host}"
         );
     }
-    assert_eq!(upstream.asked(), [""; 0]);
-    let named = ask(&server.address, &format!("GET {below}/ring"), &[("Host", "ringside.example")]);
+    assert_eq!(upstream.requests(), [""; 0]);
+    let named =
+        send_request(&server.address, &format!("GET {relay_prefix}/ring"), &[("Host", "ringside.example")]);
     assert_eq!(named.status, 200);
 }
 
 #[test]
-fn a_server_that_has_nothing_to_show_or_would_surprise_does_not_start() {
-    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
-    let taken = taken.local_addr().unwrap().to_string();
-    let [site, archive] = sites("refused");
+fn a_server_without_a_site_or_with_unsafe_arguments_does_not_start() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let used_address = listener.local_addr().unwrap().to_string();
+    let [site, archive] = write_sites("refused");
     let empty = Path::new(env!("CARGO_TARGET_TMPDIR")).join("no-site");
     fs::create_dir_all(&empty).unwrap();
     fs::write(format!("{archive}.half"), &fs::read(&archive).unwrap()[..200]).unwrap();
     let loki = "http://127.0.0.1:3100";
-    for (arguments, why) in [
+    for (arguments, message) in [
         (&[][..], "add --site"),
         (&["--site", "/no/such/folder"], "--site /no/such/folder: No such file"),
         (&["--site", &empty.display().to_string()], "no index.html"),
@@ -151,10 +161,10 @@ fn a_server_that_has_nothing_to_show_or_would_surprise_does_not_start() {
         (&["--site", &site, "http://bob:s3cret@loki"], "ADDRESS: an origin has no user name"),
         (&["--site", &site, "--host", "a b"], "--host: "),
     ] {
-        refuses(&[&["serve", "--listen", &taken], arguments].concat(), why);
+        assert_refuses_to_start(&[&["serve", "--listen", &used_address], arguments].concat(), message);
     }
-    refuses(&["serve", "--site", &site, "--listen", "0.0.0.0:0", loki], "add --expose");
+    assert_refuses_to_start(&["serve", "--site", &site, "--listen", "0.0.0.0:0", loki], "add --expose");
     let many = Vec::from_iter((0..17).map(|pod| format!("http://loki-{pod}:3100")));
     let many = Vec::from_iter(many.iter().map(String::as_str));
-    refuses(&[&["serve", "--site", &site], &many[..]].concat(), "17 are too many");
+    assert_refuses_to_start(&[&["serve", "--site", &site], &many[..]].concat(), "17 are too many");
 }

@@ -1,9 +1,9 @@
-//! The servers of the command line.
+//! Runs the CLI's servers, `relay` and `serve`.
 
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::process::{Child, Command, Stdio};
 
-/// A server, until dropped.
+/// A running server, which is killed on drop.
 pub(crate) struct Server {
     process: Child,
     /// Without the scheme.
@@ -11,8 +11,9 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Starts it. The first line that it prints has its address after these words, and is returned.
-    pub(crate) fn start(arguments: &[&str], words: &str) -> (Self, String) {
+    /// Starts the CLI, and also returns the first line that it prints. The server's address follows `marker`
+    /// in that line.
+    pub(crate) fn start(arguments: &[&str], marker: &str) -> (Self, String) {
         let mut process = Command::new(env!("CARGO_BIN_EXE_ringside"))
             .args(arguments)
             .stdout(Stdio::piped())
@@ -20,7 +21,7 @@ impl Server {
             .unwrap();
         let mut line = String::new();
         BufReader::new(process.stdout.take().unwrap()).read_line(&mut line).unwrap();
-        let address = line.split_once(words).and_then(|(_, rest)| rest.split_once('/'));
+        let address = line.split_once(marker).and_then(|(_, rest)| rest.split_once('/'));
         let address = address.unwrap_or_else(|| panic!("{line:?}")).0.to_owned();
         (Self { process, address }, line)
     }
@@ -33,8 +34,8 @@ impl Drop for Server {
     }
 }
 
-/// Checks that a server does not start, and says why.
-pub(crate) fn refuses(arguments: &[&str], why: &str) {
+/// Checks that a server doesn't start, and that its error contains `message`.
+pub(crate) fn assert_refuses_to_start(arguments: &[&str], message: &str) {
     let mut child = Command::new(env!("CARGO_BIN_EXE_ringside"))
         .args(arguments)
         .stdout(Stdio::piped())
@@ -47,6 +48,6 @@ pub(crate) fn refuses(arguments: &[&str], why: &str) {
     let mut error = String::new();
     child.stderr.take().unwrap().read_to_string(&mut error).unwrap();
     assert_eq!(line, "", "it starts");
-    assert!(error.contains(why), "{error}");
+    assert!(error.contains(message), "{error}");
     assert_eq!(child.wait().unwrap().code(), Some(2));
 }

@@ -1,4 +1,4 @@
-//! Something like a Loki, which remembers what it was asked; and a client that sends just what it is told.
+//! A fake Loki that records its requests, and a raw HTTP client that sends exactly the given headers.
 
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream};
@@ -14,30 +14,31 @@ use axum::response::Response;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use tokio::net::TcpListener;
 
-/// What a ring page answers.
-pub(crate) const RING: &str = "{\"shards\":null,\"now\":\"2026-08-22T10:11:12Z\"}";
+/// The body of a ring page.
+pub(crate) const RING_PAGE: &str = "{\"shards\":null,\"now\":\"2026-08-22T10:11:12Z\"}";
 
-/// A running upstream.
-pub(crate) struct Upstream {
+/// A running fake Loki.
+pub(crate) struct FakeLoki {
     /// `http://127.0.0.1:PORT`.
     pub(crate) origin: String,
     /// Method, path with query, headers and body of each request, as one text.
-    asked: Arc<Mutex<Vec<String>>>,
+    requests: Arc<Mutex<Vec<String>>>,
 }
 
-/// An answer, as it came.
-pub(crate) struct Reply {
+/// An HTTP response, as received.
+pub(crate) struct RawResponse {
     pub(crate) status: u16,
     head: String,
     pub(crate) body: String,
 }
 
-impl Upstream {
-    /// Starts one on a free port; it answers by the path or, where that must be a ring page's, by the tenant.
+impl FakeLoki {
+    /// Starts a server on a free port. The `X-Scope-OrgID` header selects the response, since the path must
+    /// be that of a ring page.
     pub(crate) fn start() -> Self {
-        let asked = Arc::new(Mutex::new(Vec::new()));
+        let requests = Arc::new(Mutex::new(Vec::new()));
         let (sender, receiver) = mpsc::channel();
-        let log = Arc::clone(&asked);
+        let log = Arc::clone(&requests);
         thread::spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
             runtime.block_on(async {
@@ -45,24 +46,24 @@ impl Upstream {
                 sender.send(listener.local_addr().unwrap()).unwrap();
                 let router = Router::new().fallback(async move |request: Request| {
                     let (head, body) = request.into_parts();
-                    // What breaks off was not asked.
+                    // A request whose body can't be read isn't recorded.
                     let Ok(body) = to_bytes(body, 1024).await else { return Response::default() };
-                    log.lock().unwrap().push(told(&head, &body));
-                    answer(&head).await
+                    log.lock().unwrap().push(format_request(&head, &body));
+                    respond(&head).await
                 });
                 axum::serve(listener, router).await.unwrap();
             });
         });
-        Self { origin: format!("http://{}", receiver.recv().unwrap()), asked }
+        Self { origin: format!("http://{}", receiver.recv().unwrap()), requests }
     }
 
-    /// What was asked until now.
-    pub(crate) fn asked(&self) -> Vec<String> {
-        self.asked.lock().unwrap().clone()
+    /// The requests received so far.
+    pub(crate) fn requests(&self) -> Vec<String> {
+        self.requests.lock().unwrap().clone()
     }
 }
 
-fn told(head: &Parts, body: &[u8]) -> String {
+fn format_request(head: &Parts, body: &[u8]) -> String {
     let mut text = format!("{} {}\n", head.method, head.uri);
     for (name, value) in &head.headers {
         text.push_str(&format!("{name}: {}\n", value.to_str().unwrap()));
@@ -71,7 +72,7 @@ fn told(head: &Parts, body: &[u8]) -> String {
     text
 }
 
-async fn answer(head: &Parts) -> Response {
+async fn respond(head: &Parts) -> Response {
     let (status, body) = match head.headers.get("x-scope-orgid").map(HeaderValue::as_bytes) {
         Some(b"missing") => (404, "value not found".to_owned()),
         Some(b"broken") => (500, "too many unhealthy instances in the ring".to_owned()),
@@ -79,7 +80,7 @@ async fn answer(head: &Parts) -> Response {
         Some(b"full") => (200, " ".repeat(MAX_PAGE_BYTES - 1)),
         Some(b"large") => (200, " ".repeat(MAX_PAGE_BYTES + 1)),
         Some(b"silent") => std::future::pending().await,
-        _ => (200, RING.to_owned()),
+        _ => (200, RING_PAGE.to_owned()),
     };
     let mut response = Response::new(Body::from(body));
     *response.status_mut() = StatusCode::from_u16(status).unwrap();
@@ -93,10 +94,11 @@ async fn answer(head: &Parts) -> Response {
     response
 }
 
-/// Sends one request of HTTP/1.1 with exactly these headers and `Connection: close`, and reads to the end.
-pub(crate) fn ask(address: &str, line: &str, headers: &[(&str, &str)]) -> Reply {
+/// Sends one HTTP/1.1 request with exactly these headers and `Connection: close`, and reads the whole
+/// response.
+pub(crate) fn send_request(address: &str, request_line: &str, headers: &[(&str, &str)]) -> RawResponse {
     let mut stream = TcpStream::connect(address).unwrap();
-    let mut text = format!("{line} HTTP/1.1\r\nConnection: close\r\n");
+    let mut text = format!("{request_line} HTTP/1.1\r\nConnection: close\r\n");
     for (name, value) in headers {
         text.push_str(&format!("{name}: {value}\r\n"));
     }
@@ -104,30 +106,31 @@ pub(crate) fn ask(address: &str, line: &str, headers: &[(&str, &str)]) -> Reply 
     let mut reply = Vec::new();
     stream.read_to_end(&mut reply).unwrap();
     let reply = String::from_utf8(reply).unwrap();
-    let (head, body) = reply.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{line}: {reply:?}"));
-    Reply { status: head[9..12].parse().unwrap(), head: head.to_owned(), body: body.to_owned() }
+    let (head, body) = reply.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{request_line}: {reply:?}"));
+    RawResponse { status: head[9..12].parse().unwrap(), head: head.to_owned(), body: body.to_owned() }
 }
 
-impl Reply {
+impl RawResponse {
     /// A header's value; panics if it is there twice, which a browser would not accept.
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         let lines = self.head.lines().skip(1).filter_map(|line| line.split_once(": "));
-        let mut values = lines.filter(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value);
+        let mut values =
+            lines.filter(|(header_name, _)| header_name.eq_ignore_ascii_case(name)).map(|(_, value)| value);
         let value = values.next();
         assert!(values.next().is_none(), "{name} twice: {}", self.head);
         value
     }
 
     /// The names of all headers, sorted.
-    pub(crate) fn headers(&self) -> Vec<String> {
+    pub(crate) fn header_names(&self) -> Vec<String> {
         let lines = self.head.lines().skip(1).filter_map(|line| line.split_once(": "));
         let mut names = Vec::from_iter(lines.map(|(name, _)| name.to_ascii_lowercase()));
         names.sort();
         names
     }
 
-    /// Who may read it.
-    pub(crate) fn reader(&self) -> Option<&str> {
+    /// The value of `Access-Control-Allow-Origin`.
+    pub(crate) fn allowed_origin(&self) -> Option<&str> {
         self.header("access-control-allow-origin")
     }
 }

@@ -1,4 +1,4 @@
-//! Durations as Go writes and reads them: `1m0s`, `1h30m`, `1.5s`, `250ms`.
+//! Parses and formats durations as Go does: `1m0s`, `1h30m`, `1.5s`, `250ms`.
 
 use std::time::Duration;
 
@@ -33,10 +33,10 @@ pub fn parse(text: &str) -> Result<Duration, DurationError> {
     }
     let mut nanos: u128 = 0;
     while !rest.is_empty() {
-        let (digits, after) = rest.split_at(rest.find(|c| !is_number(c)).ok_or_else(error)?);
-        let (name, after) = after.split_at(after.find(is_number).unwrap_or(after.len()));
+        let (digits, after) = rest.split_at(rest.find(|c| !is_number_char(c)).ok_or_else(error)?);
+        let (name, after) = after.split_at(after.find(is_number_char).unwrap_or(after.len()));
         let &(_, scale) = UNITS.iter().find(|(unit, _)| *unit == name).ok_or_else(error)?;
-        nanos = nanos.checked_add(scaled(digits, scale).ok_or_else(error)?).ok_or_else(error)?;
+        nanos = nanos.checked_add(parse_scaled(digits, scale).ok_or_else(error)?).ok_or_else(error)?;
         rest = after;
     }
     match i64::try_from(nanos) {
@@ -45,22 +45,22 @@ pub fn parse(text: &str) -> Result<Duration, DurationError> {
     }
 }
 
-fn is_number(c: char) -> bool {
+fn is_number_char(c: char) -> bool {
     c.is_ascii_digit() || c == '.'
 }
 
-/// `digits`, a decimal number, times `scale`, rounded down.
-fn scaled(digits: &str, scale: u128) -> Option<u128> {
+/// Multiplies the decimal number `digits` by `scale`, rounding down.
+fn parse_scaled(digits: &str, scale: u128) -> Option<u128> {
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
     if whole.is_empty() && fraction.is_empty() {
         return None;
     }
     let whole = if whole.is_empty() { 0 } else { whole.parse::<u64>().ok()? };
     let mut nanos = u128::from(whole) * scale;
-    let mut place = scale;
+    let mut digit_weight = scale;
     for digit in fraction.chars() {
-        place /= 10;
-        nanos += u128::from(digit.to_digit(10)?) * place;
+        digit_weight /= 10;
+        nanos += u128::from(digit.to_digit(10)?) * digit_weight;
     }
     Some(nanos)
 }
@@ -76,7 +76,7 @@ pub fn format(duration: Duration) -> String {
         _ => (NANOS_PER_SECOND, "s"),
     };
     let minutes = nanos / (60 * NANOS_PER_SECOND);
-    let rest = decimal(nanos % (60 * NANOS_PER_SECOND), unit);
+    let rest = format_decimal(nanos % (60 * NANOS_PER_SECOND), unit);
     match (minutes / 60, minutes % 60) {
         (0, 0) => format!("{rest}{name}"),
         (0, minutes) => format!("{minutes}m{rest}{name}"),
@@ -84,8 +84,8 @@ pub fn format(duration: Duration) -> String {
     }
 }
 
-/// `nanos` counted in `unit`s (a power of ten), without trailing zeros.
-fn decimal(nanos: u128, unit: u128) -> String {
+/// Formats `nanos` in multiples of `unit` (a power of ten), without trailing zeros.
+fn format_decimal(nanos: u128, unit: u128) -> String {
     let width = unit.ilog10() as usize;
     let number = format!("{}.{:0width$}", nanos / unit, nanos % unit);
     number.trim_end_matches('0').trim_end_matches('.').to_owned()
@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_read_and_print_as_in_go() {
+    fn parses_and_formats_like_go() {
         for (text, nanos, printed) in [
             ("1m", 60_000_000_000, "1m0s"),
             ("1h30m", 5_400_000_000_000, "1h30m0s"),
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn what_go_refuses_is_refused() {
+    fn rejects_invalid_and_negative_durations() {
         for text in ["", "1", "m", "-1m", "1x", "1m-", ".s", "1..5s", "9999999h", "1 m"] {
             assert!(parse(text).is_err(), "{text}");
         }

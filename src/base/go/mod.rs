@@ -1,4 +1,4 @@
-//! The parts of Go's standard library whose exact behaviour shows in Loki's answers.
+//! The parts of Go's standard library whose exact behaviour is visible in Loki's output.
 
 pub mod duration;
 pub mod rand;

@@ -1,8 +1,8 @@
-//! Models Go's `math/rand` source (go1.27 `math/rand/rng.go`): an additive lagged Fibonacci generator
-//! over 64-bit words. A tenant's shuffle shard is whatever this generator says.
+//! Models Go's `math/rand` source (go1.27 `math/rand/rng.go`): an additive lagged Fibonacci generator over
+//! 64-bit words. Its output determines a tenant's shuffle shard.
 //!
-//! Differs: Go ships its 607-word start table as data; here it is computed, by jumping the generator
-//! that made it 7.8e12 steps ahead (see [`start_table`]).
+//! Differs: Go ships its 607-word start table as data; here it is computed, by jumping the generator that
+//! made it 7.8e12 steps ahead (see [`start_table`]).
 
 use std::sync::OnceLock;
 
@@ -106,10 +106,10 @@ fn start_table() -> &'static [u64; LENGTH] {
             sequence.push(u64::wrapping_add(sequence[n + FEED], sequence[n]));
         }
 
-        let mix = power_of_x(START_TABLE_STEPS);
+        let coefficients = power_of_x(START_TABLE_STEPS);
         let mut table = [0; LENGTH];
         for t in 0..LENGTH {
-            let word = mix
+            let word = coefficients
                 .iter()
                 .zip(&sequence[t..])
                 .fold(0u64, |sum, (&coefficient, &word)| sum.wrapping_add(coefficient.wrapping_mul(word)));
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_computed_table_has_the_ends_of_gos() {
+    fn first_and_last_table_entries_match_go() {
         let table = start_table();
         assert_eq!(table[0] as i64, -4_181_792_142_133_755_926);
         assert_eq!(table[LENGTH - 1] as i64, 4_152_330_101_494_654_406);

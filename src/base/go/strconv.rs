@@ -1,4 +1,5 @@
-//! Go's `strconv` quoting and `fmt`'s `%.3g`, as far as they reach Loki's label strings, ring pages and errors.
+//! Go's `strconv` quoting and `fmt`'s `%.3g`, to the extent that Loki's label strings, ring pages and errors
+//! use them.
 
 use std::fmt::Write as _;
 
@@ -56,9 +57,9 @@ fn append_escaped(out: &mut String, c: char, quote: char) {
 
 /// `strconv.IsPrint`: letters, marks, numbers, punctuation, symbols and the ASCII space.
 ///
-/// Rust's standard library has the same table behind `escape_debug` and nowhere else: past the first
-/// character of a string (which may be a combining mark and is treated apart), it leaves alone
-/// exactly the printable ones, quotes and backslashes.
+/// Rust's standard library exposes the same table only through `escape_debug`, which leaves exactly the
+/// printable characters unescaped (apart from ASCII quotes and backslashes). It treats a leading combining
+/// mark specially, so `c` is tested as the second character.
 pub fn is_print(c: char) -> bool {
     if c.is_ascii() {
         return matches!(c, ' '..='~');
@@ -81,7 +82,7 @@ pub fn format_3g(value: f64) -> String {
         let sign = if exponent < 0 { '-' } else { '+' };
         return format!("{}e{sign}{:02}", trim(mantissa), exponent.abs());
     }
-    // The exponent is that after rounding, so 9.999 has two digits before the point.
+    // This is the exponent after rounding, so 9.999 has two digits before the point.
     trim(&format!("{value:.*}", (2 - exponent).max(0) as usize))
 }
 

@@ -6,18 +6,18 @@ use ringside::base::time::Instant;
 use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::scene::Scene;
-use ringside::draw::svg::{self, Colours};
-use ringside::figure::{Figure as Running, Opening};
+use ringside::draw::svg::{self, SvgColours};
+use ringside::figure::{Figure as Running, FigureOptions};
 use ringside::loki::Labels;
-use ringside::simulator::share::Shared;
+use ringside::simulator::share::Permalink;
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::InputError;
-use crate::simulator::run::open;
+use crate::simulator::run::load_permalink;
 
 /// Draw a simulated cluster at a given time, as SVG.
 #[derive(Args)]
-pub(crate) struct Figure {
+pub(crate) struct FigureCommand {
     /// A file with a scenario, or the name of a built-in one (see `scenarios`).
     scenario: String,
     /// The instant, such as 2m35s. By default, the instant of a shared file, or else 1m.
@@ -46,38 +46,38 @@ pub(crate) struct Figure {
     inline: bool,
 }
 
-impl Figure {
-    pub(crate) fn run(self) -> Result<(String, Outcome), InputError> {
+impl FigureCommand {
+    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         let labels = Labels::parse(&self.stream).map_err(InputError::scenario)?;
-        let Shared { scenario, at, .. } = open(&self.scenario)?;
+        let Permalink { scenario, at, .. } = load_permalink(&self.scenario)?;
         let at = match self.at {
             Some(at) => Instant::START + at,
             None if at == Instant::START => at + Duration::from_secs(60),
             None => at,
         };
-        let shared = Shared { at, ..Shared::new(scenario) };
-        let opening = Opening {
+        let permalink = Permalink { at, ..Permalink::new(scenario) };
+        let opening = FigureOptions {
             stream: labels,
             follow: self.follow,
-            ..Opening::of(shared, |_| None).map_err(InputError::scenario)?
+            ..FigureOptions::from_permalink(permalink, |_| None).map_err(InputError::scenario)?
         };
         let mut figure = Running::new(opening).map_err(InputError::scenario)?;
         figure.finish();
-        if let Some(wanted) = self.heard {
-            figure.play(true);
-            let heard = |figure: &Running| {
-                figure.view().followed.as_ref().map_or(usize::MAX, |followed| followed.count())
+        if let Some(target_count) = self.heard {
+            figure.set_playing(true);
+            let received_count = |figure: &Running| {
+                figure.view().followed.as_ref().map_or(usize::MAX, |followed| followed.received_count())
             };
             let end = at + Duration::from_secs(60);
-            while heard(&figure) < wanted && figure.now() < end {
+            while received_count(&figure) < target_count && figure.now() < end {
                 figure.frame(Duration::from_millis(10), || true);
             }
         }
         let size = Size { width: f64::from(self.width), height: f64::from(self.height) };
         let mut scene = Scene::default();
         figure.paint(size, &mut scene);
-        let table = palette::of_theme(self.dark);
-        let colours = if self.inline { Colours::OfPage } else { Colours::Table(&table) };
-        Ok((svg::write(&scene, size, &figure.sentence(), colours) + "\n", Outcome::Healthy))
+        let table = palette::theme_colours(self.dark);
+        let colours = if self.inline { SvgColours::OfPage } else { SvgColours::Table(&table) };
+        Ok((svg::render_svg(&scene, size, &figure.narration(), colours) + "\n", CommandOutcome::Healthy))
     }
 }

@@ -8,12 +8,12 @@ use ringside::base::redact::{redact, split_user_info};
 use ringside::base::time::WallTime;
 use ringside::cluster::endpoints::ring;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::cluster::pasted::Pages;
-use ringside::doctor::case::Unusable;
-use ringside::doctor::input::kind::Kind;
-use ringside::doctor::input::unsupported::Foreign;
+use ringside::cluster::pasted::ProcessPages;
+use ringside::doctor::case::UnusableInput;
+use ringside::doctor::input::kind::InputKind;
+use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::doctor::input::{archive, kind, unsupported};
-use ringside::doctor::rings::Assumed;
+use ringside::doctor::rings::RingAssumptions;
 use ringside::dskit::ring::Ring;
 use ringside::sim::experiment::convergence::ReferenceError;
 
@@ -24,12 +24,12 @@ pub(crate) struct RingInput {
     #[arg(value_name = "RING.json")]
     path: PathBuf,
     #[command(flatten)]
-    settings: RingSettings,
+    settings: RingSettingsArgs,
 }
 
 /// Settings that no ring page contains.
 #[derive(Args)]
-pub(crate) struct RingSettings {
+pub(crate) struct RingSettingsArgs {
     /// Replication factor (common.replication_factor) [default: 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     rf: Option<u16>,
@@ -48,7 +48,7 @@ pub(crate) struct RingSettings {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InputError {
     #[error("{path}: {error}")]
-    Unusable { path: String, error: Unusable },
+    Unusable { path: String, error: UnusableInput },
     #[error("{path}: this is an archive: `ringside check` reads everything in it")]
     Archive { path: String },
     #[error("{path}: {what}")]
@@ -66,80 +66,77 @@ pub(crate) enum InputError {
 }
 
 impl InputError {
-    /// An input that can't be used.
-    pub(crate) fn unusable(path: impl Into<String>, error: impl Into<Unusable>) -> Self {
+    pub(crate) fn unusable(path: impl Into<String>, error: impl Into<UnusableInput>) -> Self {
         Self::Unusable { path: path.into(), error: error.into() }
     }
 
-    /// An invalid scenario.
     pub(crate) fn scenario(error: impl std::fmt::Display) -> Self {
         Self::Scenario(error.to_string())
     }
 }
 
 impl RingInput {
-    /// The ring in a text, and the time to evaluate it at.
+    /// Parses the ring in `text`, and returns it with the time to evaluate it at.
     pub(crate) fn parse(&self, text: &str) -> Result<(Ring, WallTime), InputError> {
         self.parse_from(&self.path, text)
     }
 
-    /// The same for the text of another file.
+    /// Parses a ring like `parse`, but for text from the file at `path`.
     pub(crate) fn parse_from(&self, path: &Path, text: &str) -> Result<(Ring, WallTime), InputError> {
         let page = ring::parse(text).map_err(|error| {
             let error = InputError::unusable(name(path), error);
-            misplaced(path, text, Ok(Kind::Page), error)
+            wrong_command_or(path, text, Ok(InputKind::Page), error)
         })?;
-        let now = self.settings.now.or(page.now).unwrap_or_else(this_machines_clock);
-        Ok((Ring::new(&page.desc, self.settings.assumed(Assumed::default()).ring), now))
+        let now = self.settings.now.or(page.now).unwrap_or_else(system_now);
+        Ok((Ring::new(&page.desc, self.settings.with_overrides(RingAssumptions::default()).ring), now))
     }
 
-    /// Its name in messages.
+    /// The input's name in messages.
     pub(crate) fn name(&self) -> String {
         name(&self.path)
     }
 
-    /// The text of the file.
-    pub(crate) fn text(&self) -> Result<String, InputError> {
+    pub(crate) fn read_text(&self) -> Result<String, InputError> {
         read(&self.path, MAX_PAGE_BYTES)
     }
 }
 
-impl RingSettings {
-    /// The assumptions, with the settings of the command line in their place.
-    pub(crate) fn assumed(&self, mut assumed: Assumed) -> Assumed {
+impl RingSettingsArgs {
+    /// Overrides the assumptions with the settings from the command line.
+    pub(crate) fn with_overrides(&self, mut with_overrides: RingAssumptions) -> RingAssumptions {
         if let Some(factor) = self.rf {
-            (assumed.ring.replication_factor, assumed.is_factor_known) = (factor.into(), true);
+            (with_overrides.ring.replication_factor, with_overrides.is_factor_known) = (factor.into(), true);
         }
         if self.zone_aware {
-            (assumed.ring.zone_awareness_enabled, assumed.is_awareness_known) = (true, true);
+            (with_overrides.ring.zone_awareness_enabled, with_overrides.is_awareness_known) = (true, true);
         }
         if let Some(timeout) = self.heartbeat_timeout {
-            assumed.ring.heartbeat_timeout = timeout;
+            with_overrides.ring.heartbeat_timeout = timeout;
         }
-        assumed
+        with_overrides
     }
 
-    /// Sets the time to read pages at: the one from the command line, or this machine's clock for pages without a
-    /// time.
-    pub(crate) fn set_clock(&self, pages: &mut Pages) {
-        pages.at.get_or_insert_with(this_machines_clock);
+    /// Sets the time at which the pages are evaluated: the one from the command line, or this machine's clock
+    /// for pages without a time.
+    pub(crate) fn set_clock(&self, pages: &mut ProcessPages) {
+        pages.at.get_or_insert_with(system_now);
         if let Some(now) = self.now {
-            pages.read_at(now, self.assumed(Assumed::default()).ring.heartbeat_timeout);
+            pages.evaluate_at(now, self.with_overrides(RingAssumptions::default()).ring.heartbeat_timeout);
         }
     }
 }
 
-/// The files in a folder, and in its folders a few levels deep, by name.
-pub(crate) fn files_in(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
-    const DEEPEST: usize = 4;
+/// The files in a folder and in its subfolders, down to a few levels, sorted by name.
+pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
+    const MAX_DEPTH: usize = 4;
 
-    fn list(folder: &Path, depth: usize, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
+    fn collect_files(folder: &Path, depth: usize, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
         let entries = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
         let mut paths = entries.collect::<std::io::Result<Vec<PathBuf>>>()?;
         paths.sort();
         for path in paths {
             match path.is_dir() {
-                true if depth < DEEPEST => list(&path, depth + 1, files)?,
+                true if depth < MAX_DEPTH => collect_files(&path, depth + 1, files)?,
                 true => {}
                 false => files.push(path),
             }
@@ -148,39 +145,39 @@ pub(crate) fn files_in(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
     }
 
     let mut files = Vec::new();
-    list(folder, 1, &mut files).map_err(|error| InputError::unusable(name(folder), error))?;
+    collect_files(folder, 1, &mut files).map_err(|error| InputError::unusable(name(folder), error))?;
     Ok(files)
 }
 
-/// The text of a file, or of standard input for `-`. Reads one byte more than allowed, so that the parser reports an
-/// error if it is too large.
-pub(crate) fn read(path: &Path, most: usize) -> Result<String, InputError> {
+/// The text of a file, or of standard input for `-`. Reads one byte more than `max_bytes`, so that the parser
+/// reports an error if the input is too large.
+pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> {
     let mut bytes = Vec::new();
-    let read = open(path)?.take(most as u64 + 1).read_to_end(&mut bytes);
-    read.map_err(|error| InputError::unusable(name(path), error))?;
-    if archive::is_packed(&bytes) {
+    let result = open(path)?.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
+    result.map_err(|error| InputError::unusable(name(path), error))?;
+    if archive::is_archive(&bytes) {
         return Err(InputError::Archive { path: name(path) });
     }
-    let text = archive::plain(&bytes, most + 1);
-    match unsupported::of(&text, true) {
-        Some(foreign @ Foreign::Binary(_)) => Err(InputError::unusable(name(path), foreign)),
+    let text = archive::decode_text(&bytes, max_bytes + 1);
+    match unsupported::detect(&text, true) {
+        Some(foreign @ UnsupportedInput::Binary(_)) => Err(InputError::unusable(name(path), foreign)),
         _ => Ok(String::from_utf8_lossy(&text).into_owned()),
     }
 }
 
-/// Why a command can't use a text: it belongs to another command, or its own parser rejects it. `own` is the kind
-/// that the command reads.
-pub(crate) fn misplaced(
+/// If `text` is input for another command, returns an error that says so, and otherwise `error`. `expected`
+/// is the kind of input that this command reads.
+pub(crate) fn wrong_command_or(
     path: &Path,
     text: &str,
-    own: Result<Kind, Foreign>,
+    expected: Result<InputKind, UnsupportedInput>,
     error: InputError,
 ) -> InputError {
-    let elsewhere = kind::elsewhere(text, own);
-    elsewhere.map_or(error, |what| InputError::Elsewhere { path: name(path), what })
+    let hint = kind::wrong_input_hint(text, expected);
+    hint.map_or(error, |what| InputError::Elsewhere { path: name(path), what })
 }
 
-/// A file, or standard input for `-`, to be read piece by piece.
+/// Opens a file, or standard input for `-`, for streaming.
 pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
     if path == Path::new("-") {
         return Ok(Box::new(std::io::stdin().lock()));
@@ -205,7 +202,7 @@ pub(crate) fn name(path: &Path) -> String {
 }
 
 #[expect(clippy::disallowed_types, reason = "the command line is where the engine's clock comes from")]
-pub(crate) fn this_machines_clock() -> WallTime {
+pub(crate) fn system_now() -> WallTime {
     let since_epoch = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     WallTime::from_unix_nanos(since_epoch.as_nanos() as i128)
 }

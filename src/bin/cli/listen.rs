@@ -1,12 +1,12 @@
-//! Where servers of the command line listen.
+//! Binds the listeners of the CLI's servers, and guards against exposing them by accident.
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use tokio::net::TcpListener;
 
-/// What to say beside the address of ring pages that others can reach.
-pub(crate) const WARNING: &str = " Anyone who can reach this machine can read it!";
+/// Printed after the address when other machines can reach the ring pages.
+pub(crate) const EXPOSED_WARNING: &str = " Anyone who can reach this machine can read it!";
 
 /// Why a server can't listen.
 #[derive(Debug, thiserror::Error)]
@@ -22,17 +22,17 @@ pub(crate) enum ListenError {
     Refused { address: SocketAddr, source: io::Error },
 }
 
-/// Refuses an address that others can reach, unless the reader wants them to read ring pages there.
-pub(crate) fn guard(address: SocketAddr, is_exposed: bool) -> Result<(), ListenError> {
+/// Rejects an address that other machines can reach, unless the user passed `--expose`.
+pub(crate) fn check_exposure(address: SocketAddr, is_exposed: bool) -> Result<(), ListenError> {
     if address.ip().is_loopback() || is_exposed { Ok(()) } else { Err(ListenError::Exposed(address)) }
 }
 
-pub(crate) async fn listen(address: SocketAddr) -> Result<TcpListener, ListenError> {
+pub(crate) async fn bind(address: SocketAddr) -> Result<TcpListener, ListenError> {
     TcpListener::bind(address).await.map_err(|source| ListenError::Refused { address, source })
 }
 
-/// The address at which this machine reaches a server.
-pub(crate) fn from_here(mut address: SocketAddr) -> SocketAddr {
+/// The address at which this machine reaches a server: loopback, if the server listens on all interfaces.
+pub(crate) fn local_address(mut address: SocketAddr) -> SocketAddr {
     if address.ip().is_unspecified() {
         address.set_ip(if address.is_ipv4() {
             Ipv4Addr::LOCALHOST.into()

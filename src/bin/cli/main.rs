@@ -1,6 +1,7 @@
-//! `ringside`: the library's answers for terminals, scripts and tests.
+//! The `ringside` CLI: the library's features for terminals, scripts and tests.
 //!
-//! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 for what can't be told. Errors are one line on standard error.
+//! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 if the input doesn't show enough. Errors are one line
+//! on standard error.
 
 mod doctor;
 mod figure;
@@ -30,47 +31,47 @@ struct Cli {
 #[derive(Subcommand)]
 enum Command {
     /// Check whether a cluster is healthy, from its pages, logs and configurations, or by asking its processes.
-    Check(doctor::check::Check),
+    Check(doctor::check::CheckCommand),
     /// Check a Loki configuration or Helm values for ring and memberlist problems.
     Config(doctor::config::ConfigCommand),
     /// Measure how fast simulated clusters converge, and compare with real ones.
-    Convergence(simulator::convergence::Convergence),
+    Convergence(simulator::convergence::ConvergenceCommand),
     /// Read logs and say whether to ignore, check, wait or act.
-    Decode(doctor::decode::Decode),
+    Decode(doctor::decode::DecodeCommand),
     /// Draw a simulated cluster at a given time, as SVG.
-    Figure(figure::Figure),
+    Figure(figure::FigureCommand),
     /// Find the owners of a stream: its key and replicas, or the error Loki would return.
-    Owner(doctor::owner::Owner),
+    Owner(doctor::owner::OwnerCommand),
     /// Show a page of a simulated process at a given time.
-    Page(simulator::page::Page),
+    Page(simulator::page::PageCommand),
     /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
     Plan(plan::PlanCommand),
     /// Let a web page read Loki's ring pages, through a small local server that adds CORS headers.
-    Relay(relay::Relay),
+    Relay(relay::RelayCommand),
     /// Show the instances of a ring with state and ownership, and check its health.
     Ring(doctor::ring::RingCommand),
     /// Run a scenario: a whole cluster in virtual time.
-    Run(simulator::run::Run),
+    Run(simulator::run::RunCommand),
     /// List the built-in scenarios.
-    Scenarios(simulator::run::Scenarios),
+    Scenarios(simulator::run::ScenariosCommand),
     /// Serve the whole site on this machine, with the ring of your Loki in it.
-    Serve(serve::Serve),
+    Serve(serve::ServeCommand),
     /// Run random clusters with random faults, and check that every invariant holds.
-    Swarm(simulator::swarm::Swarm),
+    Swarm(simulator::swarm::SwarmCommand),
     /// Answer a question about a ring in numbers.
-    Whatif(whatif::Whatif),
+    Whatif(whatif::WhatifCommand),
 }
 
 /// The result of a command, which decides the exit status.
 #[derive(Clone, Copy)]
-enum Outcome {
+enum CommandOutcome {
     Healthy,
     Unhealthy,
     /// The input doesn't show enough.
     Unknown,
 }
 
-impl Outcome {
+impl CommandOutcome {
     /// The worse of two results.
     fn worst(self, other: Self) -> Self {
         match (self, other) {
@@ -83,10 +84,10 @@ impl Outcome {
 fn main() -> ExitCode {
     let arguments = match Cli::try_parse() {
         Ok(arguments) => arguments,
-        // The reader asked for help.
+        // The user asked for help or the version.
         Err(help) if !help.use_stderr() => help.exit(),
         Err(error) => {
-            terminal::explain_usage(&error);
+            terminal::print_usage_error(&error);
             return ExitCode::from(2);
         }
     };
@@ -108,15 +109,15 @@ fn main() -> ExitCode {
         Command::Whatif(whatif) => whatif.run(),
     };
     let (text, code) = match result {
-        Ok((text, Outcome::Healthy)) => (text, 0),
-        Ok((text, Outcome::Unhealthy)) => (text, 1),
-        Ok((text, Outcome::Unknown)) => (text, 3),
+        Ok((text, CommandOutcome::Healthy)) => (text, 0),
+        Ok((text, CommandOutcome::Unhealthy)) => (text, 1),
+        Ok((text, CommandOutcome::Unknown)) => (text, 3),
         Err(error) => {
-            terminal::complain(&error.to_string());
+            terminal::print_error(&error.to_string());
             return ExitCode::from(2);
         }
     };
     // The receiver, such as `head`, may have exited, which is not an error.
-    let _ = terminal::answer(&text);
+    let _ = terminal::print_stdout(&text);
     ExitCode::from(code)
 }

@@ -3,11 +3,11 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::config::MAX_BYTES;
-use ringside::plan::{Asked, Verdict};
+use ringside::plan::{PlanRequest, PlanVerdict};
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::simulator::run::setting;
+use crate::simulator::run::parse_setting;
 
 /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
 ///
@@ -24,7 +24,7 @@ pub(crate) struct PlanCommand {
     #[arg(long, value_name = "PAGE")]
     ring: Option<PathBuf>,
     /// Change an assumption, such as wal_replay=120; repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = setting)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
     /// Print one JSON object
     #[arg(long, conflicts_with = "markdown")]
@@ -38,26 +38,27 @@ pub(crate) struct PlanCommand {
 }
 
 impl PlanCommand {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let new = self.new.as_deref();
         let inputs = [Some(self.old.as_path()), new, self.ring.as_deref()];
         if inputs.into_iter().flatten().filter(|path| *path == Path::new("-")).count() > 1 {
             return Err(InputError::scenario("standard input can be only one of the files"));
         }
-        let text = |path: &Path| input::read(path, MAX_BYTES);
-        let asked = Asked {
-            old: if new.is_some() { text(&self.old)? } else { String::new() },
-            new: text(new.unwrap_or(&self.old))?,
+        let read_values = |path: &Path| input::read(path, MAX_BYTES);
+        let request = PlanRequest {
+            old: if new.is_some() { read_values(&self.old)? } else { String::new() },
+            new: read_values(new.unwrap_or(&self.old))?,
             old_name: input::name(&self.old),
             new_name: input::name(new.unwrap_or(&self.old)),
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().cloned().collect(),
         };
-        let plan = asked.answer().map_err(|error| InputError::scenario(self.named(&error.to_string())))?;
+        let plan =
+            request.plan().map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))?;
         let outcome = match plan.verdict {
-            Verdict::Safe => Outcome::Healthy,
-            Verdict::Worse => Outcome::Unhealthy,
-            Verdict::Unknown => Outcome::Unknown,
+            PlanVerdict::Safe => CommandOutcome::Healthy,
+            PlanVerdict::Worse => CommandOutcome::Unhealthy,
+            PlanVerdict::Unknown => CommandOutcome::Unknown,
         };
         let text = match (self.json, self.markdown) {
             (true, _) => format!("{}\n", plan.to_json()),
@@ -70,17 +71,17 @@ impl PlanCommand {
         Ok((text, outcome))
     }
 
-    /// An error with the name of the file that it is about.
-    fn named(&self, error: &str) -> String {
+    /// Replaces the field name at the start of `error` with the name of the file that it refers to.
+    fn with_file_name(&self, error: &str) -> String {
         let files = [
             ("old", Some(&self.old)),
             ("new", self.new.as_ref().or(Some(&self.old))),
             ("ring", self.ring.as_ref()),
         ];
-        let named = files.into_iter().find_map(|(field, path)| {
+        let renamed = files.into_iter().find_map(|(field, path)| {
             let rest = error.strip_prefix(field)?.strip_prefix(": ")?;
             Some(format!("{}: {rest}", input::name(path?)))
         });
-        named.unwrap_or_else(|| error.to_owned())
+        renamed.unwrap_or_else(|| error.to_owned())
     }
 }

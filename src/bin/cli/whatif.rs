@@ -7,25 +7,25 @@ use std::sync::{Mutex, PoisonError};
 use clap::Args;
 use ringside::cluster::endpoints::ring;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::doctor::input::kind::Kind;
-use ringside::doctor::input::unsupported::Foreign;
-use ringside::whatif::{Asked, QUESTIONS, Samples, WhatifError};
+use ringside::doctor::input::kind::InputKind;
+use ringside::doctor::input::unsupported::UnsupportedInput;
+use ringside::whatif::{QUESTIONS, Samples, WhatIfQuery, WhatifError};
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::simulator::run::setting;
+use crate::simulator::run::parse_setting;
 
-/// The size limit of a file in bytes, far above that of any question or saved answer.
-const MOST_BYTES: usize = 4 << 20;
+/// Far above the size of any question or saved answer.
+const MAX_FILE_BYTES: usize = 4 << 20;
 
 /// Answer a question about a ring in numbers: counted, or from many runs of the real protocol.
 #[derive(Args)]
-pub(crate) struct Whatif {
+pub(crate) struct WhatifCommand {
     /// The question, such as lose-ingesters, the address of its page, or a JSON file with one. Without it, all questions are listed
     #[arg(value_name = "NAME|LINK|FILE.json")]
     question: Option<String>,
     /// Change a setting of the question; repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = setting)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
     /// Start from the ring of this /ring page, saved as JSON; for lose-ingesters
     #[arg(long, value_name = "PAGE", requires = "question")]
@@ -47,8 +47,8 @@ pub(crate) struct Whatif {
     json: bool,
 }
 
-impl Whatif {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
+impl WhatifCommand {
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let Some(question) = &self.question else {
             let line = |question: &&ringside::whatif::Question| {
                 let knobs = Vec::from_iter(
@@ -56,26 +56,26 @@ impl Whatif {
                 );
                 format!("{:20} What if {}\n{:20}   {}\n", question.name, question.title, "", knobs.join(" "))
             };
-            return Ok((QUESTIONS.iter().map(line).collect(), Outcome::Healthy));
+            return Ok((QUESTIONS.iter().map(line).collect(), CommandOutcome::Healthy));
         };
-        let mut asked = self.asked(question)?;
+        let mut query = self.load_query(question)?;
         if let Some(path) = &self.ring {
             let text = input::read(path, MAX_PAGE_BYTES)?;
             let page = ring::parse(&text).map_err(|error| {
                 let error = InputError::unusable(input::name(path), error);
-                input::misplaced(path, &text, Ok(Kind::Page), error)
+                input::wrong_command_or(path, &text, Ok(InputKind::Page), error)
             })?;
-            asked.start_from(page).map_err(InputError::scenario)?;
+            query.start_from(page).map_err(InputError::scenario)?;
         }
         for (name, value) in &self.settings {
-            asked.set(name, value).map_err(InputError::scenario)?;
+            query.set(name, value).map_err(InputError::scenario)?;
         }
-        asked.seed = self.seed.unwrap_or(asked.seed);
-        asked.runs = self.runs.unwrap_or(asked.runs);
-        let samples = self.samples(&asked).map_err(InputError::scenario)?;
-        let answer = asked.conclude(&samples);
+        query.seed = self.seed.unwrap_or(query.seed);
+        query.runs = self.runs.unwrap_or(query.runs);
+        let samples = self.run_all(&query).map_err(InputError::scenario)?;
+        let answer = query.conclude(&samples);
         let text = if self.json {
-            format!("{}\n", answer.to_json(&asked))
+            format!("{}\n", answer.to_json(&query))
         } else if self.csv {
             answer.to_csv()
         } else {
@@ -87,57 +87,59 @@ impl Whatif {
             }
             format!("{text}\n{}\n", answer.method)
         };
-        Ok((text, Outcome::Healthy))
+        Ok((text, CommandOutcome::Healthy))
     }
 
-    fn asked(&self, question: &str) -> Result<Asked, InputError> {
+    fn load_query(&self, question: &str) -> Result<WhatIfQuery, InputError> {
         if question.contains(".html") {
-            return Asked::from_link(question).map_err(InputError::scenario);
+            return WhatIfQuery::from_link(question).map_err(InputError::scenario);
         }
         let path = Path::new(question);
         if question != "-" && path.extension().is_none() {
-            return Asked::new(question).map_err(InputError::scenario);
+            return WhatIfQuery::new(question).map_err(InputError::scenario);
         }
-        let text = input::read(path, MOST_BYTES)?;
-        Asked::from_json(&text).map_err(|error| {
+        let text = input::read(path, MAX_FILE_BYTES)?;
+        WhatIfQuery::from_json(&text).map_err(|error| {
             let error = InputError::scenario(format!("{}: {error}", input::name(path)));
-            input::misplaced(path, &text, Err(Foreign::Whatif), error)
+            input::wrong_command_or(path, &text, Err(UnsupportedInput::Whatif), error)
         })
     }
 
-    /// All runs of all points, each thread taking the next one that is left; in the order of points and runs.
-    fn samples(&self, asked: &Asked) -> Result<Vec<Samples>, WhatifError> {
-        let jobs = asked.jobs()?;
-        let runs = asked.runs as usize;
-        let all = jobs.len() * runs;
+    /// Executes all runs of all points on a pool of threads. The samples are ordered by point and run.
+    fn run_all(&self, query: &WhatIfQuery) -> Result<Vec<Samples>, WhatifError> {
+        let jobs = query.jobs()?;
+        let runs = query.runs as usize;
+        let total = jobs.len() * runs;
         let next = AtomicUsize::new(0);
-        let done = Mutex::new(vec![vec![Vec::new(); runs]; jobs.len()]);
-        let shows = std::io::stderr().is_terminal() && all > 0;
+        let results = Mutex::new(vec![vec![Vec::new(); runs]; jobs.len()]);
+        let shows_progress = std::io::stderr().is_terminal() && total > 0;
         let work = || -> Result<(), WhatifError> {
             loop {
-                let place = next.fetch_add(1, Ordering::Relaxed);
-                let Some(job) = jobs.get(place / runs.max(1)).filter(|_| place < all) else { return Ok(()) };
-                let run = (place % runs) as u32;
-                let sample = job.run(asked.seed, run..run + 1)?.pop().unwrap_or_default();
-                done.lock().unwrap_or_else(PoisonError::into_inner)[place / runs][run as usize] = sample;
-                if shows {
-                    // If the progress can't be written, the answer still can.
-                    let _ = write!(std::io::stderr(), "\r{} of {all} runs", (place + 1).min(all));
+                let index = next.fetch_add(1, Ordering::Relaxed);
+                let Some(job) = jobs.get(index / runs.max(1)).filter(|_| index < total) else {
+                    return Ok(());
+                };
+                let run = (index % runs) as u32;
+                let sample = job.run(query.seed, run..run + 1)?.pop().unwrap_or_default();
+                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs][run as usize] = sample;
+                if shows_progress {
+                    // Failing to write the progress must not stop the computation.
+                    let _ = write!(std::io::stderr(), "\r{} of {total} runs", (index + 1).min(total));
                 }
             }
         };
         let threads =
             self.threads.or_else(|| std::thread::available_parallelism().ok()).map_or(1, NonZero::get);
         let result = std::thread::scope(|scope| {
-            let threads = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
-            threads
+            let handles = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
+            handles
                 .into_iter()
                 .try_for_each(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
         });
-        if shows {
+        if shows_progress {
             let _ = write!(std::io::stderr(), "\r{:30}\r", "");
         }
         result?;
-        Ok(done.into_inner().unwrap_or_else(PoisonError::into_inner))
+        Ok(results.into_inner().unwrap_or_else(PoisonError::into_inner))
     }
 }

@@ -1,4 +1,4 @@
-//! The program behind `<ringside-figure>`: what its script `public/ringside.js` calls.
+//! The WASM module behind `<ringside-figure>`: the API that its script `public/ringside.js` calls.
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 
@@ -9,17 +9,17 @@ use wasm_bindgen::prelude::*;
 use web_sys::{HtmlElement, Node};
 
 fn main() {
-    // ringside.js then tells readers that the figures have stopped.
-    ringside::web::stopped::announce("ringside-figures-stopped");
+    // After a panic, this event makes ringside.js tell readers that the figures have stopped.
+    ringside::web::stopped::install_panic_hook("ringside-figures-stopped");
 }
 
-/// The style of all figures, for their shadows.
+/// The style sheet for the shadow roots of all figures.
 #[wasm_bindgen]
 pub fn stylesheet() -> String {
     figure::stylesheet()
 }
 
-/// A figure in its element.
+/// The figure in one `<ringside-figure>` element.
 #[wasm_bindgen]
 pub struct Figure(figure::Figure);
 
@@ -37,16 +37,16 @@ impl Figure {
         Ok(Self(figure::Figure::start(host, root, scenario.as_deref(), site, is_on_dark)?))
     }
 
-    /// Writes the element's caption, hint and goal.
+    /// Renders the element's caption, hint and goal.
     pub fn label(&self) {
-        self.0.label();
+        self.0.update_labels();
     }
 
     pub fn restyle(&self, is_on_dark: bool) {
         self.0.restyle(is_on_dark);
     }
 
-    /// `read` returns the value of a property of an element, as #rrggbb.
+    /// `read` returns the value of an element's CSS property, as #rrggbb.
     pub fn recolour(&self, read: &js_sys::Function) {
         self.0.recolour(read);
     }
@@ -59,7 +59,7 @@ impl Figure {
         self.0.seek(seconds);
     }
 
-    /// `command` is that of a scenario's step, as JSON.
+    /// `command` is the command of a scenario step, as JSON.
     pub fn apply(&self, command: &str) -> Result<(), JsError> {
         Ok(self.0.apply(Command::parse(command)?)?)
     }
@@ -78,7 +78,7 @@ impl Figure {
         self.0.set_speed(speed);
     }
 
-    /// `labels` as Loki writes them: `{app="blog"}`.
+    /// `labels` is a label string in Loki's format: `{app="blog"}`.
     pub fn trace(&self, labels: &str) -> Result<(), JsError> {
         self.0.trace(Labels::parse(labels)?);
         Ok(())

@@ -1,6 +1,6 @@
-//! Names with a hash of the content in them, which servers and browsers may keep forever.
+//! Recognizes file names that contain a content hash, which servers and browsers may cache forever.
 
-/// Whether a name has a hash of the content in it: such a file never changes.
+/// Whether the file name contains a content hash. Such a file never changes.
 pub(crate) fn is_hashed(path: &str) -> bool {
     let stem = path.rsplit('/').next().and_then(|name| name.split('.').next()).unwrap_or_default();
     let stem = stem.strip_suffix("_bg").unwrap_or(stem);
@@ -14,7 +14,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_with_a_hash_are_told_from_others() {
+    fn recognizes_hashed_names() {
         for path in ["/main-c8d2a5bb4b96984d.css", "/ringside-web-8d2a5bb4b96984d_bg.wasm"] {
             assert!(is_hashed(path), "{path}");
         }

@@ -1,6 +1,7 @@
-//! `ringside-site`: writes the lessons (`learn`), finishes the built page (`pack`) and shows its size (`sizes`).
+//! `ringside-site`: writes the lessons (`learn`), post-processes the built site (`pack`) and reports its size
+//! (`sizes`).
 //!
-//! The page does not need it: `dist/` works on any static host, at any path.
+//! It is only a build tool: `dist/` works on any static host, at any path.
 
 mod cache_busting;
 mod hashed;
@@ -88,15 +89,15 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
             whatif::write(&dist, address.as_deref())?;
         }
         Command::Pack { dist, keep } => {
-            stills::place(&dist)?;
-            order::order(&dist)?;
-            cache_busting::hash(&dist)?;
+            stills::insert_all(&dist)?;
+            order::reorder_modules(&dist)?;
+            cache_busting::hash_file_names(&dist)?;
             pack::pack(&dist)?;
-            keep.map_or(Ok(()), |earlier| cache_busting::keep(&dist, &earlier))?;
+            keep.map_or(Ok(()), |previous_dist| cache_busting::keep_previous_release(&dist, &previous_dist))?;
         }
         Command::Single { dist, out, attributes } => single_file::write(&dist, &out, &attributes)?,
         Command::Package { dist, out, address } => package::write(&dist, &out, address.as_deref())?,
-        Command::Sizes { dist } => write!(std::io::stdout(), "{}", sizes::Sizes::read(&dist)?)?,
+        Command::Sizes { dist } => write!(std::io::stdout(), "{}", sizes::Sizes::measure(&dist)?)?,
     }
     Ok(())
 }

@@ -1,7 +1,8 @@
-//! Puts similar functions of a program next to each other, which makes its compressed file 4 % smaller.
+//! Reorders the functions of a WASM module so that similar ones are adjacent, which makes the compressed file
+//! 4 % smaller.
 //!
-//! wasm-bindgen sorts them by size. But generic code is in a program many times, and the nearer an earlier copy is, the fewer bits
-//! it takes to point to it.
+//! wasm-bindgen sorts functions by size. But generic code appears in a module many times, and the nearer an
+//! earlier copy is, the fewer bits a back-reference to it takes.
 
 use std::convert::Infallible;
 use std::fs;
@@ -13,32 +14,33 @@ use wasmparser::{CodeSectionReader, CustomSectionReader, FunctionSectionReader, 
 
 use crate::pack::{self, PackError};
 
-/// Functions are compared by their pieces of so many bytes. The numbers here gave the smallest figure of those that were tried.
-const PIECE: usize = 6;
-/// A piece that more functions have says little about them.
-const COMMON: usize = 1_000;
-/// How fast a piece loses its worth with each function of ordinary length that follows it.
-const FADING: f32 = 0.105;
-const ORDINARY: f32 = 180.0;
+/// Functions are compared by their n-grams of this many bytes. Of the values that were tried for these
+/// constants, these gave the smallest figure module.
+const NGRAM_LEN: usize = 6;
+/// An n-gram that occurs in more functions than this says little about their similarity.
+const MAX_NGRAM_FUNCTIONS: usize = 1_000;
+/// How fast an n-gram's weight decays with each following function of `TYPICAL_BODY_BYTES`.
+const DECAY_RATE: f32 = 0.105;
+const TYPICAL_BODY_BYTES: f32 = 180.0;
 
-/// Rewrites the programs in a folder that is not packed yet.
-pub(crate) fn order(dist: &Path) -> Result<(), PackError> {
-    for path in pack::files(dist)? {
+/// Rewrites the WASM modules in `dist` that haven't been compressed yet.
+pub(crate) fn reorder_modules(dist: &Path) -> Result<(), PackError> {
+    for path in pack::list_files(dist)? {
         if path.extension().is_some_and(|extension| extension == "wasm")
-            && !pack::beside(&path, "br").exists()
+            && !pack::append_extension(&path, "br").exists()
         {
-            let program = fs::read(&path).map_err(|source| PackError::Read { path: path.clone(), source })?;
-            let ordered =
-                ordered(&program).map_err(|source| PackError::Program { path: path.clone(), source })?;
-            pack::write(&path, ordered)?;
+            let wasm = fs::read(&path).map_err(|source| PackError::Read { path: path.clone(), source })?;
+            let reordered = reorder_functions(&wasm)
+                .map_err(|source| PackError::Reorder { path: path.clone(), source })?;
+            pack::write(&path, reordered)?;
         }
     }
     Ok(())
 }
 
-fn ordered(program: &[u8]) -> Result<Vec<u8>, Error> {
+fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
     let (mut imported, mut bodies) = (0, Vec::new());
-    for payload in Parser::new(0).parse_all(program) {
+    for payload in Parser::new(0).parse_all(wasm) {
         match payload? {
             Payload::ImportSection(section) => {
                 for import in section.into_imports() {
@@ -49,84 +51,88 @@ fn ordered(program: &[u8]) -> Result<Vec<u8>, Error> {
             _ => {}
         }
     }
-    let order = by_likeness(&bodies);
-    let mut numbers = Vec::from_iter(0..imported + order.len() as u32);
-    for (number, function) in (imported..).zip(&order) {
-        numbers[imported as usize + function] = number;
+    let order = order_by_similarity(&bodies);
+    let mut new_indices = Vec::from_iter(0..imported + order.len() as u32);
+    for (new_index, function) in (imported..).zip(&order) {
+        new_indices[imported as usize + function] = new_index;
     }
     let mut module = Module::new();
-    Reorder { order, numbers }.parse_core_module(&mut module, Parser::new(0), program)?;
+    Reorder { order, new_indices }.parse_core_module(&mut module, Parser::new(0), wasm)?;
     Ok(module.finish())
 }
 
-/// An order in which each function is the one that has most in common with the last few.
-fn by_likeness(bodies: &[&[u8]]) -> Vec<usize> {
-    let mut pieces = Vec::new();
+/// A greedy order in which each function is the one that has the most in common with the last few.
+fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
+    let mut ngrams = Vec::new();
     for (function, body) in bodies.iter().enumerate() {
-        let number = |piece: &[u8]| piece.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
-        pieces.extend(body.windows(PIECE).map(|piece| (number(piece), function)));
+        let number = |ngram: &[u8]| ngram.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
+        ngrams.extend(body.windows(NGRAM_LEN).map(|ngram| (number(ngram), function)));
     }
-    pieces.sort_unstable();
-    pieces.dedup();
-    // For each piece the functions that have it, and for each function its pieces.
-    let shared =
-        pieces.chunk_by(|one, next| one.0 == next.0).filter(|same| (2..=COMMON).contains(&same.len()));
+    ngrams.sort_unstable();
+    ngrams.dedup();
+    // Index the functions by n-gram, and the n-grams by function.
+    let shared = ngrams
+        .chunk_by(|a, b| a.0 == b.0)
+        .filter(|occurrences| (2..=MAX_NGRAM_FUNCTIONS).contains(&occurrences.len()));
     let shared = Vec::from_iter(shared);
-    let mut pieces_of = vec![Vec::new(); bodies.len()];
-    for (piece, same) in shared.iter().enumerate() {
-        same.iter().for_each(|(_, function)| pieces_of[*function].push(piece));
+    let mut ngrams_of = vec![Vec::new(); bodies.len()];
+    for (ngram, occurrences) in shared.iter().enumerate() {
+        occurrences.iter().for_each(|(_, function)| ngrams_of[*function].push(ngram));
     }
-    // A long function has something in common with everything.
-    let weights = Vec::from_iter(bodies.iter().map(|body| power(body.len(), 29)));
-    let (mut scores, mut left) = (vec![0.0; bodies.len()], Vec::from_iter(0..bodies.len()));
+    // A long function has something in common with everything, so it gets a lower weight.
+    let weights = Vec::from_iter(bodies.iter().map(|body| inverse_power(body.len(), 29)));
+    let (mut scores, mut remaining) = (vec![0.0; bodies.len()], Vec::from_iter(0..bodies.len()));
     let (mut order, mut best) = (Vec::new(), 0);
-    let (mut now, mut seen) = (0.0, vec![f32::MIN; shared.len()]);
-    while best < left.len() {
-        let next = left.remove(best);
+    let (mut position, mut last_seen) = (0.0, vec![f32::MIN; shared.len()]);
+    while best < remaining.len() {
+        let next = remaining.remove(best);
         order.push(next);
-        let takes = (bodies[next].len() as f32 / ORDINARY).sqrt();
-        now += takes;
-        let fades = left_after(takes);
-        scores.iter_mut().for_each(|score| *score = if *score > 1e-9 { *score * fades } else { 0.0 });
-        for &piece in &pieces_of[next] {
-            // A piece counts once, from where it stood last; a rare one counts more.
-            let faded = 1.0 - left_after(now - std::mem::replace(&mut seen[piece], now));
-            let gain = faded * power(shared[piece].len(), 10);
-            shared[piece].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
+        let length = (bodies[next].len() as f32 / TYPICAL_BODY_BYTES).sqrt();
+        position += length;
+        let decay = weight_after(length);
+        scores.iter_mut().for_each(|score| *score = if *score > 1e-9 { *score * decay } else { 0.0 });
+        for &ngram in &ngrams_of[next] {
+            // An n-gram counts once, from its latest occurrence; a rare one counts more.
+            let faded = 1.0 - weight_after(position - std::mem::replace(&mut last_seen[ngram], position));
+            let gain = faded * inverse_power(shared[ngram].len(), 10);
+            shared[ngram].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
         }
-        let better =
-            |best: usize, place: usize| if scores[left[place]] > scores[left[best]] { place } else { best };
-        best = (0..left.len()).fold(0, better);
+        let better = |best: usize, index: usize| {
+            if scores[remaining[index]] > scores[remaining[best]] { index } else { best }
+        };
+        best = (0..remaining.len()).fold(0, better);
     }
     order
 }
 
-/// One over `number` to the power of so many 32nds. Square roots are the same on every machine, so the order is too.
-fn power(number: usize, thirty_seconds: u32) -> f32 {
+/// `number` to the power of `-thirty_seconds / 32`. It uses only square roots, which are the same on every
+/// machine, so the order is reproducible.
+fn inverse_power(number: usize, thirty_seconds: u32) -> f32 {
     let root = (0..5).fold(number as f32, |root, _| root.sqrt());
     (0..thirty_seconds).fold(1.0, |power, _| power / root)
 }
 
-/// The share of its worth that a piece has after so many ordinary functions; it falls about exponentially.
-fn left_after(functions: f32) -> f32 {
-    (0..4).fold(1.0 / (1.0 + functions * FADING / 16.0), |share, _| share * share)
+/// The fraction of its weight that an n-gram keeps after this many typical functions. It decays about
+/// exponentially.
+fn weight_after(functions: f32) -> f32 {
+    (0..4).fold(1.0 / (1.0 + functions * DECAY_RATE / 16.0), |fraction, _| fraction * fraction)
 }
 
-/// Writes a module again, with its own functions in this `order`.
+/// Re-encodes a module with its non-imported functions in this `order`.
 struct Reorder {
     order: Vec<usize>,
-    /// The new number of each function, imported ones included.
-    numbers: Vec<u32>,
+    /// The new index of each function, including imported ones.
+    new_indices: Vec<u32>,
 }
 
 impl Reencode for Reorder {
     type Error = Infallible;
 
     fn function_index(&mut self, function: u32) -> Result<u32, Error> {
-        Ok(self.numbers.get(function as usize).copied().unwrap_or(function))
+        Ok(self.new_indices.get(function as usize).copied().unwrap_or(function))
     }
 
-    /// No browser needs these. One has names, in the old order.
+    /// Drops custom sections. No browser needs them, and the name section would still have the old order.
     fn parse_custom_section(&mut self, _: &mut Module, _: CustomSectionReader<'_>) -> Result<(), Error> {
         Ok(())
     }
@@ -158,16 +164,17 @@ mod tests {
 
     use super::*;
 
-    /// A program that imports function 0. Each of its own drops a number and calls a function; the last one that drops 7s is exported.
-    fn program(functions: &[(i64, u32)]) -> Vec<u8> {
+    /// A module that imports function 0. Each of its own functions drops a constant and calls a function; the
+    /// last one that drops `SEVENS` is exported.
+    fn test_module(functions: &[(i64, u32)]) -> Vec<u8> {
         let (mut types, mut imports) = (TypeSection::new(), ImportSection::new());
         types.ty().function([], []);
         imports.import("page", "draw", EntityType::Function(0));
         let (mut declared, mut exports, mut code) =
             (FunctionSection::new(), ExportSection::new(), CodeSection::new());
-        for (number, called) in functions {
+        for (number, callee) in functions {
             let mut body = Function::new([]);
-            body.instructions().i64_const(*number).drop().call(*called).end();
+            body.instructions().i64_const(*number).drop().call(*callee).end();
             declared.function(0);
             code.function(&body);
         }
@@ -182,13 +189,16 @@ mod tests {
 
     #[test]
     fn similar_functions_come_together_and_calls_and_exports_follow_them() {
-        let before = program(&[(SEVENS, 0), (i64::MIN, 3), (SEVENS, 2)]);
-        assert_eq!(ordered(&before).unwrap(), program(&[(SEVENS, 0), (SEVENS, 3), (i64::MIN, 2)]));
+        let before = test_module(&[(SEVENS, 0), (i64::MIN, 3), (SEVENS, 2)]);
+        assert_eq!(
+            reorder_functions(&before).unwrap(),
+            test_module(&[(SEVENS, 0), (SEVENS, 3), (i64::MIN, 2)])
+        );
     }
 
     #[test]
-    fn a_program_that_is_cut_off_is_an_error() {
-        let whole = program(&[(SEVENS, 0)]);
-        assert!(ordered(&whole[..whole.len() - 2]).is_err());
+    fn a_truncated_module_is_an_error() {
+        let whole = test_module(&[(SEVENS, 0)]);
+        assert!(reorder_functions(&whole[..whole.len() - 2]).is_err());
     }
 }

@@ -1,4 +1,5 @@
-//! Compresses the page ahead of time, so that a server does not have to.
+//! Precompresses the site's files, so that a server does not have to. Also has the file helpers of
+//! `ringside-site`.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -10,7 +11,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 /// File types worth compressing: text and WebAssembly.
-const EXTENSIONS: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
+const COMPRESSIBLE_EXTENSIONS: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
 
 /// Why a folder could not be packed or measured.
 #[derive(Debug, thiserror::Error)]
@@ -20,7 +21,7 @@ pub(crate) enum PackError {
     #[error("cannot write {}: {source}", path.display())]
     Write { path: PathBuf, source: io::Error },
     #[error("cannot reorder {}: {source}; a newer Rust may need a newer wasmparser", path.display())]
-    Program { path: PathBuf, source: wasm_encoder::reencode::Error },
+    Reorder { path: PathBuf, source: wasm_encoder::reencode::Error },
 }
 
 /// Writes `file.br` (quality 11) and `file.gz` (level 9) next to each compressible file in `dist`.
@@ -28,7 +29,7 @@ pub(crate) enum PackError {
 /// `index.html` comes last, so that its copies show that the folder is complete.
 pub(crate) fn pack(dist: &Path) -> Result<(), PackError> {
     let index = dist.join("index.html");
-    let files = files(dist)?;
+    let files = list_files(dist)?;
     thread::scope(|scope| {
         let others = files.iter().filter(|file| is_compressible(file) && **file != index);
         let threads = Vec::from_iter(others.map(|file| scope.spawn(|| compress(file))));
@@ -40,14 +41,14 @@ pub(crate) fn pack(dist: &Path) -> Result<(), PackError> {
     compress(&index)
 }
 
-/// Every file below `folder`, in order of path.
-pub(crate) fn files(folder: &Path) -> Result<Vec<PathBuf>, PackError> {
-    let failed = |source| PackError::Read { path: folder.to_owned(), source };
+/// Every file below `folder`, sorted by path.
+pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, PackError> {
+    let read_error = |source| PackError::Read { path: folder.to_owned(), source };
     let mut found = Vec::new();
-    for entry in fs::read_dir(folder).map_err(failed)? {
-        let path = entry.map_err(failed)?.path();
+    for entry in fs::read_dir(folder).map_err(read_error)? {
+        let path = entry.map_err(read_error)?.path();
         if path.is_dir() {
-            found.extend(files(&path)?);
+            found.extend(list_files(&path)?);
         } else {
             found.push(path);
         }
@@ -56,21 +57,20 @@ pub(crate) fn files(folder: &Path) -> Result<Vec<PathBuf>, PackError> {
     Ok(found)
 }
 
-/// The text of a file.
 pub(crate) fn read(path: &Path) -> Result<String, PackError> {
     fs::read_to_string(path).map_err(|source| PackError::Read { path: path.to_owned(), source })
 }
 
-/// Writes a file, and the folder that it is in if need be.
+/// Writes a file, creating its folder if necessary.
 pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), PackError> {
-    let folder = path.parent().map_or(Ok(()), fs::create_dir_all);
-    folder
+    let created = path.parent().map_or(Ok(()), fs::create_dir_all);
+    created
         .and_then(|()| fs::write(path, content))
         .map_err(|source| PackError::Write { path: path.to_owned(), source })
 }
 
 /// `file` with a second extension: `page.js` and `br` give `page.js.br`.
-pub(crate) fn beside(file: &Path, extension: &str) -> PathBuf {
+pub(crate) fn append_extension(file: &Path, extension: &str) -> PathBuf {
     let mut name = file.as_os_str().to_owned();
     name.push(".");
     name.push(extension);
@@ -78,13 +78,15 @@ pub(crate) fn beside(file: &Path, extension: &str) -> PathBuf {
 }
 
 fn is_compressible(file: &Path) -> bool {
-    file.extension().and_then(|extension| extension.to_str()).is_some_and(|e| EXTENSIONS.contains(&e))
+    file.extension()
+        .and_then(|extension| extension.to_str())
+        .is_some_and(|e| COMPRESSIBLE_EXTENSIONS.contains(&e))
 }
 
 fn compress(file: &Path) -> Result<(), PackError> {
     let content = fs::read(file).map_err(|source| PackError::Read { path: file.to_owned(), source })?;
     for (extension, compressor) in [("gz", gzip as fn(&[u8]) -> io::Result<Vec<u8>>), ("br", brotli)] {
-        let path = beside(file, extension);
+        let path = append_extension(file, extension);
         compressor(&content)
             .and_then(|compressed| fs::write(&path, compressed))
             .map_err(|source| PackError::Write { path, source })?;
@@ -116,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_formats_give_back_what_went_in_and_are_smaller() {
+    fn both_formats_round_trip_and_are_smaller() {
         let content = b"the walk goes clockwise from the key's token ".repeat(50);
         let (gz, br) = (gzip(&content).unwrap(), brotli(&content).unwrap());
         let mut from_gz = Vec::new();
@@ -128,12 +130,12 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_stands_beside_its_file() {
-        assert_eq!(beside(Path::new("dist/page.js"), "br"), Path::new("dist/page.js.br"));
+    fn the_extension_is_appended() {
+        assert_eq!(append_extension(Path::new("dist/page.js"), "br"), Path::new("dist/page.js.br"));
     }
 
     #[test]
-    fn a_folder_that_is_not_there_says_how_to_build_it() {
+    fn the_error_for_a_missing_folder_says_how_to_build_it() {
         let error = pack(Path::new("no-such-folder")).unwrap_err().to_string();
         assert!(error.contains("no-such-folder") && error.contains("make page"), "{error}");
     }

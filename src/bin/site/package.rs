@@ -1,7 +1,8 @@
-//! The figure as an npm package: the files of the site that it needs, and what package managers and editors ask for.
+//! Builds the figure's npm package: the files of the site that it needs, and the metadata for package
+//! managers and editors.
 //!
-//! Bundlers find its program by `new URL(…, import.meta.url)`. Those that don't know these words take a script that
-//! holds the program.
+//! Bundlers find the WASM module through `new URL(…, import.meta.url)`. Those that don't support this get a
+//! script with the module inlined.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,19 +12,20 @@ use serde_json::{Value, json};
 use crate::pack::{self, PackError};
 use crate::single_file;
 
-/// What package managers read. The order of its conditions counts: a tool takes the first one that it knows. Vite and
-/// webpack know `production` when they build. While one writes, Vite 7 moves scripts away from the files beside them.
+/// The order of the export conditions matters: a tool takes the first one that it knows. Vite and webpack set
+/// `production` when they build. In development, Vite 7 moves scripts away from the files beside them.
 const MANIFEST: &str = include_str!("package/package.json");
-/// The scripts that people import: the element, and fenced blocks that become figures.
-const SCRIPTS: [&str; 2] = ["ringside.js", "blocks.js"];
-/// The element for answers of "What if". It needs no program, only the site.
-const ANSWER: &str = "answer.js";
-/// What they need beside them, by names that never change.
-const BESIDE: [&str; 2] = ["predict.js", "messages.json"];
-/// The site as the element finds it: around itself.
-const AROUND: &str = "new URL(\".\", import.meta.url).href";
-/// Files that no build writes.
-const TEXTS: [(&str, &str); 5] = [
+/// The scripts that users import: the element, and the one that turns fenced code blocks into figures.
+const ENTRY_SCRIPTS: [&str; 2] = ["ringside.js", "blocks.js"];
+/// The element for answers of "What if". It needs no WASM module, only the site.
+const ANSWER_SCRIPT: &str = "answer.js";
+/// The files that the scripts load from their own folder, under names that never change.
+const SUPPORT_FILES: [&str; 2] = ["predict.js", "messages.json"];
+/// The expression with which the scripts find the site: their own folder. The package replaces it with the
+/// site's URL.
+const SITE_URL_EXPRESSION: &str = "new URL(\".\", import.meta.url).href";
+/// The package's files that don't come from the build.
+const STATIC_FILES: [(&str, &str); 5] = [
     ("README.md", include_str!("package/README.md")),
     ("ringside.d.ts", include_str!("package/ringside.d.ts")),
     ("server.js", "// Pages that are rendered on a server get their figures in the browser.\nexport {};\n"),
@@ -31,49 +33,51 @@ const TEXTS: [(&str, &str); 5] = [
     ("LICENSE-MIT", include_str!("../../../LICENSE-MIT")),
 ];
 
-/// Why there is no package.
+/// Why the package could not be written.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PackageError {
     #[error(transparent)]
     File(#[from] PackError),
     #[error("{0} doesn't say where its site is; build the page again with `make page`")]
-    Site(&'static str),
+    NoSiteUrl(&'static str),
     #[error("{} exists and has no package of figures; name a new folder", .0.display())]
-    Taken(PathBuf),
+    OutputExists(PathBuf),
 }
 
-/// Writes the package from a packed folder into a new one, or over an earlier package. `address` is that of the site, to
-/// which figures link.
-pub(crate) fn write(dist: &Path, out: &Path, address: Option<&str>) -> Result<(), PackageError> {
-    let site = address.map_or_else(String::new, |address| format!("{}/", address.trim_end_matches('/')));
+/// Writes the package from a packed folder into a new one, or over an earlier package. `base_url` is the URL
+/// of the site, to which figures link.
+pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(), PackageError> {
+    let site = base_url.map_or_else(String::new, |url| format!("{}/", url.trim_end_matches('/')));
     let with_site = |script: &'static str| match pack::read(&dist.join(script))? {
-        text if text.contains(AROUND) => Ok(text.replace(AROUND, &json!(site).to_string())),
-        _ => Err(PackageError::Site(script)),
+        text if text.contains(SITE_URL_EXPRESSION) => {
+            Ok(text.replace(SITE_URL_EXPRESSION, &json!(site).to_string()))
+        }
+        _ => Err(PackageError::NoSiteUrl(script)),
     };
-    let (element, answer) = (with_site(SCRIPTS[0])?, with_site(ANSWER)?);
+    let (element, answer) = (with_site(ENTRY_SCRIPTS[0])?, with_site(ANSWER_SCRIPT)?);
     if out.exists() {
         let name = |manifest: &str| Some(serde_json::from_str::<Value>(manifest).ok()?["name"].clone());
         if name(&pack::read(&out.join("package.json")).unwrap_or_default()) == name(MANIFEST) {
             fs::remove_dir_all(out).map_err(|source| PackError::Write { path: out.to_owned(), source })?;
         } else {
-            return Err(PackageError::Taken(out.to_owned()));
+            return Err(PackageError::OutputExists(out.to_owned()));
         }
     }
-    // First, so that a package that was cut short is known as one.
+    // Written first, so that an incomplete package is still recognized as one.
     pack::write(&out.join("package.json"), MANIFEST.replace("VERSION", env!("CARGO_PKG_VERSION")))?;
-    pack::write(&out.join(SCRIPTS[0]), &element)?;
-    pack::write(&out.join(ANSWER), answer)?;
-    for file in single_file::files(&element).iter().chain(&SCRIPTS[1..]).chain(&BESIDE) {
+    pack::write(&out.join(ENTRY_SCRIPTS[0]), &element)?;
+    pack::write(&out.join(ANSWER_SCRIPT), answer)?;
+    for file in single_file::files(&element).iter().chain(&ENTRY_SCRIPTS[1..]).chain(&SUPPORT_FILES) {
         let path = dist.join(file);
         let content = fs::read(&path).map_err(|source| PackError::Read { path, source })?;
         pack::write(&out.join(file), content)?;
     }
-    pack::write(&out.join("inside/program.js"), single_file::inside(dist, &element)?)?;
-    for script in SCRIPTS {
+    pack::write(&out.join("inside/program.js"), single_file::inline_script(dist, &element)?)?;
+    for script in ENTRY_SCRIPTS {
         let text = format!("import \"./program.js\";\nexport * from \"../{script}\";\n");
         pack::write(&out.join("inside").join(script), text)?;
     }
-    for (name, text) in TEXTS {
+    for (name, text) in STATIC_FILES {
         pack::write(&out.join(name), text)?;
     }
     Ok(())
@@ -84,8 +88,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn types_name_every_attribute_method_and_event_of_the_element() {
-        let (element, types) = (include_str!("../../../public/ringside.js"), TEXTS[1].1);
+    fn typings_cover_every_attribute_method_and_event_of_the_element() {
+        let (element, types) = (include_str!("../../../public/ringside.js"), STATIC_FILES[1].1);
         let (_, attributes) = element.split_once("observedAttributes = [").unwrap();
         let attributes = attributes.split_once(']').unwrap().0;
         let attributes = Vec::from_iter(attributes.split('"').skip(1).step_by(2));
@@ -107,17 +111,20 @@ mod tests {
     fn a_package_has_every_file_that_it_names_and_links_to_its_site() {
         let root = std::env::temp_dir().join(format!("ringside-package-{}", std::process::id()));
         let (dist, out) = (root.join("dist"), root.join("out"));
-        let element = format!("const site = {AROUND}; \"./figure-1_bg.wasm\"; \"./figure-1.js\"");
+        let element =
+            format!("const site = {SITE_URL_EXPRESSION}; \"./figure-1_bg.wasm\"; \"./figure-1.js\"");
         let files = ["figure-1_bg.wasm", "figure-1_bg.wasm.gz", "figure-1.js"];
-        let files = files.iter().chain(&SCRIPTS).chain(&BESIDE);
+        let files = files.iter().chain(&ENTRY_SCRIPTS).chain(&SUPPORT_FILES);
         files.for_each(|file| pack::write(&dist.join(file), "x").unwrap());
         assert!(write(&dist, &out, None).unwrap_err().to_string().contains("make page"));
-        pack::write(&dist.join(SCRIPTS[0]), &element).unwrap();
-        pack::write(&dist.join(ANSWER), element).unwrap();
+        pack::write(&dist.join(ENTRY_SCRIPTS[0]), &element).unwrap();
+        pack::write(&dist.join(ANSWER_SCRIPT), element).unwrap();
         assert!(write(&dist, &dist, None).unwrap_err().to_string().contains("name a new folder"));
         write(&dist, &out, None).unwrap();
         write(&dist, &out, Some("https://ring.example")).unwrap();
-        assert!(pack::read(&out.join(SCRIPTS[0])).unwrap().contains("site = \"https://ring.example/\";"));
+        assert!(
+            pack::read(&out.join(ENTRY_SCRIPTS[0])).unwrap().contains("site = \"https://ring.example/\";")
+        );
         let manifest: Value = serde_json::from_str(&pack::read(&out.join("package.json")).unwrap()).unwrap();
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
         assert_eq!(manifest["license"], env!("CARGO_PKG_LICENSE"));

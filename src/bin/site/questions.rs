@@ -1,12 +1,13 @@
-//! All questions of "What if" by what is asked first: in the index, beside each answer, and for search engines.
+//! The grouping and order of the "What if" questions: in the index, beside each answer, and for search
+//! engines.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use ringside::draw::svg::escaped;
+use ringside::draw::svg::escape_xml;
 use ringside::whatif::QUESTIONS;
 
-use crate::learn::page_layout::{Frame, Head};
+use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::plan;
 
 /// The groups, each with the names of its questions.
@@ -27,14 +28,18 @@ pub(crate) fn title(name: &str) -> &'static str {
     QUESTIONS.iter().find(|question| question.name == name).map_or(plan::TITLE, |question| question.title)
 }
 
-/// Links to all questions, for the side of a page; `current` is the page's own.
-pub(crate) fn links(current: &str) -> String {
+/// Links to all questions, for a page's sidebar; `current` is the page's own.
+pub(crate) fn sidebar_links(current: &str) -> String {
     let mut html = String::new();
     for (group, names) in GROUPS {
         let _ = write!(html, "<li><span>{group}</span><ul>");
         for name in names {
-            let here = if *name == current { " aria-current=\"page\"" } else { "" };
-            let _ = write!(html, "<li><a href=\"{name}.html\"{here}>{}</a></li>", escaped(title(name)));
+            let current_attribute = if *name == current { " aria-current=\"page\"" } else { "" };
+            let _ = write!(
+                html,
+                "<li><a href=\"{name}.html\"{current_attribute}>{}</a></li>",
+                escape_xml(title(name))
+            );
         }
         html.push_str("</ul></li>");
     }
@@ -42,7 +47,7 @@ pub(crate) fn links(current: &str) -> String {
 }
 
 /// The page at `whatif/`: each question with the answer that its page opens with.
-pub(crate) fn index(frame: &Frame, answers: &BTreeMap<&str, String>) -> String {
+pub(crate) fn index_page(layout: &PageLayout, answers: &BTreeMap<&str, String>) -> String {
     let mut main =
         "<main class=\"questions\" id=\"main\" tabindex=\"-1\"><h1>What if\u{2026}</h1>".to_owned();
     for (group, names) in GROUPS {
@@ -52,20 +57,20 @@ pub(crate) fn index(frame: &Frame, answers: &BTreeMap<&str, String>) -> String {
             let _ = write!(
                 main,
                 "<li><a href=\"{name}.html\">{}</a><p>{}</p></li>",
-                escaped(title(name)),
-                escaped(answer)
+                escape_xml(title(name)),
+                escape_xml(answer)
             );
         }
         main.push_str("</ul></section>");
     }
     main.push_str("</main>");
-    let head = Head {
+    let head = PageHead {
         file: "index.html",
         title: "What if: what can a Loki cluster lose?",
         description: "What a change to your Helm values breaks while it rolls out, what you can lose, and how the ring grows: answered in numbers.",
         scripts: &[],
     };
-    frame.page(&head, &main)
+    layout.render_page(&head, &main)
 }
 
 #[cfg(test)]
@@ -83,9 +88,9 @@ mod tests {
 
     #[test]
     fn the_index_has_an_answer_for_each_question() {
-        let frame = Frame::of("", None, "nav-whatif", "whatif");
+        let layout = PageLayout::from_index("", None, "nav-whatif", "whatif");
         let answers = BTreeMap::from([("size", "In <1 s.".to_owned())]);
-        let page = index(&frame, &answers);
+        let page = index_page(&layout, &answers);
         assert!(page.contains("<a href=\"size.html\">") && page.contains("<p>In &lt;1 s.</p>"), "{page}");
     }
 }

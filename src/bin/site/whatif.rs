@@ -1,22 +1,24 @@
-//! Writes the pages of "What if". Each opens with an answer computed here; its settings ask the application for
-//! others.
+//! Generates the "What if" pages. Each page opens with an answer that is computed at build time. When the
+//! reader changes a setting, the WASM module computes a new one.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 use std::thread;
 
-use ringside::draw::svg::escaped;
-use ringside::whatif::{Asked, Choice, Knob, Offer, QUESTIONS, Question, SITE, WhatifError};
+use ringside::draw::svg::escape_xml;
+use ringside::whatif::{
+    AllowedValues, Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, SuggestedValue, WhatIfQuery, WhatifError,
+};
 use serde_json::Value;
 
-use crate::learn::page_layout::{Frame, Head};
+use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::pack::{self, PackError};
 use crate::{plan, questions};
 
-/// Why a page has no answer.
+/// Why the "What if" pages could not be generated.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum AnswerError {
+pub(crate) enum WhatIfPageError {
     #[error(transparent)]
     Whatif(#[from] WhatifError),
     #[error(transparent)]
@@ -25,91 +27,96 @@ pub(crate) enum AnswerError {
     Example(String),
 }
 
-/// The widths of the two charts in CSS pixels. The page shows the one that fits.
-const WIDE: f64 = 920.0;
-const NARROW: f64 = 350.0;
+/// Each chart is rendered at two widths, in CSS pixels. The page shows the one that fits.
+const WIDE_CHART_WIDTH: f64 = 920.0;
+const NARROW_CHART_WIDTH: f64 = 350.0;
 
-/// The formats in which an answer can be saved.
-const FILES: [&str; 3] = ["CSV", "JSON", "SVG"];
+const DOWNLOAD_FORMATS: [&str; 3] = ["CSV", "JSON", "SVG"];
 
-/// The forms in which an answer can be shared, with what each is for.
-const FORMS: [(&str, &str); 4] = [
+/// The ways to share an answer, as (key, label).
+const SHARE_FORMATS: [(&str, &str); 4] = [
     ("link", "Link"),
     ("frame", "In a frame, for handbooks and wikis"),
     ("element", "As an element, for your own HTML"),
     ("picture", "As a picture with a link, in Markdown; save the SVG beside your text"),
 ];
 
-/// Writes `whatif/` into the folder of a built page.
-pub(crate) fn write(dist: &Path, address: Option<&str>) -> Result<(), AnswerError> {
-    let text = pack::read(&dist.join("index.html"))?;
-    let frame = Frame::of(&text, address, "nav-whatif", "whatif");
-    let program = program(&text);
+/// Writes `whatif/` into `dist`, the folder of the built web UI.
+pub(crate) fn write(dist: &Path, address: Option<&str>) -> Result<(), WhatIfPageError> {
+    let index_html = pack::read(&dist.join("index.html"))?;
+    let frame = PageLayout::from_index(&index_html, address, "nav-whatif", "whatif");
+    let wasm_attrs = wasm_attributes(&index_html);
     let save =
         |name: &str, page: String| pack::write(&dist.join("whatif").join(format!("{name}.html")), page);
-    // Some of them run hundreds of clusters.
-    let answers = thread::scope(|scope| {
-        let (frame, program, save) = (&frame, &program, &save);
-        let asked = QUESTIONS.map(|question| {
+    // One thread per question, because some questions simulate hundreds of clusters.
+    let headlines = thread::scope(|scope| {
+        let (frame, wasm_attrs, save) = (&frame, &wasm_attrs, &save);
+        let handles = QUESTIONS.map(|question| {
             scope.spawn(move || {
-                let (page, headline) = page(question, frame, program)?;
+                let (page, headline) = render_page(question, frame, wasm_attrs)?;
                 save(question.name, page)?;
                 Ok((question.name, headline))
             })
         });
-        let (page, headline) = plan::page(frame, program).map_err(AnswerError::Example)?;
+        let (page, headline) = plan::build_page(frame, wasm_attrs).map_err(WhatIfPageError::Example)?;
         save(plan::NAME, page)?;
-        let join = |page: thread::ScopedJoinHandle<'_, _>| {
-            page.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        let join = |handle: thread::ScopedJoinHandle<'_, _>| {
+            handle.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         };
-        let answers = asked.into_iter().map(join).chain([Ok((plan::NAME, headline))]);
-        answers.collect::<Result<BTreeMap<_, _>, AnswerError>>()
+        let results = handles.into_iter().map(join).chain([Ok((plan::NAME, headline))]);
+        results.collect::<Result<BTreeMap<_, _>, WhatIfPageError>>()
     })?;
-    Ok(save("index", questions::index(&frame, &answers))?)
+    Ok(save("index", questions::index_page(&frame, &headlines))?)
 }
 
-/// Where the application's program is: the attributes that its script tag has in the built page.
-fn program(index: &str) -> String {
+/// Copies the `data-js` and `data-wasm` attributes from the built `index.html`, with paths relative to
+/// `whatif/`.
+fn wasm_attributes(index_html: &str) -> String {
     let attribute = |name: &str| {
-        let (_, value) = index.split_once(&format!("{name}=\""))?;
+        let (_, value) = index_html.split_once(&format!("{name}=\""))?;
         Some(format!(" {name}=\"../{}\"", value.split('"').next()?.trim_start_matches("./")))
     };
     ["data-js", "data-wasm"].into_iter().filter_map(attribute).collect()
 }
 
-/// The page of a question, and its answer in a sentence.
-fn page(question: &'static Question, frame: &Frame, program: &str) -> Result<(String, String), WhatifError> {
-    let asked = Asked::new(question.name)?;
-    let answer = asked.answer()?;
-    let narrow = answer.svg(NARROW);
-    let answer = answer.for_page(&asked, WIDE);
+/// Returns the HTML of a question's page, and the headline of its answer.
+fn render_page(
+    question: &'static Question,
+    frame: &PageLayout,
+    wasm_attrs: &str,
+) -> Result<(String, String), WhatifError> {
+    let query = WhatIfQuery::new(question.name)?;
+    let answer = query.answer()?;
+    let narrow_svg = answer.svg(NARROW_CHART_WIDTH);
+    let answer = answer.to_web_json(&query, WIDE_CHART_WIDTH);
     let text = |name: &str| answer[name].as_str().unwrap_or_default();
-    let questions = questions::links(question.name);
-    let (more, knobs): (Vec<_>, Vec<_>) = asked.settings().partition(|(knob, _)| is_folded(knob));
-    let fields =
-        |knobs: &[(&Knob, &str)]| knobs.iter().map(|(knob, value)| field(knob, value)).collect::<String>();
+    let question_links = questions::sidebar_links(question.name);
+    let (folded, knobs): (Vec<_>, Vec<_>) = query.settings().partition(|(knob, _)| is_folded(knob));
+    let fields = |knobs: &[(&Parameter, &str)]| {
+        knobs.iter().map(|(knob, value)| render_field(knob, value)).collect::<String>()
+    };
     let mut knobs = fields(&knobs);
-    if !more.is_empty() {
+    if !folded.is_empty() {
         let _ = write!(
             knobs,
             "<details class=\"more\"><summary>More settings</summary><div>{}</div></details>",
-            fields(&more)
+            fields(&folded)
         );
     }
-    let marked = answer["marked"].as_u64().unwrap_or_default() as usize;
-    let link = answer["link"]
+    let marked_row = answer["marked"].as_u64().unwrap_or_default() as usize;
+    let link_attribute = answer["link"]
         .as_str()
-        .map_or(" hidden".to_owned(), |link| format!(" href=\"../#/simulate?{}\"", escaped(link)));
+        .map_or(" hidden".to_owned(), |link| format!(" href=\"../#/simulate?{}\"", escape_xml(link)));
     let main = format!(
-        "<main class=\"whatif\" id=\"main\" tabindex=\"-1\" data-question=\"{}\" data-site=\"{SITE}\"{program}>\
-         <nav aria-label=\"Questions\"><h2><a href=\"index.html\">What if\u{2026}</a></h2><ul>{questions}</ul>\
-         <details><summary>What if {}</summary><ul>{questions}</ul></details></nav>\
+        "<main class=\"whatif\" id=\"main\" tabindex=\"-1\" data-question=\"{}\" data-site=\"{SITE_PLACEHOLDER}\"{wasm_attrs}>\
+         <nav aria-label=\"Questions\"><h2><a href=\"index.html\">What if\u{2026}</a></h2><ul>{question_links}</ul>\
+         <details><summary>What if {}</summary><ul>{question_links}</ul></details></nav>\
          <section><h1 id=\"headline\" aria-live=\"polite\">{}</h1><p class=\"lead\" id=\"detail\">{}</p>\
          <form id=\"knobs\" class=\"knobs\">{knobs}</form><p class=\"error\" role=\"alert\" id=\"refused\"></p>\
          <div id=\"chart\" tabindex=\"0\" role=\"group\" aria-describedby=\"group\" \
-         aria-label=\"Chart: arrow keys go from group to group\">{}{narrow}</div>\
+         aria-label=\"Chart: arrow keys go from group to group\">{}{narrow_svg}</div>\
          <p class=\"note\" id=\"group\" aria-live=\"polite\">{}</p>\
-         <p class=\"row actions\"><a class=\"button primary\" id=\"watch\"{link}>Watch it happen</a>\
+         <p class=\"row actions\"><a class=\"button primary\" id=\"watch\"{link_attribute}>Watch it happen</a>\
          <button type=\"button\" id=\"keep\">Compare</button><button type=\"button\" id=\"open-share\">Share\u{2026}</button>\
          <a class=\"button\" id=\"whole\" href=\"{}.html\">Open in Ringside</a><span class=\"note\" id=\"method\">{}</span></p>\
          <p class=\"row\"><span class=\"note\" role=\"status\" id=\"progress\"></span><button type=\"button\" id=\"stop\" hidden>Stop</button></p>\
@@ -117,32 +124,34 @@ fn page(question: &'static Question, frame: &Frame, program: &str) -> Result<(St
          <details id=\"numbers\"><summary>Numbers and files</summary>\
          <p class=\"row\" id=\"files\">{}</p><div class=\"scroller\" tabindex=\"0\" role=\"region\" aria-label=\"Numbers\">{}</div></details></section>{}</main>",
         question.name,
-        escaped(question.title),
-        escaped(text("headline")),
-        escaped(text("detail")),
+        escape_xml(question.title),
+        escape_xml(text("headline")),
+        escape_xml(text("detail")),
         text("svg"),
-        escaped(answer["rows"][marked]["says"].as_str().unwrap_or_default()),
+        escape_xml(answer["rows"][marked_row]["says"].as_str().unwrap_or_default()),
         question.name,
-        escaped(text("method")),
-        FILES
+        escape_xml(text("method")),
+        DOWNLOAD_FORMATS
             .map(|kind| format!("<button type=\"button\" value=\"{}\">{kind}</button>", kind.to_lowercase()))
             .concat(),
-        table(&answer),
-        share(&answer["share"]),
+        render_table(&answer),
+        render_share_dialog(&answer["share"]),
     );
     let file = format!("{}.html", question.name);
     let title = format!("What if {}", question.title);
-    let head = Head { file: &file, title: &title, description: text("headline"), scripts: &["whatif.js"] };
-    Ok((frame.page(&head, &main), text("headline").to_owned()))
+    let head =
+        PageHead { file: &file, title: &title, description: text("headline"), scripts: &["whatif.js"] };
+    Ok((frame.render_page(&head, &main), text("headline").to_owned()))
 }
 
-/// The texts that other pages take, each with a button that copies it, and the colours of the frame.
-fn share(texts: &Value) -> String {
-    let field = |(form, label): (&str, &str)| {
-        let text = escaped(texts[form].as_str().unwrap_or_default());
+/// Renders the share dialog: a snippet with a copy button for each format, and a theme selector for the
+/// iframe.
+fn render_share_dialog(snippets: &Value) -> String {
+    let field = |(key, label): (&str, &str)| {
+        let text = escape_xml(snippets[key].as_str().unwrap_or_default());
         format!(
-            "<div class=\"field\"><label for=\"share-{form}\">{label}</label><div class=\"row\">\
-             <input type=\"text\" class=\"mono\" readonly id=\"share-{form}\" value=\"{text}\">\
+            "<div class=\"field\"><label for=\"share-{key}\">{label}</label><div class=\"row\">\
+             <input type=\"text\" class=\"mono\" readonly id=\"share-{key}\" value=\"{text}\">\
              <button type=\"button\" value=\"copy\" aria-label=\"Copy: {label}\">Copy</button></div></div>"
         )
     };
@@ -153,87 +162,92 @@ fn share(texts: &Value) -> String {
          <option value=\"dark\">Dark</option><option value=\"\">As the reader\u{2019}s system</option></select></div>\
          <p class=\"note\">The element works where this site lets others read its files (Access-Control-Allow-Origin). The frame always does.</p>\
          <p class=\"row\"><button type=\"button\" value=\"svg\">Save the SVG</button><span class=\"note\" role=\"status\" id=\"shared\"></span></p></dialog>",
-        FORMS.map(field).concat()
+        SHARE_FORMATS.map(field).concat()
     )
 }
 
-/// Settings that are empty at first are for few readers, so they go under "More settings".
-fn is_folded(knob: &Knob) -> bool {
-    matches!(knob.choice, Choice::Text { .. }) && knob.default.is_empty()
+/// Free-text settings that are empty by default are rarely needed, so they go under "More settings".
+fn is_folded(knob: &Parameter) -> bool {
+    matches!(knob.choice, AllowedValues::Text { .. }) && knob.default.is_empty()
 }
 
-/// A slider has no more steps than a hand can tell apart.
-const MOST_STEPS: usize = 20;
-/// Numbers of ingesters with a button each; any other can be typed.
-const SIZES: [usize; 5] = [3, 6, 10, 30, 100];
+/// Longer ranges get a number field, because the steps of a slider would be too small to hit.
+const MAX_SLIDER_STEPS: usize = 20;
+/// Each of these counts gets a button. Any other can be typed in.
+const INGESTER_PRESETS: [usize; 5] = [3, 6, 10, 30, 100];
 
-/// A knob: buttons for a few values, a slider for a short range, a field for anything.
-fn field(knob: &Knob, value: &str) -> String {
-    let (name, label) = (knob.name, escaped(knob.label));
-    let offered = match knob.choice {
-        Choice::OneOf(values) if knob.offered.is_empty() => values,
+/// Renders the control for a setting: buttons for a few values, a slider for a short range, otherwise an
+/// input or a drop-down list.
+fn render_field(knob: &Parameter, value: &str) -> String {
+    let (name, label) = (knob.name, escape_xml(knob.label));
+    let choices = match knob.choice {
+        AllowedValues::OneOf(values) if knob.offered.is_empty() => values,
         _ => knob.offered,
     };
-    if !offered.is_empty() {
-        let option = |offer: &&str| {
-            let checked = if *offer == value { " checked" } else { "" };
-            let words =
-                if name == "zones" && *offer == "0" { "none".into() } else { offer.replace('_', " ") };
+    if !choices.is_empty() {
+        let option = |choice: &&str| {
+            let checked = if *choice == value { " checked" } else { "" };
+            let caption =
+                if name == "zones" && *choice == "0" { "none".into() } else { choice.replace('_', " ") };
             format!(
-                "<label><input type=\"radio\" name=\"{name}\" value=\"{offer}\"{checked}><span>{words}</span></label>"
+                "<label><input type=\"radio\" name=\"{name}\" value=\"{choice}\"{checked}><span>{caption}</span></label>"
             )
         };
-        let options = offered.iter().map(option).collect::<String>();
+        let options = choices.iter().map(option).collect::<String>();
         return format!(
             "<fieldset><legend>{label}</legend><div class=\"segments\">{options}</div></fieldset>"
         );
     }
     match knob.choice {
-        Choice::Number(from, to) if to - from > MOST_STEPS => {
-            let sizes = SIZES.iter().filter(|size| name == "ingesters" && (from..=to).contains(*size));
+        AllowedValues::Number(min, max) if max - min > MAX_SLIDER_STEPS => {
+            let sizes =
+                INGESTER_PRESETS.iter().filter(|size| name == "ingesters" && (min..=max).contains(*size));
             let sizes = sizes.map(|size| {
                 let pressed = size.to_string() == value;
                 format!("<button type=\"button\" value=\"{size}\" aria-pressed=\"{pressed}\">{size}</button>")
             });
             format!(
                 "<fieldset class=\"sizes\"><legend>{label}</legend><div class=\"segments\">{}\
-                 <input type=\"number\" name=\"{name}\" min=\"{from}\" max=\"{to}\" value=\"{value}\" aria-label=\"{label}\"></div></fieldset>",
+                 <input type=\"number\" name=\"{name}\" min=\"{min}\" max=\"{max}\" value=\"{value}\" aria-label=\"{label}\"></div></fieldset>",
                 sizes.collect::<String>()
             )
         }
-        Choice::Number(from, to) => format!(
-            "<label class=\"slider\">{label} <output>{value}</output><input type=\"range\" name=\"{name}\" min=\"{from}\" max=\"{to}\" value=\"{value}\"></label>"
+        AllowedValues::Number(min, max) => format!(
+            "<label class=\"slider\">{label} <output>{value}</output><input type=\"range\" name=\"{name}\" min=\"{min}\" max=\"{max}\" value=\"{value}\"></label>"
         ),
-        Choice::Text { offers } => {
+        AllowedValues::Text { offers } => {
             let offers = offers();
             if offers.is_empty() {
                 return format!(
                     "<label>{label}<input type=\"text\" class=\"mono\" name=\"{name}\" value=\"{}\" spellcheck=\"false\"></label>",
-                    escaped(value)
+                    escape_xml(value)
                 );
             }
-            let option = |offer: &Offer| {
-                let chosen = if offer.value == value { " selected" } else { "" };
-                let (value, words) = (escaped(&offer.value), escaped(&offer.words));
-                format!("<option value=\"{value}\" data-values=\"{}\"{chosen}>{words}</option>", offer.values)
+            let option = |offer: &SuggestedValue| {
+                let selected = if offer.value == value { " selected" } else { "" };
+                let (value, caption) = (escape_xml(&offer.value), escape_xml(&offer.words));
+                format!(
+                    "<option value=\"{value}\" data-values=\"{}\"{selected}>{caption}</option>",
+                    offer.values
+                )
             };
             let options = offers.iter().map(option).collect::<String>();
             format!("<label>{label}<select name=\"{name}\">{options}</select></label>")
         }
-        Choice::OneOf(_) => String::new(),
+        AllowedValues::OneOf(_) => String::new(),
     }
 }
 
-fn table(answer: &Value) -> String {
+fn render_table(answer: &Value) -> String {
     let rows = answer["rows"].as_array().map_or(&[][..], Vec::as_slice);
     let metrics = |row: &Value| row["metrics"].as_array().cloned().unwrap_or_default();
     // Some metrics only exist where something failed. The longest row names them all.
-    let names = rows.iter().map(metrics).max_by_key(Vec::len).unwrap_or_default();
+    let header_metrics = rows.iter().map(metrics).max_by_key(Vec::len).unwrap_or_default();
     let mut html = format!(
         "<table><thead><tr><th scope=\"col\">{}</th>",
-        escaped(answer["axis"].as_str().unwrap_or_default())
+        escape_xml(answer["axis"].as_str().unwrap_or_default())
     );
-    for metric in &names {
+    for metric in &header_metrics {
         let _ = write!(
             html,
             "<th scope=\"col\">{}</th>",
@@ -241,9 +255,9 @@ fn table(answer: &Value) -> String {
         );
     }
     html.push_str("</tr></thead><tbody>");
-    for (place, row) in rows.iter().enumerate() {
-        let text = |name: &str| escaped(row[name].as_str().unwrap_or_default());
-        let current = if answer["marked"] == place { " aria-current=\"true\"" } else { "" };
+    for (index, row) in rows.iter().enumerate() {
+        let text = |name: &str| escape_xml(row[name].as_str().unwrap_or_default());
+        let current = if answer["marked"] == index { " aria-current=\"true\"" } else { "" };
         let _ =
             write!(html, "<tr data-says=\"{}\"{current}><th scope=\"row\">{}</th>", text("says"), text("at"));
         for metric in metrics(row) {
@@ -259,10 +273,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_opens_with_its_answer_and_knows_where_the_program_is() {
+    fn a_page_contains_its_answer_and_the_wasm_path() {
         let index = "<script src=\"./start.js\" data-js=\"./a-1.js\" data-wasm=\"./a-1_bg.wasm\"></script><header></header>";
-        let frame = Frame::of(index, None, "nav-whatif", "whatif");
-        let (page, _) = page(QUESTIONS[0], &frame, &program(index)).unwrap();
+        let frame = PageLayout::from_index(index, None, "nav-whatif", "whatif");
+        let (page, _) = render_page(QUESTIONS[0], &frame, &wasm_attributes(index)).unwrap();
         assert!(page.contains("1 stream in 15") && page.contains("data-wasm=\"../a-1_bg.wasm\""), "{page}");
         assert!(page.contains("<svg") && page.contains("aria-current=\"page\">I lose ingesters?"), "{page}");
     }

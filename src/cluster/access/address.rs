@@ -1,4 +1,4 @@
-//! The address of a ring page as people type it, and the command that fetches it.
+//! Completes and splits the ring page addresses that users type, and builds the command that fetches one.
 
 use crate::base::redact::redact;
 use crate::cluster::endpoints::paths::RING_PATHS;
@@ -8,124 +8,128 @@ use crate::cluster::endpoints::paths::RING_PATHS;
 pub enum EndpointError {
     #[error("enter the address of a ring page, such as http://loki:3100/ring")]
     Empty,
-    /// A user name and password in front of the host, or a secret in the query. The text is not repeated.
+    /// A user name and password precede the host. The error doesn't repeat the input, so that the password
+    /// can't leak.
     #[error(
         "remove the credentials (a user and password before the @, or a token after the ?): they would end up in \
          links and recordings. In My cluster, enter them under \u{201c}Options\u{201d}"
     )]
     User,
-    /// Not HTTP.
+    /// A scheme other than `http` or `https`.
     #[error("{scheme}: is not supported: use http or https")]
     Scheme {
         /// The part before the colon.
         scheme: String,
     },
-    /// White space or quotes.
+    /// The address contains white space, quotes or control characters, or has no host.
     #[error("{text:?} is not an address: it contains a space, a quote or a control character")]
     Malformed {
-        /// What was typed, shortened for the message.
+        /// The input, truncated for the message.
         text: String,
     },
 }
 
-/// Completes an address: adds `http://` and `/ring` if they are missing. A path alone refers to the server that this
-/// page comes from.
-pub fn complete(typed: &str) -> Result<String, EndpointError> {
-    let typed = typed.trim();
-    if typed.is_empty() {
+/// Completes an address: adds `http://` and `/ring` if they are missing. A path alone refers to the server
+/// that hosts the web UI.
+pub fn complete(input: &str) -> Result<String, EndpointError> {
+    let input = input.trim();
+    if input.is_empty() {
         return Err(EndpointError::Empty);
     }
     // No ring page has an @ in its path, but a password may contain a slash, so the whole text is searched.
-    if typed.contains('@') || redact(typed) != typed {
+    if input.contains('@') || redact(input) != input {
         return Err(EndpointError::User);
     }
-    if typed.chars().any(|c| c.is_whitespace() || c.is_control() || matches!(c, '"' | '\'' | '<' | '>' | '`'))
+    if input.chars().any(|c| c.is_whitespace() || c.is_control() || matches!(c, '"' | '\'' | '<' | '>' | '`'))
     {
-        return Err(EndpointError::Malformed { text: typed.chars().take(60).collect() });
+        return Err(EndpointError::Malformed { text: input.chars().take(60).collect() });
     }
-    if typed.starts_with('/') && !typed.starts_with("//") {
-        return Ok(typed.to_owned());
+    if input.starts_with('/') && !input.starts_with("//") {
+        return Ok(input.to_owned());
     }
-    let (scheme, rest) = match typed.split_once("://") {
+    let (scheme, rest) = match input.split_once("://") {
         Some((scheme, rest)) => (scheme.to_ascii_lowercase(), rest),
-        None => ("http".to_owned(), typed.trim_start_matches('/')),
+        None => ("http".to_owned(), input.trim_start_matches('/')),
     };
     if !matches!(&*scheme, "http" | "https") {
         return Err(EndpointError::Scheme { scheme });
     }
     let (host, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
     if host.is_empty() {
-        return Err(EndpointError::Malformed { text: typed.chars().take(60).collect() });
+        return Err(EndpointError::Malformed { text: input.chars().take(60).collect() });
     }
     let path = if matches!(path, "" | "/") { "/ring" } else { path };
     Ok(format!("{scheme}://{host}{path}"))
 }
 
-/// Whether a text can only be an address, such as `loki-0:3100` or `10.0.0.1:3100/ring`.
-pub fn is_one(text: &str) -> bool {
+/// Whether `text` can only be an address, such as `loki-0:3100` or `10.0.0.1:3100/ring`.
+pub fn looks_like_address(text: &str) -> bool {
     let text = text.trim();
     if text.starts_with("http://") || text.starts_with("https://") {
         return !text.contains(char::is_whitespace);
     }
     let (host, path) = text.split_at(text.find('/').unwrap_or(text.len()));
-    let is_plain =
+    let is_host_char =
         |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | '_' | ':' | '[' | ']' | '@');
     let port = host.rsplit_once(':').is_some_and(|(_, port)| {
         !port.is_empty() && port.len() <= 5 && port.bytes().all(|digit| digit.is_ascii_digit())
     });
-    let is_ring = path.ends_with("/ring") || path.ends_with("/partition-ring");
-    let is_path = is_ring && !path.contains(char::is_whitespace);
-    host.chars().all(is_plain) && (port && (path.is_empty() || is_path || path == "/") || is_path)
+    let has_ring_suffix = path.ends_with("/ring") || path.ends_with("/partition-ring");
+    let is_ring_path = has_ring_suffix && !path.contains(char::is_whitespace);
+    host.chars().all(is_host_char)
+        && (port && (path.is_empty() || is_ring_path || path == "/") || is_ring_path)
 }
 
-/// Another page of the same process: for `/memberlist` and `http://gateway/loki/compactor/ring` that is
-/// `http://gateway/loki/memberlist`.
-pub fn sibling(address: &str, page: &str) -> String {
-    let (origin, path) = split(address);
+/// The address of another page of the same process. For example, `/memberlist` next to
+/// `http://gateway/loki/compactor/ring` is `http://gateway/loki/memberlist`.
+pub fn sibling_page(address: &str, page: &str) -> String {
+    let (origin, path) = split_origin(address);
     let known = RING_PATHS.iter().filter_map(|known| path.strip_suffix(known.path));
     // The longest known path leaves the shortest prefix.
     let base = known.min_by_key(|base| base.len()).unwrap_or(path);
     format!("{origin}{base}{page}")
 }
 
-/// Below this path of its own, `ringside serve` passes on the pages of Loki: `/relay/loki-0:3100/ring`.
-pub const RELAYED: &str = "/relay/";
+/// The path prefix under which `ringside serve` proxies Loki's pages: `/relay/loki-0:3100/ring`.
+pub const RELAY_PREFIX: &str = "/relay/";
 
-/// The most addresses in a link.
-pub const MOST_IN_LINK: usize = 16;
+pub const MAX_ADDRESSES_IN_LINK: usize = 16;
 
-/// Whether an address can only be a ring page that `ringside serve` passes on. The server of the page has it, and it only shows.
+/// Whether an address can only be a ring page that `ringside serve` proxies. Such a request goes to the web
+/// UI's own server, and has no side effects.
 pub fn is_relayed(address: &str) -> bool {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_.:[]".contains(c);
-    let is_name = |part: &str| !matches!(part, "" | "." | "..") && part.chars().all(is_plain);
+    let is_segment_char = |c: char| c.is_ascii_alphanumeric() || "-_.:[]".contains(c);
+    let is_segment =
+        |segment: &str| !matches!(segment, "" | "." | "..") && segment.chars().all(is_segment_char);
     let is_ring = |path: &str| RING_PATHS.iter().any(|page| path.ends_with(page.path));
-    address.strip_prefix(RELAYED).is_some_and(|path| path.split('/').all(is_name) && is_ring(path))
+    address.strip_prefix(RELAY_PREFIX).is_some_and(|path| path.split('/').all(is_segment) && is_ring(path))
 }
 
-/// What to call a process by its address: its host, and its path if that is not `/ring`; behind `kubectl proxy`, the pod.
-pub fn name(address: &str) -> &str {
+/// A display name for the process at `address`: its host, plus its path unless that is `/ring`. Behind
+/// `kubectl proxy`, it is the pod.
+pub fn display_name(address: &str) -> &str {
     let rest = without_scheme(address);
-    let rest = rest.strip_prefix(RELAYED).unwrap_or(rest);
+    let rest = rest.strip_prefix(RELAY_PREFIX).unwrap_or(rest);
     let rest = rest.strip_suffix("/ring").unwrap_or(rest);
     let pod = rest.strip_suffix("/proxy").and_then(|path| path.rsplit_once("/pods/"));
     pod.map_or(rest, |(_, pod)| pod)
 }
 
-/// An address without its scheme.
 pub fn without_scheme(address: &str) -> &str {
     address.split_once("://").map_or(address, |(_, rest)| rest)
 }
 
-/// Splits an address into scheme, host and port (empty for a path alone), and the path without its query.
-pub fn split(address: &str) -> (&str, &str) {
-    let host = address.find("://").map_or(0, |place| place + 3);
-    let path = address[host..].find(['/', '?', '#']).map_or(address.len(), |place| host + place);
-    let (origin, path) = address.split_at(path);
+/// Splits an address into its origin (empty for a path alone) and its path, without query or trailing slash.
+pub fn split_origin(address: &str) -> (&str, &str) {
+    let host_start = address.find("://").map_or(0, |offset| offset + 3);
+    let path_start =
+        address[host_start..].find(['/', '?', '#']).map_or(address.len(), |offset| host_start + offset);
+    let (origin, path) = address.split_at(path_start);
     (origin, path.split(['?', '#']).next().unwrap_or_default().trim_end_matches('/'))
 }
 
-/// The command that fetches the same page, for pasting.
-pub fn curl(address: &str) -> String {
+/// A curl command that fetches the page, for the user to paste into a shell.
+pub fn curl_command(address: &str) -> String {
     format!("curl -s -H 'Accept: application/json' '{}'", address.replace('\'', r"'\''"))
 }
 
@@ -134,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_told_from_anything_else_that_is_pasted() {
+    fn addresses_are_distinguished_from_other_pasted_text() {
         for address in [
             "loki:3100",
             "http://a/b",
@@ -144,7 +148,7 @@ mod tests {
             "gateway/ring",
             "loki:3100/partition-ring",
         ] {
-            assert!(is_one(address), "{address}");
+            assert!(looks_like_address(address), "{address}");
         }
         for text in [
             "",
@@ -156,35 +160,35 @@ mod tests {
             "10:58:02",
             "error at main.go:52x",
         ] {
-            assert!(!is_one(text) || text == "10:58:02", "{text}");
+            assert!(!looks_like_address(text) || text == "10:58:02", "{text}");
         }
     }
 
     #[test]
-    fn what_people_type_becomes_an_address() {
-        for (typed, address) in [
+    fn partial_addresses_are_completed() {
+        for (input, address) in [
             ("loki:3100", "http://loki:3100/ring"),
             (" http://loki:3100/ ", "http://loki:3100/ring"),
             ("HTTPS://loki/compactor/ring", "https://loki/compactor/ring"),
             ("/ring", "/ring"),
             ("10.0.0.1:3100/ring?tokens=true", "http://10.0.0.1:3100/ring?tokens=true"),
         ] {
-            assert_eq!(complete(typed).unwrap(), address);
+            assert_eq!(complete(input).unwrap(), address);
         }
     }
 
     #[test]
-    fn what_is_no_address_is_refused() {
-        for typed in
+    fn invalid_addresses_are_rejected() {
+        for input in
             ["", "  ", "ftp://loki/ring", "javascript://x", "http://", "loki ring", "a'b", "http:///ring"]
         {
-            assert!(complete(typed).is_err(), "{typed}");
+            assert!(complete(input).is_err(), "{input}");
         }
     }
 
     #[test]
     fn an_address_with_a_password_is_refused_without_repeating_it() {
-        for typed in [
+        for input in [
             "http://bob:s3cret@host/ring",
             "bob:s3cret@host",
             "//bob:s3cret@host",
@@ -193,40 +197,40 @@ mod tests {
             "http://bob:s3cret /'@host",
             "/x:s3cret@host",
         ] {
-            let error = complete(typed).unwrap_err();
+            let error = complete(input).unwrap_err();
             assert_eq!(error, EndpointError::User);
             assert!(!format!("{error} {error:?}").contains("s3cret"));
         }
     }
 
     #[test]
-    fn the_other_pages_of_a_process_are_beside_its_ring() {
+    fn sibling_pages_share_the_base_path() {
         for (ring, memberlist) in [
             ("http://loki:3100/ring", "http://loki:3100/memberlist"),
             ("http://gw/loki/compactor/ring?tokens=true", "http://gw/loki/memberlist"),
             ("http://ruler/ring", "http://ruler/memberlist"),
             ("/ring", "/memberlist"),
         ] {
-            assert_eq!(sibling(ring, "/memberlist"), memberlist);
+            assert_eq!(sibling_page(ring, "/memberlist"), memberlist);
         }
     }
 
     #[test]
-    fn a_process_is_called_by_its_host_or_its_pod() {
+    fn the_display_name_is_the_host_or_the_pod() {
         let proxied = "127.0.0.1:3100/api/v1/namespaces/loki/pods/loki-write-0:3100/proxy/ring";
-        for (address, called) in [
+        for (address, expected) in [
             ("http://loki-0:3100/ring", "loki-0:3100"),
             ("https://gateway/compactor/ring", "gateway/compactor"),
             ("/relay/loki-0:3100/ring", "loki-0:3100"),
             (&format!("/relay/{proxied}"), "loki-write-0:3100"),
             (&format!("http://{proxied}"), "loki-write-0:3100"),
         ] {
-            assert_eq!(name(address), called);
+            assert_eq!(display_name(address), expected);
         }
     }
 
     #[test]
-    fn only_a_ring_page_below_the_relay_is_asked_without_consent() {
+    fn only_ring_pages_under_the_relay_prefix_count_as_relayed() {
         for address in ["/relay/loki-0:3100/ring", "/relay/[::1]:3100/a/compactor/ring"] {
             assert!(is_relayed(address), "{address}");
         }
@@ -248,7 +252,10 @@ mod tests {
 
     #[test]
     fn the_command_quotes_the_address() {
-        assert_eq!(curl("http://l:1/ring"), "curl -s -H 'Accept: application/json' 'http://l:1/ring'");
-        assert!(curl("http://l/a'b").ends_with(r" 'http://l/a'\''b'"));
+        assert_eq!(
+            curl_command("http://l:1/ring"),
+            "curl -s -H 'Accept: application/json' 'http://l:1/ring'"
+        );
+        assert!(curl_command("http://l/a'b").ends_with(r" 'http://l/a'\''b'"));
     }
 }

@@ -1,46 +1,48 @@
-//! Ready-made configurations that let a page from another origin read a cluster's ring pages.
+//! Ready-made proxy configurations that let the web UI read a cluster's ring pages from another origin.
 //!
-//! Loki sends no CORS headers, so the proxy in front of it has to. Each configuration allows one origin to read the
-//! ring pages and `/memberlist`; push and query stay closed. None allows credentials: browsers send no cookies, and a
-//! page with a password sends it in a header, which the browser first asks permission for with OPTIONS (`with_auth`).
-//! The allowed origin is fixed, so no response needs `Vary`. Origins come as [`Origin`], so they need no quoting.
+//! Loki sends no CORS headers, so the proxy in front of it has to. Each configuration allows one origin to
+//! read the ring pages and `/memberlist`; the push and query APIs stay closed. None allows credentials:
+//! browsers send no cookies, and the web UI sends a password in a header, which needs an OPTIONS preflight
+//! (`with_auth`). The allowed origin is fixed, so no response needs `Vary`. Origins come as [`Origin`], so
+//! they need no quoting.
 //!
-//! Configurations that open a new server only answer to [`HOSTS`]. Otherwise a hostile site could point its own name
-//! at the server, and its pages would count as same-origin. Paths are compared as the client sent them, because a
-//! proxy forwards them like that: a rule for the normalised path would let `/config%2f..%2fring` through.
+//! Configurations that open a new server only answer to `ALLOWED_HOSTS`. Otherwise a hostile site could point
+//! its own name at the server, and its pages would count as same-origin. Paths are compared as the client
+//! sent them, because a proxy forwards them unchanged: a rule for the normalised path would let
+//! `/config%2f..%2fring` through.
 
 use std::collections::BTreeSet;
 
 use super::origin::Origin;
 use crate::cluster::endpoints::paths::{RingPath, rings_and_memberlist};
 
-/// The headers a page sends that need permission.
+/// The request headers of the web UI that need a preflight.
 pub const ALLOWED_HEADERS: &str = "Authorization, X-Scope-OrgID";
 
-/// How long a browser may cache the permission, in seconds.
+/// How long a browser may cache the preflight response.
 pub const MAX_AGE_SECONDS: u32 = 600;
 
-/// Where new servers listen.
-pub const LISTEN: &str = "127.0.0.1:3101";
+/// The address on which new servers listen.
+pub const LISTEN_ADDRESS: &str = "127.0.0.1:3101";
 
 /// The host names that new servers answer to.
-pub const HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
+pub const ALLOWED_HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
 
 /// A ready-made configuration to paste, with notes on how to use it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Snippet {
+pub struct ProxySnippet {
     pub name: &'static str,
     /// The language of the text, for a code block.
     pub language: &'static str,
     /// The text, ending with a line feed.
     pub text: String,
-    /// Where to put it and what it allows.
+    /// Where to put the text and what it allows.
     pub note: &'static str,
 }
 
-/// All configurations for a page at `origin` and a Loki at `upstream`. Those that change the least come first.
-/// `with_auth`: the page sends a password or a tenant.
-pub fn snippets(origin: &Origin, upstream: &Origin, with_auth: bool) -> [Snippet; 7] {
+/// All configurations for a web UI at `origin` and a Loki at `upstream`, least invasive first. Set
+/// `with_auth` if the web UI sends a password or a tenant.
+pub fn snippets(origin: &Origin, upstream: &Origin, with_auth: bool) -> [ProxySnippet; 7] {
     [
         tunnel(origin),
         helm(origin, with_auth),
@@ -54,9 +56,9 @@ pub fn snippets(origin: &Origin, upstream: &Origin, with_auth: bool) -> [Snippet
 
 /// Access to the ring pages of one pod, through `kubectl proxy` and the relay.
 ///
-/// Not through `kubectl port-forward`, as that opens the whole pod to requests from any website.
-pub fn tunnel(origin: &Origin) -> Snippet {
-    Snippet {
+/// This avoids `kubectl port-forward`, which would open the whole pod to requests from any website.
+pub fn tunnel(origin: &Origin) -> ProxySnippet {
+    ProxySnippet {
         name: "kubectl proxy and the relay",
         language: "sh",
         text: format!(
@@ -72,12 +74,12 @@ pub fn tunnel(origin: &Origin) -> Snippet {
 }
 
 /// Values for the gateway of Loki's Helm chart.
-pub fn helm(origin: &Origin, with_auth: bool) -> Snippet {
+pub fn helm(origin: &Origin, with_auth: bool) -> ProxySnippet {
     let mut text = "gateway:\n  nginxConfig:\n    httpSnippet: |\n".to_owned();
-    text.push_str(&indented(&nginx_maps(origin, with_auth), 6));
+    text.push_str(&indent(&nginx_maps(origin, with_auth), 6));
     text.push_str("    serverSnippet: |\n");
-    text.push_str(&indented(&nginx_headers(with_auth), 6));
-    Snippet {
+    text.push_str(&indent(&nginx_headers(with_auth), 6));
+    ProxySnippet {
         name: "Helm values for the chart's gateway",
         language: "yaml",
         text,
@@ -89,16 +91,19 @@ pub fn helm(origin: &Origin, with_auth: bool) -> Snippet {
 }
 
 /// A new server in nginx.
-pub fn nginx(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
+pub fn nginx(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let mut text = nginx_maps(origin, with_auth);
-    text.push_str(&format!("server {{\n    listen {LISTEN} default_server;\n    return 421;\n}}\n"));
-    text.push_str(&format!("server {{\n    listen {LISTEN};\n    server_name {};\n", HOSTS.join(" ")));
-    text.push_str(&indented(&nginx_headers(with_auth), 4));
+    text.push_str(&format!("server {{\n    listen {LISTEN_ADDRESS} default_server;\n    return 421;\n}}\n"));
+    text.push_str(&format!(
+        "server {{\n    listen {LISTEN_ADDRESS};\n    server_name {};\n",
+        ALLOWED_HOSTS.join(" ")
+    ));
+    text.push_str(&indent(&nginx_headers(with_auth), 4));
     text.push_str("    if ($ringside_origin = \"\") {\n        return 404;\n    }\n");
     text.push_str("    location / {\n        limit_except GET {\n            deny all;\n        }\n");
     text.push_str(&format!("        proxy_pass {upstream};\n        proxy_pass_request_body off;\n"));
     text.push_str("        proxy_set_header Content-Length \"\";\n    }\n}\n");
-    Snippet {
+    ProxySnippet {
         name: "nginx",
         language: "nginx",
         text,
@@ -111,13 +116,13 @@ pub fn nginx(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
 }
 
 /// A new site in Caddy.
-pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
-    let port = LISTEN.rsplit(':').next().unwrap_or_default();
+pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
+    let port = LISTEN_ADDRESS.rsplit(':').next().unwrap_or_default();
     let mut text = format!(
         "http://:{port} {{\n\tbind 127.0.0.1\n\t@ring {{\n\t\thost {}\n\t\tmethod GET OPTIONS\n\t\t\
          vars_regexp {{http.request.uri}} {}\n\t}}\n",
-        HOSTS.join(" "),
-        target()
+        ALLOWED_HOSTS.join(" "),
+        target_regex()
     );
     text.push_str(&format!("\thandle @ring {{\n\t\theader Access-Control-Allow-Origin {origin}\n"));
     text.push_str("\t\t@preflight method OPTIONS\n\t\thandle @preflight {\n");
@@ -130,7 +135,7 @@ pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
     text.push_str(&format!(
         "\t\t\treverse_proxy {upstream}\n\t\t}}\n\t}}\n\thandle {{\n\t\trespond 404\n\t}}\n}}\n"
     ));
-    Snippet {
+    ProxySnippet {
         name: "Caddy",
         language: "caddyfile",
         text,
@@ -141,8 +146,8 @@ pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
 }
 
 /// A new router in Traefik's dynamic configuration, version 2 or 3.
-pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
-    let hosts = HOSTS.map(|host| format!("Host(`{host}`)")).join(" || ");
+pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
+    let hosts = ALLOWED_HOSTS.map(|host| format!("Host(`{host}`)")).join(" || ");
     let paths = Vec::from_iter(rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)));
     let paths = paths.join(" ||\n        ");
     let headers = match with_auth {
@@ -159,7 +164,7 @@ pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
          {headers}        addVaryHeader: true\n  services:\n    ringside:\n      loadBalancer:\n        servers:\n          \
          - url: \"{upstream}\"\n"
     );
-    Snippet {
+    ProxySnippet {
         name: "Traefik",
         language: "yaml",
         text,
@@ -169,7 +174,7 @@ pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
 }
 
 /// A new virtual host in Envoy, with the CORS filter.
-pub fn envoy(origin: &Origin, upstream: &Origin, with_auth: bool) -> Snippet {
+pub fn envoy(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let mut text = format!(
         r#"http_filters:
   - name: envoy.filters.http.cors
@@ -190,7 +195,7 @@ route_config:
             - exact: {origin}
           allow_methods: GET
 "#,
-        HOSTS.join(", ")
+        ALLOWED_HOSTS.join(", ")
     );
     if with_auth {
         text.push_str(&format!(
@@ -198,9 +203,9 @@ route_config:
         ));
     }
     text.push_str("      routes:\n");
-    // Envoy does not accept an expression as long as `target()`, so each path has its own route.
-    for (status, header, may_be) in
-        [(405, ":method", "GET|OPTIONS".to_owned()), (404, ":path", format!("[a-z/-]*{}", query()))]
+    // Envoy does not accept an expression as long as `target_regex()`, so each path has its own route.
+    for (status, header, allowed_regex) in
+        [(405, ":method", "GET|OPTIONS".to_owned()), (404, ":path", format!("[a-z/-]*{}", query_regex()))]
     {
         text.push_str(&format!(
             r#"        - match:
@@ -208,7 +213,7 @@ route_config:
             headers:
               - name: "{header}"
                 invert_match: true
-                string_match: {{ safe_regex: {{ regex: '{may_be}' }} }}
+                string_match: {{ safe_regex: {{ regex: '{allowed_regex}' }} }}
           direct_response: {{ status: {status} }}
 "#
         ));
@@ -219,7 +224,7 @@ route_config:
             page.path
         ));
     }
-    Snippet {
+    ProxySnippet {
         name: "Envoy",
         language: "yaml",
         text,
@@ -228,9 +233,9 @@ route_config:
     }
 }
 
-/// The page hosted on the gateway itself: same origin, so no headers are needed.
-pub fn same_origin() -> Snippet {
-    Snippet {
+/// Hosts the web UI on the gateway itself. The origin is then the same, so no CORS headers are needed.
+pub fn same_origin() -> ProxySnippet {
+    ProxySnippet {
         name: "Host this page on the gateway",
         language: "nginx",
         text: "location /ringside/ {\n    alias /usr/share/ringside/;\n    index index.html;\n    types {\n        \
@@ -244,11 +249,12 @@ pub fn same_origin() -> Snippet {
     }
 }
 
-/// Which paths allow the origin, and which preflight requests are answered.
+/// The nginx `map` blocks that decide which paths allow the origin, and which preflight requests are
+/// answered.
 fn nginx_maps(origin: &Origin, with_auth: bool) -> String {
     let mut text = format!(
         "map $request_uri $ringside_origin {{\n    default \"\";\n    \"~{}\" {origin};\n}}\n",
-        target()
+        target_regex()
     );
     if with_auth {
         text.push_str(&format!(
@@ -260,8 +266,8 @@ fn nginx_maps(origin: &Origin, with_auth: bool) -> String {
     text
 }
 
-/// Uses the maps. nginx does not send headers with an empty value. Preflight requests come without a password, so
-/// they must be answered before authentication.
+/// The directives that use the maps from `nginx_maps`. nginx omits headers with an empty value. Preflight
+/// requests come without a password, so they must be answered before authentication.
 fn nginx_headers(with_auth: bool) -> String {
     let mut text = "add_header Access-Control-Allow-Origin $ringside_origin always;\n".to_owned();
     if with_auth {
@@ -274,50 +280,51 @@ fn nginx_headers(with_auth: bool) -> String {
     text
 }
 
-/// A regular expression for the allowed request targets: each path in its exact spelling, then [`query`].
-fn target() -> String {
+/// A regular expression for the allowed request targets: each path in its exact spelling, followed by
+/// `query_regex`.
+fn target_regex() -> String {
     let paths = Vec::from_iter(rings_and_memberlist().map(|page| page.path)).join("|");
-    format!("^({paths}){}$", query())
+    format!("^({paths}){}$", query_regex())
 }
 
 /// A regular expression for an empty query, or one with harmless parameters (`deleteMessages` is not). Nothing in it
 /// needs escaping inside quotes.
-fn query() -> String {
+fn query_regex() -> String {
     let names = BTreeSet::from_iter(rings_and_memberlist().flat_map(RingPath::parameters).copied());
     let names = Vec::from_iter(names).join("|");
     format!(r"(\?(({names})=[A-Za-z0-9/%._-]*(&|$))*)?")
 }
 
-fn indented(text: &str, by: usize) -> String {
-    text.lines().map(|line| format!("{:by$}{line}\n", "")).collect()
+fn indent(text: &str, width: usize) -> String {
+    text.lines().map(|line| format!("{:width$}{line}\n", "")).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn texts(with_auth: bool) -> [Snippet; 7] {
+    fn example_snippets(with_auth: bool) -> [ProxySnippet; 7] {
         let origin = Origin::parse("https://docs.example").unwrap();
         snippets(&origin, &Origin::parse("http://loki.example:3100").unwrap(), with_auth)
     }
 
     #[test]
     fn each_names_the_origin_at_most_once_for_a_path_and_never_allows_all() {
-        for snippet in texts(true) {
+        for snippet in example_snippets(true) {
             assert!(
                 !snippet.text.contains("Origin *") && !snippet.text.contains("redentials"),
                 "{}",
                 snippet.text
             );
-            let named = snippet.text.matches("https://docs.example").count();
-            assert!(named <= rings_and_memberlist().count(), "{}", snippet.text);
-            assert_eq!(named == 0, snippet.name.contains("page on the gateway"), "{}", snippet.text);
+            let mentions = snippet.text.matches("https://docs.example").count();
+            assert!(mentions <= rings_and_memberlist().count(), "{}", snippet.text);
+            assert_eq!(mentions == 0, snippet.name.contains("page on the gateway"), "{}", snippet.text);
         }
     }
 
     #[test]
-    fn all_but_the_tunnel_and_the_page_itself_list_exactly_the_ring_pages() {
-        for snippet in &texts(false)[1..6] {
+    fn proxy_configurations_list_exactly_the_ring_pages() {
+        for snippet in &example_snippets(false)[1..6] {
             for page in rings_and_memberlist() {
                 assert!(snippet.text.contains(page.path), "{}: {}", snippet.name, page.path);
             }
@@ -328,15 +335,15 @@ mod tests {
     }
 
     #[test]
-    fn only_with_a_password_or_a_tenant_are_headers_allowed() {
-        for (plain, secret) in texts(false)[1..6].iter().zip(&texts(true)[1..6]) {
+    fn headers_are_allowed_only_with_auth() {
+        for (plain, with_auth) in example_snippets(false)[1..6].iter().zip(&example_snippets(true)[1..6]) {
             assert!(!plain.text.contains("Authorization"), "{}", plain.text);
-            assert!(secret.text.contains(ALLOWED_HEADERS), "{}", secret.text);
+            assert!(with_auth.text.contains(ALLOWED_HEADERS), "{}", with_auth.text);
         }
     }
 
     #[test]
     fn nothing_in_the_helm_values_is_a_template() {
-        assert!(texts(true).iter().all(|snippet| !snippet.text.contains("{{")));
+        assert!(example_snippets(true).iter().all(|snippet| !snippet.text.contains("{{")));
     }
 }

@@ -1,29 +1,29 @@
-//! Finds out why a request returned no ring.
+//! Classifies and explains a request for a ring page that failed.
 //!
-//! Browsers report the same error for everything between "nothing listens there" and "there was a response, but you
-//! may not read it". Two more requests tell them apart: one that does not read the response (`no-cors`), and one
-//! without the headers that need the server's permission.
+//! Browsers report the same error for everything between "nothing listens there" and "there was a response,
+//! but you may not read it". Two probe requests tell the cases apart: one that does not read the response
+//! (`no-cors`), and one without the headers that need a preflight.
 
 use std::time::Duration;
 
 use super::address::without_scheme;
-use crate::base::text::capital;
+use crate::base::text::capitalize;
 use crate::cluster::endpoints::ring::{MAX_PAGE_BYTES, PageError};
 
-/// What the additional requests showed.
+/// The results of the probe requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Probes {
-    /// Whether the server answered a request that does not read the response; `None` if that was not tried.
+pub struct ProbeResults {
+    /// Whether the server answered a `no-cors` request; `None` if that was not tried.
     pub answers_unread: Option<bool>,
-    /// Whether the page can be read without the headers that need permission; `None` if that was not tried.
+    /// Whether the response can be read without the headers that need a preflight; `None` if that was not
+    /// tried.
     pub answers_without_headers: Option<bool>,
     /// The browser's permission for local networks.
-    pub local_network: Permission,
+    pub local_network: BrowserPermission,
 }
 
-/// A browser permission.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Permission {
+pub enum BrowserPermission {
     /// The browser has no such permission, or does not say.
     #[default]
     Unknown,
@@ -33,26 +33,26 @@ pub enum Permission {
     Denied,
 }
 
-/// A request, and the page it came from.
+/// A request that failed, and the origin that it came from.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Asked {
+pub struct FailedRequest {
     pub address: String,
-    /// The origin of the page.
+    /// The origin of the web UI.
     pub page_origin: String,
-    /// Whether it had a header that needs the server's permission: `Authorization`, `X-Scope-OrgID`.
+    /// Whether the request had a header that needs a preflight: `Authorization`, `X-Scope-OrgID`.
     pub needs_consent: bool,
 }
 
-/// Why there is no ring.
+/// Why a request returned no ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Failure {
+pub enum FetchFailure {
     /// Nothing answers at the address.
     Unreachable,
-    /// The server answers, but the page may not read the response.
+    /// The server answers, but the web UI may not read the response.
     CorsMissing,
-    /// The page may read, but not with these headers.
+    /// The web UI may read the response, but may not send these headers.
     PreflightRefused,
-    /// The page uses https, the address http.
+    /// The web UI uses https, and the address uses http.
     MixedContent,
     /// The browser blocks public pages from local networks.
     LocalNetwork,
@@ -67,29 +67,29 @@ pub enum Failure {
     Page(PageError),
     /// Too large for a ring page.
     TooLarge,
-    /// Timeout.
+    /// The request timed out after this long.
     Slow(Duration),
     /// The connection was lost during the response.
     BrokeOff,
 }
 
-impl Failure {
-    /// The reason for a request that the browser only reports as failed.
-    pub fn of_network_error(asked: &Asked, probes: Probes) -> Self {
-        let is_local = is_local_address(&asked.address);
-        if is_mixed(asked) {
+impl FetchFailure {
+    /// Classifies a request that the browser only reports as failed.
+    pub fn from_network_error(request: &FailedRequest, probes: ProbeResults) -> Self {
+        let is_local = is_local_address(&request.address);
+        if is_mixed_content(request) {
             return Self::MixedContent;
         }
         match (probes.answers_unread, probes.answers_without_headers) {
             (_, Some(true)) => Self::PreflightRefused,
             (Some(true), _) => Self::CorsMissing,
-            _ if is_local && probes.local_network == Permission::Denied => Self::LocalNetwork,
+            _ if is_local && probes.local_network == BrowserPermission::Denied => Self::LocalNetwork,
             _ => Self::Unreachable,
         }
     }
 
     /// The failure for a response with this status; `None` for 200.
-    pub fn of_status(status: u16) -> Option<Self> {
+    pub fn from_status(status: u16) -> Option<Self> {
         match status {
             200 => None,
             401 | 403 => Some(Self::Login(status)),
@@ -99,9 +99,9 @@ impl Failure {
         }
     }
 
-    /// Whether the process itself may be down. A refusal, a login or another page come from a running process, and a browser that
-    /// doesn't ask knows nothing.
-    pub const fn is_silence(&self) -> bool {
+    /// Whether the process itself may be down. A refusal, a login prompt or a wrong page comes from a running
+    /// process, and a request that the browser blocked says nothing about the process.
+    pub const fn may_be_down(&self) -> bool {
         matches!(self, Self::Unreachable | Self::Slow(_) | Self::BrokeOff | Self::Server(502..=504))
     }
 
@@ -127,7 +127,7 @@ impl Failure {
     }
 
     /// What happened, in one sentence.
-    pub fn what(&self) -> String {
+    pub fn summary(&self) -> String {
         match self {
             Self::Unreachable => "Nothing answers at this address.".to_owned(),
             Self::CorsMissing => {
@@ -155,23 +155,23 @@ impl Failure {
             Self::Page(PageError::Truncated { line, column }) => {
                 format!("The response is cut off at line {line}, column {column}.")
             }
-            Self::Page(error) => sentence(&error.to_string()),
+            Self::Page(error) => to_sentence(&error.to_string()),
             Self::TooLarge => {
                 format!(
                     "The response is larger than {} MiB, too large for a ring page.",
                     MAX_PAGE_BYTES >> 20
                 )
             }
-            Self::Slow(after) => format!("No response within {} s.", after.as_secs()),
+            Self::Slow(timeout) => format!("No response within {} s.", timeout.as_secs()),
             Self::BrokeOff => "The connection was lost during the response.".to_owned(),
         }
     }
 
     /// The likely cause, and what to check.
-    pub fn why(&self, asked: &Asked) -> String {
-        let local = is_local_address(&asked.address);
+    pub fn explanation(&self, request: &FailedRequest) -> String {
+        let is_local = is_local_address(&request.address);
         match self {
-            Self::Unreachable if local => {
+            Self::Unreachable if is_local => {
                 "Nothing listens there, a firewall is in the way, or the browser doesn\u{2019}t let this page reach private \
                  addresses. Does curl work from a terminal on this machine?"
                     .to_owned()
@@ -241,25 +241,25 @@ impl Failure {
     }
 
     /// Whether workarounds for missing CORS headers help.
-    pub const fn wants_cors(&self) -> bool {
+    pub const fn needs_cors_help(&self) -> bool {
         matches!(self, Self::CorsMissing | Self::PreflightRefused | Self::MixedContent | Self::LocalNetwork)
     }
 
-    /// Whether the list of ring pages helps.
-    pub const fn wants_paths(&self) -> bool {
+    /// Whether showing the list of ring paths helps.
+    pub const fn needs_path_help(&self) -> bool {
         matches!(self, Self::NotFound | Self::Status(_) | Self::Page(_))
     }
 }
 
-/// An error's text as a sentence.
-fn sentence(text: &str) -> String {
-    format!("{}.", capital(text))
+/// Capitalizes `text` and adds a full stop.
+fn to_sentence(text: &str) -> String {
+    format!("{}.", capitalize(text))
 }
 
-fn is_mixed(asked: &Asked) -> bool {
-    let host = host_of(&asked.address);
-    let is_own = host == "localhost" || host.starts_with("127.") || host == "[::1]";
-    asked.page_origin.starts_with("https:") && asked.address.starts_with("http:") && !is_own
+fn is_mixed_content(request: &FailedRequest) -> bool {
+    let host = host_of(&request.address);
+    let is_loopback = host == "localhost" || host.starts_with("127.") || host == "[::1]";
+    request.page_origin.starts_with("https:") && request.address.starts_with("http:") && !is_loopback
 }
 
 /// The host of an address, without port; IPv6 addresses keep their brackets.
@@ -291,50 +291,71 @@ pub fn is_local_address(address: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn asked(address: &str, page_origin: &str, needs_consent: bool) -> Asked {
-        Asked { address: address.into(), page_origin: page_origin.into(), needs_consent }
+    fn failed_request(address: &str, page_origin: &str, needs_preflight: bool) -> FailedRequest {
+        FailedRequest {
+            address: address.into(),
+            page_origin: page_origin.into(),
+            needs_consent: needs_preflight,
+        }
     }
 
-    fn key(asked: &Asked, unread: Option<bool>, without_headers: Option<bool>) -> &'static str {
-        let probes =
-            Probes { answers_unread: unread, answers_without_headers: without_headers, ..Probes::default() };
-        Failure::of_network_error(asked, probes).key()
+    fn failure_key(
+        request: &FailedRequest,
+        no_cors: Option<bool>,
+        without_headers: Option<bool>,
+    ) -> &'static str {
+        let probes = ProbeResults {
+            answers_unread: no_cors,
+            answers_without_headers: without_headers,
+            ..ProbeResults::default()
+        };
+        FetchFailure::from_network_error(request, probes).key()
     }
 
     #[test]
-    fn asking_again_tells_a_silent_server_from_one_that_may_not_be_read() {
-        let plain = asked("http://10.0.0.1:3100/ring", "http://docs", false);
-        assert_eq!(key(&plain, Some(false), None), "unreachable");
-        assert_eq!(key(&plain, Some(true), None), "cors");
-        let with_headers = Asked { needs_consent: true, ..plain };
-        assert_eq!(key(&with_headers, Some(true), Some(false)), "cors");
-        assert_eq!(key(&with_headers, Some(true), Some(true)), "preflight");
+    fn probes_distinguish_an_unreachable_server_from_missing_cors() {
+        let plain = failed_request("http://10.0.0.1:3100/ring", "http://docs", false);
+        assert_eq!(failure_key(&plain, Some(false), None), "unreachable");
+        assert_eq!(failure_key(&plain, Some(true), None), "cors");
+        let with_headers = FailedRequest { needs_consent: true, ..plain };
+        assert_eq!(failure_key(&with_headers, Some(true), Some(false)), "cors");
+        assert_eq!(failure_key(&with_headers, Some(true), Some(true)), "preflight");
     }
 
     #[test]
-    fn a_secure_page_may_not_ask_a_plain_address_but_its_own_machine() {
-        assert_eq!(key(&asked("http://loki:3100/ring", "https://docs", false), None, None), "mixed-content");
-        for own in ["http://127.0.0.1:3100/ring", "http://localhost/ring", "http://[::1]:3100/ring"] {
-            assert_eq!(key(&asked(own, "https://docs", false), Some(false), None), "unreachable", "{own}");
+    fn http_from_https_is_mixed_content_except_for_loopback() {
+        assert_eq!(
+            failure_key(&failed_request("http://loki:3100/ring", "https://docs", false), None, None),
+            "mixed-content"
+        );
+        for loopback in ["http://127.0.0.1:3100/ring", "http://localhost/ring", "http://[::1]:3100/ring"] {
+            assert_eq!(
+                failure_key(&failed_request(loopback, "https://docs", false), Some(false), None),
+                "unreachable",
+                "{loopback}"
+            );
         }
         assert_eq!(
-            key(&asked("http://loki:3100/ring", "http://docs", false), Some(false), None),
+            failure_key(&failed_request("http://loki:3100/ring", "http://docs", false), Some(false), None),
             "unreachable"
         );
     }
 
     #[test]
-    fn local_networks_are_named_only_where_the_browser_says_that_it_denies_them() {
-        let denied =
-            Probes { answers_unread: Some(false), local_network: Permission::Denied, ..Probes::default() };
-        let local = asked("http://10.1.2.3/ring", "http://docs", false);
-        assert_eq!(Failure::of_network_error(&local, denied), Failure::LocalNetwork);
-        let public = asked("http://loki.example/ring", "http://docs", false);
-        assert_eq!(Failure::of_network_error(&public, denied), Failure::Unreachable);
+    fn a_denied_local_network_permission_only_affects_local_addresses() {
+        let denied = ProbeResults {
+            answers_unread: Some(false),
+            local_network: BrowserPermission::Denied,
+            ..ProbeResults::default()
+        };
+        let local = failed_request("http://10.1.2.3/ring", "http://docs", false);
+        assert_eq!(FetchFailure::from_network_error(&local, denied), FetchFailure::LocalNetwork);
+        let public = failed_request("http://loki.example/ring", "http://docs", false);
+        assert_eq!(FetchFailure::from_network_error(&public, denied), FetchFailure::Unreachable);
     }
 
     #[test]
-    fn local_addresses_are_known_by_their_text() {
+    fn recognizes_local_addresses() {
         for local in [
             "http://10.0.0.1/",
             "192.168.1.1:80",
@@ -356,24 +377,25 @@ mod tests {
 
     #[test]
     fn every_status_but_200_is_a_failure() {
-        assert_eq!(Failure::of_status(200), None);
-        let keys = [401, 403, 404, 405, 500, 503].map(|status| Failure::of_status(status).unwrap().key());
+        assert_eq!(FetchFailure::from_status(200), None);
+        let keys =
+            [401, 403, 404, 405, 500, 503].map(|status| FetchFailure::from_status(status).unwrap().key());
         assert_eq!(keys, ["login", "login", "not-found", "status", "server-error", "server-error"]);
     }
 
     #[test]
-    fn every_failure_says_what_and_why() {
-        let asked = asked("http://loki/ring", "http://docs", false);
+    fn every_failure_has_a_summary_and_an_explanation() {
+        let request = failed_request("http://loki/ring", "http://docs", false);
         for failure in [
-            Failure::Unreachable,
-            Failure::Login(401),
-            Failure::Page(PageError::Html),
-            Failure::Slow(Duration::from_secs(15)),
-            Failure::Server(503),
+            FetchFailure::Unreachable,
+            FetchFailure::Login(401),
+            FetchFailure::Page(PageError::Html),
+            FetchFailure::Slow(Duration::from_secs(15)),
+            FetchFailure::Server(503),
         ] {
-            let what = failure.what();
-            assert!(what.ends_with('.') && what.starts_with(char::is_uppercase), "{what}");
-            assert!(failure.why(&asked).len() > 40);
+            let summary = failure.summary();
+            assert!(summary.ends_with('.') && summary.starts_with(char::is_uppercase), "{summary}");
+            assert!(failure.explanation(&request).len() > 40);
         }
     }
 }

@@ -9,7 +9,7 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 
 use crate::base::redact::redact;
 
-/// The longest host name of DNS, in bytes.
+/// The limit that DNS sets for a host name.
 const MAX_HOST_BYTES: usize = 253;
 
 /// `scheme://host[:port]` in lower case, without the default port.
@@ -28,18 +28,18 @@ pub enum OriginError {
     /// No scheme, or not HTTP.
     #[error("an origin starts with http:// or https://, this one with {0:?}")]
     Scheme(String),
-    /// A path, a query or anything else after the port.
+    /// A path, a query or anything else follows the port.
     #[error("an origin ends after its host and port: remove {0:?}")]
     Tail(String),
-    /// A user name and password.
+    /// The text contains a user name or password.
     #[error("an origin has no user name: remove everything up to the @")]
     User,
-    /// Not a name, an IPv4 or a bracketed IPv6 address.
+    /// The host is not a name, an IPv4 address or a bracketed IPv6 address.
     #[error(
         "{0:?} is not a host: use letters, digits, dots and hyphens, or an IP address (IPv6 in brackets)"
     )]
     Host(String),
-    /// Not 1 to 65535.
+    /// The port is not a number from 1 to 65535.
     #[error("{0:?} is not a port: use 1 to 65535")]
     Port(String),
 }
@@ -54,26 +54,26 @@ impl Origin {
         if text.contains('@') {
             return Err(OriginError::User);
         }
-        let (scheme, rest) = text.split_once("://").ok_or_else(|| OriginError::Scheme(cut(text)))?;
+        let (scheme, rest) = text.split_once("://").ok_or_else(|| OriginError::Scheme(truncate(text)))?;
         let secure = match &*scheme.to_ascii_lowercase() {
             "http" => false,
             "https" => true,
-            _ => return Err(OriginError::Scheme(cut(scheme))),
+            _ => return Err(OriginError::Scheme(truncate(scheme))),
         };
         if let Some(end) = rest.find(['/', '?', '#', '\\']) {
-            return Err(OriginError::Tail(cut(&rest[end..])));
+            return Err(OriginError::Tail(truncate(&rest[end..])));
         }
         // The colons of an IPv6 address are inside its brackets.
-        let ends = rest.rfind(']').map_or(0, |bracket| bracket + 1);
-        let (host, port) = match rest[ends..].find(':') {
-            Some(colon) => (&rest[..ends + colon], Some(&rest[ends + colon + 1..])),
+        let search_start = rest.rfind(']').map_or(0, |bracket| bracket + 1);
+        let (host, port) = match rest[search_start..].find(':') {
+            Some(colon) => (&rest[..search_start + colon], Some(&rest[search_start + colon + 1..])),
             None => (rest, None),
         };
-        let host = parse_host(host).ok_or_else(|| OriginError::Host(cut(host)))?;
+        let host = parse_host(host).ok_or_else(|| OriginError::Host(truncate(host)))?;
         let port =
-            port.map(|port| parse_port(port).ok_or_else(|| OriginError::Port(cut(port)))).transpose()?;
-        let own = if secure { 443 } else { 80 };
-        Ok(Self { secure, host, port: port.filter(|&port| port != own) })
+            port.map(|port| parse_port(port).ok_or_else(|| OriginError::Port(truncate(port)))).transpose()?;
+        let default_port = if secure { 443 } else { 80 };
+        Ok(Self { secure, host, port: port.filter(|&port| port != default_port) })
     }
 
     /// Whether the scheme is https.
@@ -108,7 +108,7 @@ impl std::str::FromStr for Origin {
 }
 
 /// Removes user names and passwords from the addresses in a text: `http://bob:secret@host/` becomes `http://host/`.
-pub fn without_user(text: &str) -> Cow<'_, str> {
+pub fn strip_credentials(text: &str) -> Cow<'_, str> {
     redact(text)
 }
 
@@ -117,26 +117,27 @@ fn parse_host(host: &str) -> Option<String> {
         return address.parse::<Ipv6Addr>().ok().map(|address| format!("[{address}]"));
     }
     let is_label = |label: &str| {
-        let plain = label.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'));
-        plain && (1..=63).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-')
+        let has_valid_chars =
+            label.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'));
+        has_valid_chars && (1..=63).contains(&label.len()) && !label.starts_with('-') && !label.ends_with('-')
     };
     if host.len() > MAX_HOST_BYTES || !host.split('.').all(is_label) {
         return None;
     }
     // Browsers read a host that ends in a number as an IPv4 address, in any notation.
-    let last = host.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
-    if last.starts_with("0x") || last.bytes().all(|byte| byte.is_ascii_digit()) {
+    let last_label = host.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
+    if last_label.starts_with("0x") || last_label.bytes().all(|byte| byte.is_ascii_digit()) {
         return host.parse::<Ipv4Addr>().ok().map(|address| address.to_string());
     }
     Some(host.to_ascii_lowercase())
 }
 
 fn parse_port(port: &str) -> Option<u16> {
-    let digits = (1..=5).contains(&port.len()) && port.bytes().all(|byte| byte.is_ascii_digit());
-    digits.then(|| port.parse().ok()).flatten().filter(|&port| port > 0)
+    let is_digits = (1..=5).contains(&port.len()) && port.bytes().all(|byte| byte.is_ascii_digit());
+    is_digits.then(|| port.parse().ok()).flatten().filter(|&port| port > 0)
 }
 
-fn cut(text: &str) -> String {
+fn truncate(text: &str) -> String {
     text.chars().take(40).collect()
 }
 
@@ -145,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_origin_is_written_as_a_browser_writes_it() {
+    fn origins_are_normalized_like_in_a_browser() {
         for (text, origin) in [
             ("https://docs.example", "https://docs.example"),
             ("HTTPS://Docs.Example:443", "https://docs.example"),
@@ -165,10 +166,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_more_or_less_than_an_origin_is_refused() {
+    fn invalid_origins_are_rejected() {
         use OriginError::{Empty, Host, Port, Scheme, Tail, User};
         let text = |text: &str| text.to_owned();
-        for (typed, error) in [
+        for (input, error) in [
             ("", Empty),
             ("*", Scheme(text("*"))),
             ("null", Scheme(text("null"))),
@@ -195,12 +196,12 @@ mod tests {
             ("https://a:65536", Port(text("65536"))),
             ("https://a:+80", Port(text("+80"))),
         ] {
-            assert_eq!(Origin::parse(typed), Err(error), "{typed}");
+            assert_eq!(Origin::parse(input), Err(error), "{input}");
         }
     }
 
     #[test]
-    fn names_and_passwords_are_taken_out_of_addresses_and_nothing_else_is() {
+    fn only_credentials_are_stripped_from_addresses() {
         for (text, clean) in [
             ("http://bob:s3cret@host:3100/ring", "http://host:3100/ring"),
             ("a 'redis://:p@ss@r' and https://x@y", "a 'redis://r' and https://y"),
@@ -208,19 +209,19 @@ mod tests {
             ("mail bob@host", "mail bob@host"),
             ("://@", "://"),
         ] {
-            assert_eq!(without_user(text), clean);
+            assert_eq!(strip_credentials(text), clean);
         }
     }
 
     #[test]
-    fn nothing_that_a_configuration_gives_a_meaning_to_gets_through() {
-        for sign in "\"'`;{}()$\\ \t\n\r\0#%&*+,<>=!|^~".chars() {
-            for typed in [
-                format!("https://a{sign}.example"),
-                format!("https://a.example{sign}"),
-                format!("{sign}https://a"),
+    fn characters_that_are_special_in_configurations_are_rejected() {
+        for special in "\"'`;{}()$\\ \t\n\r\0#%&*+,<>=!|^~".chars() {
+            for input in [
+                format!("https://a{special}.example"),
+                format!("https://a.example{special}"),
+                format!("{special}https://a"),
             ] {
-                assert!(Origin::parse(&typed).is_err(), "{typed:?}");
+                assert!(Origin::parse(&input).is_err(), "{input:?}");
             }
         }
     }

@@ -1,7 +1,8 @@
-//! The page `/memberlist`: which members a process knows, and which keys it has.
+//! Parses the `/memberlist` page: the members that a process knows, and the keys in its KV store.
 //!
-//! Models dskit kv/memberlist/http_status_handler.go. The page does not show suspects: it lists alive and suspect
-//! members together, and `State` is always 0. Also reads the page as a browser shows it.
+//! Models dskit kv/memberlist/http_status_handler.go. The page does not show suspects: it lists alive and
+//! suspect members together, and `State` is always 0. Accepts both the JSON and the page as a browser shows
+//! it.
 
 use std::collections::BTreeMap;
 
@@ -15,18 +16,18 @@ use crate::base::time::WallTime;
 pub struct MemberlistPage {
     /// The process's clock when it answered.
     pub now: Option<WallTime>,
-    /// Alive and suspect members including itself, by name.
+    /// Alive and suspect members including the process itself, sorted by name.
     pub members: Vec<Member>,
-    /// Its keys, and how many times each changed here.
+    /// The keys in the KV store, and how many times each has changed on this process.
     pub keys: BTreeMap<String, u64>,
     /// The encoded size of each key in bytes, from Loki 3.7 on.
     pub sizes: BTreeMap<String, u64>,
 }
 
-/// A member as another one sees it.
+/// A member as another process sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct Member {
-    /// Its node name: by default the host name with a random suffix.
+    /// The node name: by default the host name with a random suffix.
     #[serde(rename = "Name")]
     pub name: String,
     #[serde(rename = "Addr", default)]
@@ -39,51 +40,52 @@ impl MemberlistPage {
     /// The member that belongs to an instance: same name without the random suffix, or the IP address of `addr`.
     pub fn member_of(&self, id: &str, addr: &str) -> Option<&Member> {
         let ip = addr.rsplit_once(':').map_or(addr, |(ip, _)| ip).trim_matches(['[', ']']);
-        let is_named = |member: &&Member| {
-            let ending = member.name.strip_prefix(id);
-            ending.is_some_and(|ending| ending.is_empty() || is_random_ending(ending))
+        let has_matching_name = |member: &&Member| {
+            let suffix = member.name.strip_prefix(id);
+            suffix.is_some_and(|suffix| suffix.is_empty() || is_random_suffix(suffix))
         };
-        let named = self.members.iter().find(is_named);
-        named.or_else(|| self.members.iter().find(|member| !ip.is_empty() && member.addr == ip))
+        let by_name = self.members.iter().find(has_matching_name);
+        by_name.or_else(|| self.members.iter().find(|member| !ip.is_empty() && member.addr == ip))
     }
 }
 
-/// `-0259e398`: what `randomize_node_name` appends.
-fn is_random_ending(ending: &str) -> bool {
-    ending.strip_prefix('-').is_some_and(|hex| hex.len() == 8 && hex.bytes().all(|b| b.is_ascii_hexdigit()))
+/// Matches the suffix that `randomize_node_name` appends, such as `-0259e398`.
+fn is_random_suffix(suffix: &str) -> bool {
+    suffix.strip_prefix('-').is_some_and(|hex| hex.len() == 8 && hex.bytes().all(|b| b.is_ascii_hexdigit()))
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-struct Page {
+struct PageJson {
     #[serde(default)]
     now: Option<String>,
     sorted_members: Option<Vec<Member>>,
     #[serde(default)]
-    store: Option<BTreeMap<String, Key>>,
+    store: Option<BTreeMap<String, StoreValueJson>>,
     #[serde(default)]
     store_sizes: Option<BTreeMap<String, u64>>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-struct Key {
+struct StoreValueJson {
     #[serde(default)]
     version: u64,
 }
 
-/// Whether a process says that it has no memberlist: its rings are in its own memory, in Consul or in etcd.
+/// Whether the response says that the process doesn't use memberlist: its rings are in its own memory, in
+/// Consul or in etcd.
 pub fn is_unused(text: &str) -> bool {
     text.trim_start().starts_with("This instance doesn't use memberlist")
 }
 
-/// Reads a page. `None` if the text is something else.
+/// Parses a page. `None` if the text is something else.
 pub fn parse(text: &str) -> Option<MemberlistPage> {
     let text = text.trim_start_matches('\u{feff}').trim();
     if !text.starts_with('{') {
-        return as_shown(&page_text::shown(text));
+        return parse_rendered(&page_text::rendered_text(text));
     }
-    let page: Page = serde_json::from_str(text).ok()?;
+    let page: PageJson = serde_json::from_str(text).ok()?;
     let mut members = page.sorted_members?;
     members.sort_by(|a, b| a.name.cmp(&b.name));
     let keys = page.store.unwrap_or_default();
@@ -95,29 +97,29 @@ pub fn parse(text: &str) -> Option<MemberlistPage> {
     })
 }
 
-/// The page as a browser shows it.
-fn as_shown(text: &str) -> Option<MemberlistPage> {
-    let (mut keys, _) = page_text::table(text, "Key")?;
-    let (members, _) = page_text::table(text, "Name")?;
-    // The last line has the sum of their sizes.
+/// Parses the page's text as a browser shows it.
+fn parse_rendered(text: &str) -> Option<MemberlistPage> {
+    let (mut keys, _) = page_text::parse_table(text, "Key")?;
+    let (members, _) = page_text::parse_table(text, "Name")?;
+    // The last row has the total size, not a key.
     keys.retain(|row| row.get("Key").is_some_and(|key| *key != "Total:"));
-    let numbers = |column: &str| {
-        let number = |row: &page_text::Row<'_>| {
+    let column_by_key = |column: &str| {
+        let key_and_value = |row: &page_text::TableRow<'_>| {
             Some(((*row.get("Key")?).to_owned(), row.get(column)?.parse::<u64>().ok()?))
         };
-        keys.iter().filter_map(number).collect()
+        keys.iter().filter_map(key_and_value).collect()
     };
-    let member = |row: &page_text::Row<'_>| {
+    let member = |row: &page_text::TableRow<'_>| {
         let (addr, port) = row.get("Address")?.rsplit_once(':')?;
         let addr = addr.trim_matches(['[', ']']).to_owned();
         Some(Member { name: (*row.get("Name")?).to_owned(), addr, port: port.parse().ok()? })
     };
     let members = members.iter().filter_map(member).collect();
     Some(MemberlistPage {
-        now: page_text::now(text),
+        now: page_text::parse_current_time(text),
         members,
-        keys: numbers("Version"),
-        sizes: numbers("Size"),
+        keys: column_by_key("Version"),
+        sizes: column_by_key("Size"),
     })
 }
 
@@ -144,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_says_the_same_in_a_browser() {
+    fn html_and_json_parse_to_the_same_page() {
         let html = "<!DOCTYPE html><html><head><title>Memberlist Status</title></head><body><h1>Memberlist Status</h1>
             <p>Current time: 2026-11-22 10:11:36.605446287 &#43;0000 UTC m=&#43;242.1</p><ul><li>Members: 2</li></ul>
             <h2>KV Store</h2><table><thead><tr><th>Key</th><th>Codec</th><th>Version</th><th>Deleted</th><th>Update Time</th>
@@ -172,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ring_page_is_no_memberlist_page() {
+    fn other_text_is_rejected() {
         for text in ["{\"shards\":[],\"now\":\"x\"}", "<html>", "", "[]", "{\"SortedMembers\":null}"] {
             assert_eq!(parse(text), None, "{text}");
         }

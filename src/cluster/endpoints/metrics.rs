@@ -1,6 +1,6 @@
-//! The few metrics about rings and gossip that help with a verdict.
+//! Parses the few ring and gossip metrics from `/metrics` that help with a diagnosis.
 //!
-//! Models the text format of Prometheus as far as Loki uses it. Older versions call the ring metrics
+//! Supports the Prometheus text format to the extent that Loki uses it. Older versions call the ring metrics
 //! `cortex_ring_members`.
 
 use std::collections::BTreeMap;
@@ -19,18 +19,17 @@ pub struct MetricsPage {
     pub tombstones: BTreeMap<String, u64>,
 }
 
-/// What the names begin with, by program.
-const PROGRAMS: [&str; 3] = ["loki_", "cortex_", "tempo_"];
+const METRIC_PREFIXES: [&str; 3] = ["loki_", "cortex_", "tempo_"];
 
-/// Longer lines are skipped, as no metric we need is that long.
-const LONGEST_LINE: usize = 4096;
+/// Longer lines are skipped, as none of the relevant metrics is that long.
+const MAX_LINE_LEN: usize = 4096;
 
-/// Reads a page. `None` if it has none of these metrics.
+/// Parses a page. `None` if it has none of the relevant metrics.
 pub fn parse(text: &str) -> Option<MetricsPage> {
     let mut page = MetricsPage::default();
-    for line in text.lines().filter(|line| line.len() <= LONGEST_LINE && !line.starts_with('#')) {
-        let Some((name, labels, value)) = sample(line) else { continue };
-        let name = PROGRAMS.iter().find_map(|program| name.strip_prefix(program)).unwrap_or(name);
+    for line in text.lines().filter(|line| line.len() <= MAX_LINE_LEN && !line.starts_with('#')) {
+        let Some((name, labels, value)) = parse_sample(line) else { continue };
+        let name = METRIC_PREFIXES.iter().find_map(|prefix| name.strip_prefix(prefix)).unwrap_or(name);
         let label = |wanted: &str| {
             labels.iter().find(|(name, _)| *name == wanted).map(|(_, value)| (*value).to_owned())
         };
@@ -54,8 +53,8 @@ pub fn parse(text: &str) -> Option<MetricsPage> {
 
 type Sample<'a> = (&'a str, Vec<(&'a str, &'a str)>, u64);
 
-/// `name{label="value",…} 3`. `None` for anything else, such as a value that is not a whole number.
-fn sample(line: &str) -> Option<Sample<'_>> {
+/// Parses `name{label="value",…} 3`. `None` for anything else, such as a value that is not a whole number.
+fn parse_sample(line: &str) -> Option<Sample<'_>> {
     let (head, value) = line.rsplit_once(' ')?;
     let value = value.parse::<f64>().ok().filter(|value| *value >= 0.0 && value.fract() == 0.0)? as u64;
     let Some((name, rest)) = head.split_once('{') else { return Some((head, Vec::new(), value)) };
@@ -92,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_without_any_of_them_is_no_page() {
+    fn text_without_relevant_metrics_is_rejected() {
         for text in [
             "",
             "{\"shards\":null}",

@@ -1,66 +1,68 @@
-//! Pages of a process as a browser shows them, saved as HTML or copied as text.
+//! Extracts tables, tokens and times from a process's status pages, saved as HTML or copied from a browser as
+//! text.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::base::time::WallTime;
 
-/// A row of a table, by the heads of its columns.
-pub(crate) type Row<'t> = BTreeMap<&'t str, &'t str>;
+/// A table row, keyed by column header.
+pub(crate) type TableRow<'t> = BTreeMap<&'t str, &'t str>;
 
-/// What a browser shows of a page: cells apart, rows and paragraphs on their own.
-pub(crate) fn shown(page: &str) -> Cow<'_, str> {
-    if page.starts_with('<') { text_of(page).into() } else { page.into() }
+/// The text of a page as a browser would copy it, with tabs between cells, and each row and paragraph on its
+/// own line. Input that isn't HTML is returned unchanged.
+pub(crate) fn rendered_text(page: &str) -> Cow<'_, str> {
+    if page.starts_with('<') { html_to_text(page).into() } else { page.into() }
 }
 
-/// The table whose first column has this head, and the text after it.
-pub(crate) fn table<'t>(text: &'t str, head: &str) -> Option<(Vec<Row<'t>>, &'t str)> {
-    let (heads, mut rest) = after_heads(text, head)?;
-    let heads = Vec::from_iter(heads.split('\t').map(str::trim));
+/// The rows of the table whose first column is `first_header`, and the text after the table.
+pub(crate) fn parse_table<'t>(text: &'t str, first_header: &str) -> Option<(Vec<TableRow<'t>>, &'t str)> {
+    let (headers, mut rest) = find_header_line(text, first_header)?;
+    let headers = Vec::from_iter(headers.split('\t').map(str::trim));
     let mut rows = Vec::new();
     while let Some((row, after)) = rest.split_once('\n').or((!rest.is_empty()).then_some((rest, "")))
         && row.contains('\t')
     {
-        rows.push(heads.iter().copied().zip(row.split('\t').map(str::trim)).collect());
+        rows.push(headers.iter().copied().zip(row.split('\t').map(str::trim)).collect());
         rest = after;
     }
     Some((rows, rest))
 }
 
-/// The line with the heads of a table, by its first one, and the text below it.
-pub(crate) fn after_heads<'t>(text: &'t str, head: &str) -> Option<(&'t str, &'t str)> {
+/// The header line of the table whose first column is `first_header`, and the text below that line.
+pub(crate) fn find_header_line<'t>(text: &'t str, first_header: &str) -> Option<(&'t str, &'t str)> {
     let mut start = 0;
     text.split_inclusive('\n').find_map(|line| {
         start += line.len();
-        let is_its = line.strip_prefix(head).is_some_and(|rest| rest.starts_with('\t'));
-        is_its.then(|| (line, &text[start..]))
+        let is_header = line.strip_prefix(first_header).is_some_and(|rest| rest.starts_with('\t'));
+        is_header.then(|| (line, &text[start..]))
     })
 }
 
-/// The tokens below a table, by the name in their headings, such as `Instance: loki-1`.
-pub(crate) fn tokens<'t>(text: &'t str, headings: &[&str]) -> BTreeMap<&'t str, Vec<u32>> {
-    let mut all = BTreeMap::<&str, Vec<u32>>::new();
-    let mut own = None;
+/// Parses the token lists below a table, keyed by the name in their headings, such as `Instance: loki-1`.
+pub(crate) fn parse_tokens<'t>(text: &'t str, headings: &[&str]) -> BTreeMap<&'t str, Vec<u32>> {
+    let mut by_name = BTreeMap::<&str, Vec<u32>>::new();
+    let mut current = None;
     for line in text.lines().map(str::trim) {
         match headings.iter().find_map(|heading| line.strip_prefix(heading)) {
-            Some(name) => own = Some(all.entry(name).or_default()),
+            Some(name) => current = Some(by_name.entry(name).or_default()),
             None => {
                 let numbers = line.split_whitespace().map_while(|word| word.parse::<u32>().ok());
-                own.iter_mut().for_each(|own| own.extend(numbers.clone()));
+                current.iter_mut().for_each(|tokens| tokens.extend(numbers.clone()));
             }
         }
     }
-    all
+    by_name
 }
 
 /// The process's clock when it answered.
-pub(crate) fn now(text: &str) -> Option<WallTime> {
-    text.lines().find_map(|line| spelled(line.trim().strip_prefix("Current time: ")?))
+pub(crate) fn parse_current_time(text: &str) -> Option<WallTime> {
+    text.lines().find_map(|line| parse_go_time(line.trim().strip_prefix("Current time: ")?))
 }
 
-/// A time in Go's format, as in older versions of the page: `2021-03-01 10:00:00.5 +0000 UTC`, or only with the name of the
-/// zone. Of names only that of UTC tells the time.
-pub(crate) fn spelled(text: &str) -> Option<WallTime> {
+/// Parses a time in Go's format, as in older versions of the page: `2021-03-01 10:00:00.5 +0000 UTC`. A time
+/// with only a zone name is accepted for UTC and GMT, since the offset of other names is unknown.
+pub(crate) fn parse_go_time(text: &str) -> Option<WallTime> {
     let mut words = text.split_whitespace();
     let (date, time, offset) = (words.next()?, words.next()?, words.next()?);
     let (hours, minutes) = match offset {
@@ -71,37 +73,37 @@ pub(crate) fn spelled(text: &str) -> Option<WallTime> {
     WallTime::parse_rfc3339(&format!("{date}T{time}{hours}:{minutes}")).ok()
 }
 
-fn text_of(html: &str) -> String {
+fn html_to_text(html: &str) -> String {
     let mut text = String::with_capacity(html.len() / 2);
     for part in html.split('<').skip(1) {
-        let (tag, words) = part.split_once('>').unwrap_or((part, ""));
+        let (tag, content) = part.split_once('>').unwrap_or((part, ""));
         match tag.split([' ', '/']).next().unwrap_or_default() {
             "" if tag.ends_with("td") || tag.ends_with("th") => text.push('\t'),
             "tr" | "h1" | "h2" | "p" | "br" | "table" | "form" => text.push('\n'),
             _ => {}
         }
-        for (place, word) in words.split_whitespace().enumerate() {
-            text.push_str(if place > 0 { " " } else { "" });
-            push_plain(&mut text, word);
+        for (index, word) in content.split_whitespace().enumerate() {
+            text.push_str(if index > 0 { " " } else { "" });
+            push_unescaped(&mut text, word);
         }
     }
     text
 }
 
-/// Adds a word in which Go has written some characters as `&#43;` or `&lt;`.
-fn push_plain(text: &mut String, word: &str) {
+/// Appends `word`, decoding the HTML entities that Go writes, such as `&#43;` or `&lt;`.
+fn push_unescaped(text: &mut String, word: &str) {
     let mut parts = word.split('&');
     text.push_str(parts.next().unwrap_or_default());
     for part in parts {
         let (name, rest) = part.split_once(';').unwrap_or(("", part));
-        let known = match name {
+        let decoded = match name {
             "amp" => Some('&'),
             "lt" => Some('<'),
             "gt" => Some('>'),
             _ => name.strip_prefix('#').and_then(|code| char::from_u32(code.parse().ok()?)),
         };
-        match known {
-            Some(known) => text.extend([known]),
+        match decoded {
+            Some(c) => text.extend([c]),
             None => text.extend(["&", name, if name.is_empty() { "" } else { ";" }]),
         }
         text.push_str(rest);

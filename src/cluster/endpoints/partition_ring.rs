@@ -1,6 +1,7 @@
-//! The page `/partition-ring`, which only exists with Kafka: which partitions there are, and which ingesters read them.
+//! Parses the `/partition-ring` page, which only exists with Kafka: the partitions, and the ingesters that
+//! read them.
 //!
-//! Models dskit ring/partition_ring_http.go. Also reads the page as a browser shows it, and the value from
+//! Models dskit ring/partition_ring_http.go. Also accepts the page as a browser shows it, and the value from
 //! `/memberlist?viewKey=collectors/ingester-partitions-key&format=json`.
 
 use std::collections::BTreeMap;
@@ -10,48 +11,48 @@ use serde::ser::Serializer;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::page_text::{self, Row, spelled};
-use super::ring::{OrNull, PageError, Seconds, explain};
+use super::page_text::{self, TableRow, parse_go_time};
+use super::ring::{OrNull, PageError, UnixSeconds, to_page_error};
 use crate::base::json;
-use crate::base::text::cut;
+use crate::base::text::ellipsize;
 use crate::base::time::WallTime;
 pub use crate::dskit::ring::Partition;
 use crate::dskit::ring::{PartitionState, add_missing_tokens};
 
-/// Reads a page. `None` if the text is something else, or if something is wrong with it.
+/// Parses a page. `None` if the text is something else, or if the page is invalid.
 pub fn parse(text: &str) -> Option<Vec<Partition>> {
-    read(text)?.ok()
+    try_parse(text)?.ok()
 }
 
-/// Reads a page, or says what is wrong with it; `None` if the text is something else.
-pub fn read(text: &str) -> Option<Result<Vec<Partition>, PageError>> {
-    let read = if text.starts_with('{') {
+/// Parses a page, with an error if it is invalid. `None` if the text is something else.
+pub fn try_parse(text: &str) -> Option<Result<Vec<Partition>, PageError>> {
+    let result = if text.starts_with('{') {
         // A quick check, so that large rings are not parsed twice.
         let start = text.get(..64).unwrap_or(text);
         let (_, after) = start.split_once("\"partitions\"")?;
-        let read = match after.trim_start_matches([':', ' ', '\n', '\r', '\t']).starts_with('{') {
-            true => json::read::<Stored>(text).map(Stored::partitions),
-            false => json::read::<Page>(text).map(|page| page.partitions.0),
+        let parsed = match after.trim_start_matches([':', ' ', '\n', '\r', '\t']).starts_with('{') {
+            true => json::parse::<StoredRing>(text).map(StoredRing::into_partitions),
+            false => json::parse::<PageJson>(text).map(|page| page.partitions.0),
         };
-        read.map_err(|error| explain(text, error))
+        parsed.map_err(|error| to_page_error(text, error))
     } else {
-        Ok(as_shown(&page_text::shown(text))?)
+        Ok(parse_rendered(&page_text::rendered_text(text))?)
     };
-    Some(read.map(|mut partitions| {
+    Some(result.map(|mut partitions| {
         add_missing_tokens(&mut partitions);
         partitions
     }))
 }
 
 #[derive(Deserialize)]
-struct Page {
-    partitions: List,
+struct PageJson {
+    partitions: UniquePartitions,
 }
 
-/// Partitions with different numbers.
-struct List(Vec<Partition>);
+/// A list of partitions whose IDs are unique.
+struct UniquePartitions(Vec<Partition>);
 
-impl<'de> Deserialize<'de> for List {
+impl<'de> Deserialize<'de> for UniquePartitions {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let OrNull(partitions) = OrNull::<Vec<Partition>>::deserialize(deserializer)?;
         let mut ids = Vec::from_iter(partitions.iter().map(|partition| partition.id));
@@ -63,14 +64,14 @@ impl<'de> Deserialize<'de> for List {
     }
 }
 
-/// A partition as the page has it.
+/// A partition in the page's JSON.
 #[derive(Deserialize)]
-struct Entry {
+struct PartitionJson {
     id: i32,
     #[serde(default)]
-    state: State,
+    state: StateJson,
     #[serde(default)]
-    state_timestamp: Seconds,
+    state_timestamp: UnixSeconds,
     #[serde(default)]
     state_change_locked: OrNull<bool>,
     #[serde(default)]
@@ -81,7 +82,7 @@ struct Entry {
 
 impl<'de> Deserialize<'de> for Partition {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let entry = Entry::deserialize(deserializer)?;
+        let entry = PartitionJson::deserialize(deserializer)?;
         if entry.id < 0 {
             return Err(D::Error::custom(format!("{} is not the number of a partition", entry.id)));
         }
@@ -97,10 +98,10 @@ impl<'de> Deserialize<'de> for Partition {
 }
 
 impl Serialize for Partition {
-    /// Writes it as the page has it.
+    /// Serializes in the page's format.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         #[derive(Serialize)]
-        struct Written<'p> {
+        struct PartitionOutput<'p> {
             id: i32,
             corrupted: bool,
             state: u8,
@@ -110,7 +111,7 @@ impl Serialize for Partition {
             tokens: &'p [u32],
         }
 
-        Written {
+        PartitionOutput {
             id: self.id,
             corrupted: !self.exists(),
             state: self.state as u8,
@@ -123,40 +124,40 @@ impl Serialize for Partition {
     }
 }
 
-/// A state by its number. The first releases wrote its name.
+/// A state, which is encoded as a number. Early releases wrote its name instead.
 #[derive(Default)]
-struct State(PartitionState);
+struct StateJson(PartitionState);
 
-impl<'de> Deserialize<'de> for State {
+impl<'de> Deserialize<'de> for StateJson {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let value = Value::deserialize(deserializer)?;
         let state = match &value {
             Value::Number(number) => {
                 PartitionState::ALL.into_iter().find(|state| number.as_u64() == Some(*state as u64))
             }
-            Value::String(name) => state_called(name),
+            Value::String(name) => state_from_name(name),
             _ => None,
         };
         state.map(Self).ok_or_else(|| {
             D::Error::custom(format!(
                 "{} is not the state of a partition; expected 1 (pending), 2 (active) or 3 (inactive)",
-                cut(&value.to_string(), 40)
+                ellipsize(&value.to_string(), 40)
             ))
         })
     }
 }
 
-fn state_called(name: &str) -> Option<PartitionState> {
+fn state_from_name(name: &str) -> Option<PartitionState> {
     let name = name.trim_start_matches("Partition");
     PartitionState::ALL.into_iter().find(|state| state.name().eq_ignore_ascii_case(name))
 }
 
 /// The value in the key-value store. Go omits zero values.
 #[derive(Deserialize)]
-struct Stored {
+struct StoredRing {
     partitions: BTreeMap<i32, StoredPartition>,
     #[serde(default)]
-    owners: OrNull<BTreeMap<String, Owner>>,
+    owners: OrNull<BTreeMap<String, StoredOwner>>,
 }
 
 #[derive(Deserialize)]
@@ -165,7 +166,7 @@ struct StoredPartition {
     #[serde(default)]
     tokens: OrNull<Vec<u32>>,
     #[serde(default)]
-    state: State,
+    state: StateJson,
     #[serde(default)]
     state_timestamp: i64,
     #[serde(default)]
@@ -174,20 +175,20 @@ struct StoredPartition {
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Owner {
+struct StoredOwner {
     #[serde(default)]
     owned_partition: i32,
     #[serde(default)]
     state: u8,
 }
 
-/// An owner that is gone; readers of the ring never see it.
+/// The state of an owner's tombstone, which ring clients never see.
 const OWNER_DELETED: u8 = 2;
 
-impl Stored {
-    /// The same partitions as on the page.
-    fn partitions(self) -> Vec<Partition> {
-        let partition = |(id, stored): (i32, StoredPartition)| {
+impl StoredRing {
+    /// Converts to the partitions that the page would show.
+    fn into_partitions(self) -> Vec<Partition> {
+        let to_partition = |(id, stored): (i32, StoredPartition)| {
             let partition = Partition {
                 id,
                 state: stored.state.0,
@@ -198,9 +199,9 @@ impl Stored {
             };
             (id, partition)
         };
-        let mut partitions = BTreeMap::from_iter(self.partitions.into_iter().map(partition));
+        let mut partitions = BTreeMap::from_iter(self.partitions.into_iter().map(to_partition));
         partitions.retain(|_, partition| partition.state != PartitionState::Deleted);
-        for (name, Owner { owned_partition: id, .. }) in
+        for (name, StoredOwner { owned_partition: id, .. }) in
             self.owners.0.into_iter().filter(|(_, owner)| owner.state != OWNER_DELETED)
         {
             let partition = partitions.entry(id).or_insert_with(|| Partition { id, ..Partition::default() });
@@ -210,39 +211,39 @@ impl Stored {
     }
 }
 
-/// The page as a browser shows it. Each owner has its own line.
-fn as_shown(text: &str) -> Option<Vec<Partition>> {
-    let (heads, rest) = page_text::after_heads(text, "Partition ID")?;
-    let heads = Vec::from_iter(heads.split('\t').map(str::trim));
-    let tokens = page_text::tokens(rest, &["Partition: ", "Instance: "]);
-    let begins = |line: &str| {
+/// Parses the page's text as a browser shows it. Each owner is on its own line.
+fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
+    let (headers, rest) = page_text::find_header_line(text, "Partition ID")?;
+    let headers = Vec::from_iter(headers.split('\t').map(str::trim));
+    let tokens = page_text::parse_tokens(rest, &["Partition: ", "Instance: "]);
+    let starts_row = |line: &str| {
         let mut cells = line.split('\t').map(str::trim);
         let is_number = cells.next().is_some_and(|id| id.parse::<i32>().is_ok());
-        is_number && cells.next().and_then(state_called).is_some()
+        is_number && cells.next().and_then(state_from_name).is_some()
     };
     let mut rows = Vec::<String>::new();
     for line in rest.lines() {
-        if begins(line) {
+        if starts_row(line) {
             rows.push(line.to_owned());
         } else if let Some(row) = rows.last_mut() {
             row.extend([" ", line]);
         }
     }
-    let partition = |row: &String| {
-        let cells = Row::from_iter(heads.iter().copied().zip(row.split('\t').map(str::trim)));
+    let parse_row = |row: &String| {
+        let cells = TableRow::from_iter(headers.iter().copied().zip(row.split('\t').map(str::trim)));
         let cell = |name: &str| cells.get(name).copied().unwrap_or_default();
         let owners = Vec::from_iter(cell("Owners").split_whitespace().map(str::to_owned));
         Some(Partition {
             id: cell("Partition ID").parse().ok()?,
-            state: state_called(cell("State"))?,
-            state_timestamp: spelled(cell("State updated at")).map_or(0, WallTime::unix_secs),
-            // The button that would undo it.
+            state: state_from_name(cell("State"))?,
+            state_timestamp: parse_go_time(cell("State updated at")).map_or(0, WallTime::unix_secs),
+            // A locked partition shows the button that unlocks it.
             state_change_locked: row.contains("Unlock State Change"),
             owner_ids: Some(owners).filter(|owners| !owners.is_empty()),
             tokens: tokens.get(cell("Partition ID")).cloned().unwrap_or_default().into(),
         })
     };
-    Some(rows.iter().filter_map(partition).collect())
+    Some(rows.iter().filter_map(parse_row).collect())
 }
 
 #[cfg(test)]
@@ -284,13 +285,19 @@ mod tests {
         </tbody></table></body></html>";
 
     #[test]
-    fn a_page_says_the_same_in_json_as_text_and_as_the_value_of_its_key() {
+    fn json_text_and_stored_value_parse_to_the_same_partitions() {
         let partitions = parse(JSON).unwrap();
-        let told = partitions.iter().map(|one| {
-            (one.id, one.state.name(), one.state_timestamp, one.state_change_locked, one.owners().len())
+        let summaries = partitions.iter().map(|partition| {
+            (
+                partition.id,
+                partition.state.name(),
+                partition.state_timestamp,
+                partition.state_change_locked,
+                partition.owners().len(),
+            )
         });
         assert_eq!(
-            Vec::from_iter(told),
+            Vec::from_iter(summaries),
             [
                 (0, "Active", 1_787_205_613, false, 2),
                 (1, "Pending", 1_787_391_002, false, 1),
@@ -311,16 +318,16 @@ mod tests {
     }
 
     #[test]
-    fn tokens_that_a_page_does_not_show_follow_from_the_numbers() {
+    fn missing_tokens_are_derived_from_the_partition_ids() {
         let partitions = parse(HTML).unwrap();
         assert_eq!(partitions[0].owners(), ["ingester-zone-a-0", "ingester-zone-b-0"]);
         assert_eq!(partitions[1].owner_ids, None);
-        let tokens = partitions.iter().map(|one| (one.tokens.len(), one.tokens[1]));
+        let tokens = partitions.iter().map(|partition| (partition.tokens.len(), partition.tokens[1]));
         assert_eq!(Vec::from_iter(tokens), [(512, 8_388_608), (512, 12_582_912)]);
     }
 
     #[test]
-    fn what_is_written_is_read_again() {
+    fn partitions_round_trip_through_json() {
         let partitions = parse(JSON).unwrap();
         let text = serde_json::to_string(&serde_json::json!({ "partitions": partitions })).unwrap();
         assert_eq!(parse(&text), Some(partitions));
@@ -335,9 +342,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named_with_its_place_and_another_page_is_none() {
+    fn errors_give_the_path_and_other_pages_are_none() {
         for text in [r#"{"shards":[]}"#, "", "<html>", "[]"] {
-            assert_eq!(read(text), None, "{text}");
+            assert_eq!(try_parse(text), None, "{text}");
         }
         for (list, message) in [
             (r#"{"id":0,"state":9}"#, "partitions[0].state: 9 is not the state of a partition"),
@@ -345,10 +352,10 @@ mod tests {
             (r#"{"id":0,"state":2},{"id":0,"state":2}"#, "partition 0 is in the list twice"),
             (r#"{"id":-3,"state":2}"#, "-3 is not the number of a partition"),
         ] {
-            let error = read(&format!("{{\"partitions\":[{list}]}}")).unwrap().unwrap_err().to_string();
+            let error = try_parse(&format!("{{\"partitions\":[{list}]}}")).unwrap().unwrap_err().to_string();
             assert!(error.contains(message), "{list}: {error}");
         }
-        let cut = read(r#"{"partitions":[{"id":0,"sta"#).unwrap().unwrap_err();
-        assert!(matches!(cut, PageError::Truncated { .. }), "{cut}");
+        let truncated = try_parse(r#"{"partitions":[{"id":0,"sta"#).unwrap().unwrap_err();
+        assert!(matches!(truncated, PageError::Truncated { .. }), "{truncated}");
     }
 }

@@ -1,14 +1,15 @@
-//! The paths on which Loki's processes show their state.
+//! The HTTP paths of Loki's status pages.
 //!
-//! There are two lists: ring pages and others. Everything that forwards requests for a browser (the relay, gateway
-//! configurations) only allows these. Paths are compared exactly as sent, so no other spelling gets through.
+//! There are two lists: ring pages and others. Everything that proxies requests for a browser (the relay,
+//! gateway configurations) only allows these. Paths are compared exactly as sent, so no other spelling gets
+//! through.
 
 /// A page of a Loki process, requested with GET.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RingPath {
     /// The path without a prefix from `server.http_path_prefix`.
     pub path: &'static str,
-    /// The components that serve it.
+    /// The components that serve the page.
     pub served_by: &'static str,
     /// What the page shows, and any peculiarities.
     pub note: &'static str,
@@ -63,7 +64,7 @@ pub const RING_PATHS: &[RingPath] = &[
     page("/dataobj-consumer/partition-ring", "data object consumers", "the partitions and their owners"),
 ];
 
-/// The page of memberlist, which every process serves.
+/// The memberlist page, which every process serves.
 pub const MEMBERLIST: RingPath =
     page("/memberlist", "all", "the members; with viewKey also the raw value of a key, including tombstones");
 
@@ -83,13 +84,13 @@ pub enum QueryError {
     #[error("the query has {0} bytes; the limit is {MAX_QUERY_BYTES}")]
     TooLong(usize),
     /// A parameter that the page does not need, or that has side effects.
-    #[error("the query parameter {name:?} is not allowed: {path} takes {}", listed(.allowed))]
+    #[error("the query parameter {name:?} is not allowed: {path} takes {}", format_allowed(.allowed))]
     Parameter {
         /// The requested path.
         path: &'static str,
         /// The parameter's name, truncated.
         name: String,
-        /// The allowed parameters, or nothing.
+        /// The allowed parameters; may be empty.
         allowed: &'static [&'static str],
     },
 }
@@ -138,7 +139,7 @@ impl RingPath {
     }
 }
 
-fn listed(allowed: &[&str]) -> String {
+fn format_allowed(allowed: &[&str]) -> String {
     if allowed.is_empty() { "none".to_owned() } else { allowed.join(", ") }
 }
 
@@ -151,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_very_path_is_found() {
+    fn only_exact_paths_are_found() {
         assert!(all().all(|page| find(page.path) == Some(page)));
         for path in ["/", "", "/ring/", "/RING", "//ring", "/%72ing", "/ring/../config", "/loki/api/v1/push"]
         {
@@ -169,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn a_query_that_shows_is_fine() {
+    fn read_only_queries_are_allowed() {
         for (page, query) in [
             ("/memberlist", "viewKey=collectors/ring&format=json"),
             ("/memberlist", "viewKey=collectors%2Fring&format=json-pretty"),

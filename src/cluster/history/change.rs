@@ -3,15 +3,15 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::frame::{Entry, Frame};
+use super::frame::{RingFrame, RosterEntry};
 use crate::base::go::duration;
 use crate::base::time::WallTime;
-use crate::dskit::ring::ShownState;
+use crate::dskit::ring::DisplayedState;
 
-/// Something that changed between two frames.
+/// A change to one instance between two frames.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Change {
-    /// When it was seen, by the reader's clock. It happened at some point since the previous frame.
+pub struct InstanceChange {
+    /// When the change was observed, by the local clock. It happened at some point since the previous frame.
     pub at: WallTime,
     pub id: Arc<str>,
     pub what: ChangeKind,
@@ -20,25 +20,25 @@ pub struct Change {
 /// What changed about an instance.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ChangeKind {
-    /// It was added to the ring.
-    Joined(ShownState),
-    /// It was removed from the ring.
-    Left(ShownState),
-    /// Its state on the page.
+    /// The instance was added to the ring in this state.
+    Joined(DisplayedState),
+    /// The instance was removed from the ring. Holds its last state.
+    Left(DisplayedState),
+    /// The state on the ring page changed.
     State {
-        from: ShownState,
-        to: ShownState,
+        from: DisplayedState,
+        to: DisplayedState,
     },
-    /// Its tokens, so streams have moved.
+    /// The tokens changed, so streams have moved.
     Tokens {
         /// Number of tokens before.
         from: usize,
-        /// Number of tokens now.
+        /// Number of tokens after.
         to: usize,
-        /// How many of them it already had.
+        /// Number of tokens that are in both sets.
         kept: usize,
     },
-    /// Its address, so the pod moved.
+    /// The address changed, so the pod has moved.
     Address {
         from: Arc<str>,
         to: Arc<str>,
@@ -47,25 +47,25 @@ pub enum ChangeKind {
         from: Arc<str>,
         to: Arc<str>,
     },
-    /// Its registration time changed, so it registered again.
+    /// The registration time changed, so the instance has registered again.
     Registered,
-    /// It became read-only, or is no longer.
+    /// The read-only flag changed to this value.
     ReadOnly(bool),
-    /// A heartbeat after a long silence.
+    /// A heartbeat arrived after a gap of this length.
     HeartbeatGap(Duration),
-    /// Its heartbeat went back. That only happens if another process answered.
+    /// The heartbeat went back in time. That only happens if another process answered the request.
     HeartbeatBack(Duration),
 }
 
 impl ChangeKind {
-    /// Whether it deserves attention.
-    pub fn is_bad(&self) -> bool {
+    /// Whether the change deserves attention.
+    pub fn is_problem(&self) -> bool {
         match self {
-            Self::State { to, .. } => *to == ShownState::Unhealthy,
-            Self::Left(state) => *state != ShownState::LEAVING,
+            Self::State { to, .. } => *to == DisplayedState::Unhealthy,
+            Self::Left(state) => *state != DisplayedState::LEAVING,
             Self::Tokens { kept, from, .. } => kept < from,
             Self::HeartbeatBack(_) => true,
-            // It recovered.
+            // A heartbeat after a gap means that the instance has recovered.
             Self::HeartbeatGap(_)
             | Self::Joined(_)
             | Self::Address { .. }
@@ -94,20 +94,21 @@ impl fmt::Display for ChangeKind {
             Self::HeartbeatGap(gap) => {
                 write!(f, "sent a heartbeat after {} of silence", duration::format(*gap))
             }
-            Self::HeartbeatBack(by) => {
-                write!(f, "shows a heartbeat that is {} older", duration::format(*by))
+            Self::HeartbeatBack(delta) => {
+                write!(f, "shows a heartbeat that is {} older", duration::format(*delta))
             }
         }
     }
 }
 
 /// The differences between two frames, by ID. Heartbeats within `gap` of the previous one are not a change.
-pub fn between(old: &Frame, new: &Frame, gap: Duration) -> Vec<Change> {
+pub fn changes_between(old: &RingFrame, new: &RingFrame, gap: Duration) -> Vec<InstanceChange> {
     let mut changes = Vec::new();
     let (before, after) = (old.roster.entries(), new.roster.entries());
     let (mut i, mut j) = (0, 0);
-    let mut push =
-        |id: &Arc<str>, what: ChangeKind| changes.push(Change { at: new.at, id: Arc::clone(id), what });
+    let mut push = |id: &Arc<str>, kind: ChangeKind| {
+        changes.push(InstanceChange { at: new.at, id: Arc::clone(id), what: kind })
+    };
     while i < before.len() || j < after.len() {
         let order = match (before.get(i), after.get(j)) {
             (Some(a), Some(b)) => a.id.cmp(&b.id),
@@ -124,9 +125,9 @@ pub fn between(old: &Frame, new: &Frame, gap: Duration) -> Vec<Change> {
                 j += 1;
             }
             Ordering::Equal => {
-                of_entry(&before[i], &after[j], |what| push(&after[j].id, what));
-                if let Some(what) = heartbeat(old.heartbeat(i), new.heartbeat(j), gap) {
-                    push(&after[j].id, what);
+                diff_entry(&before[i], &after[j], |kind| push(&after[j].id, kind));
+                if let Some(kind) = heartbeat_change(old.heartbeat(i), new.heartbeat(j), gap) {
+                    push(&after[j].id, kind);
                 }
                 if old.state(i) != new.state(j) {
                     push(&after[j].id, ChangeKind::State { from: old.state(i), to: new.state(j) });
@@ -138,7 +139,7 @@ pub fn between(old: &Frame, new: &Frame, gap: Duration) -> Vec<Change> {
     changes
 }
 
-fn of_entry(old: &Entry, new: &Entry, mut push: impl FnMut(ChangeKind)) {
+fn diff_entry(old: &RosterEntry, new: &RosterEntry, mut push: impl FnMut(ChangeKind)) {
     if !old.tokens.shares_storage(&new.tokens) && old.tokens != new.tokens {
         let kept = new.tokens.iter().filter(|token| old.tokens.binary_search(token).is_ok()).count();
         push(ChangeKind::Tokens { from: old.tokens.len(), to: new.tokens.len(), kept });
@@ -157,14 +158,14 @@ fn of_entry(old: &Entry, new: &Entry, mut push: impl FnMut(ChangeKind)) {
     }
 }
 
-fn heartbeat(old: i64, new: i64, gap: Duration) -> Option<ChangeKind> {
+fn heartbeat_change(old: i64, new: i64, gap: Duration) -> Option<ChangeKind> {
     if old == 0 || new == 0 {
         return None;
     }
-    let seconds = |by: i64| Duration::from_secs(by.unsigned_abs());
+    let seconds = |delta: i64| Duration::from_secs(delta.unsigned_abs());
     match new.saturating_sub(old) {
-        by if by < 0 => Some(ChangeKind::HeartbeatBack(seconds(by))),
-        by if seconds(by) > gap => Some(ChangeKind::HeartbeatGap(seconds(by))),
+        delta if delta < 0 => Some(ChangeKind::HeartbeatBack(seconds(delta))),
+        delta if seconds(delta) > gap => Some(ChangeKind::HeartbeatGap(seconds(delta))),
         _ => None,
     }
 }

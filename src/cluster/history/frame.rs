@@ -3,129 +3,134 @@ use std::sync::Arc;
 
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::ring::RingPage;
-use crate::dskit::ring::{Desc, InstanceDesc, ShownState, Tokens};
+use crate::dskit::ring::{Desc, DisplayedState, InstanceDesc, Tokens};
 
-/// The part of an entry that rarely changes: everything but state and heartbeat.
+/// The part of a ring entry that rarely changes: everything but state and heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Entry {
+pub struct RosterEntry {
     pub id: Arc<str>,
     pub addr: Arc<str>,
     pub zone: Arc<str>,
     pub tokens: Tokens,
     /// Registration time in Unix seconds; 0 if unknown.
     pub registered_timestamp: i64,
-    /// Whether it is read-only.
     pub read_only: bool,
-    /// When that last changed, in Unix seconds; 0 for never.
+    /// When `read_only` last changed, in Unix seconds; 0 for never.
     pub read_only_updated_timestamp: i64,
 }
 
 /// The entries of a ring, sorted by ID.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Roster(Vec<Entry>);
+pub struct Roster(Vec<RosterEntry>);
 
 impl Roster {
     /// Creates a roster from entries sorted by ID.
-    pub(in crate::cluster) fn new(entries: Vec<Entry>) -> Self {
+    pub(in crate::cluster) fn new(entries: Vec<RosterEntry>) -> Self {
         Self(entries)
     }
 
-    pub fn entries(&self) -> &[Entry] {
+    pub fn entries(&self) -> &[RosterEntry] {
         &self.0
     }
 
-    /// Position of an ID.
-    pub fn place(&self, id: &str) -> Option<usize> {
+    pub fn index_of(&self, id: &str) -> Option<usize> {
         self.0.binary_search_by(|entry| (*entry.id).cmp(id)).ok()
     }
 
-    /// Memory it takes, not counting what it shares with another roster.
-    pub(super) fn bytes_beside(&self, other: Option<&Self>) -> usize {
-        let shared = |entry: &Entry| {
-            let place = other.and_then(|other| Some(&other.0[other.place(&entry.id)?]));
-            place.is_some_and(|other| other.tokens.shares_storage(&entry.tokens))
+    /// Approximate memory use, excluding the tokens shared with `other`.
+    pub(super) fn unshared_bytes(&self, other: Option<&Self>) -> usize {
+        let is_shared = |entry: &RosterEntry| {
+            let counterpart = other.and_then(|other| Some(&other.0[other.index_of(&entry.id)?]));
+            counterpart.is_some_and(|other| other.tokens.shares_storage(&entry.tokens))
         };
-        let bytes =
-            |entry: &Entry| size_of::<Entry>() + if shared(entry) { 0 } else { entry.tokens.len() * 4 + 96 };
+        let bytes = |entry: &RosterEntry| {
+            size_of::<RosterEntry>() + if is_shared(entry) { 0 } else { entry.tokens.len() * 4 + 96 }
+        };
         self.0.iter().map(bytes).sum()
     }
 }
 
 /// A source's copy of the ring at one instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Frame {
-    /// When it was received, by the reader's clock.
+pub struct RingFrame {
+    /// When the page was received, by the local clock.
     pub at: WallTime,
     /// The server's clock, if the page has it.
     pub server_now: Option<WallTime>,
     /// The instances in the ring.
     pub roster: Arc<Roster>,
     /// States on the page, in the order of the roster.
-    pub(super) states: Box<[ShownState]>,
+    pub(super) states: Box<[DisplayedState]>,
     /// Last heartbeats in Unix seconds, in the order of the roster.
     pub(super) heartbeats: Box<[i64]>,
 }
 
-impl Frame {
-    /// Makes a frame from a page. It shares the previous frame's roster if nothing changed, otherwise at least
-    /// unchanged tokens.
-    pub fn new(at: WallTime, page: &RingPage, before: Option<&Arc<Roster>>) -> Self {
+impl RingFrame {
+    /// Builds a frame from a page. The frame shares the `previous` roster if nothing changed, and otherwise
+    /// at least the unchanged tokens.
+    pub fn new(at: WallTime, page: &RingPage, previous: Option<&Arc<Roster>>) -> Self {
         let instances = &page.desc.ingesters;
         let states = instances.keys().map(|id| page.shown_state(id));
         let heartbeats = instances.values().map(|instance| instance.timestamp);
         let (states, heartbeats) = (states.collect(), heartbeats.collect());
-        let same = before.filter(|before| {
-            let entries = before.0.iter().zip(instances.iter());
-            before.0.len() == instances.len()
-                && entries.into_iter().all(|(entry, (id, instance))| entry.is(id, instance))
+        let unchanged = previous.filter(|previous| {
+            let entries = previous.0.iter().zip(instances.iter());
+            previous.0.len() == instances.len()
+                && entries.into_iter().all(|(entry, (id, instance))| entry.matches(id, instance))
         });
-        let roster = match same {
-            Some(same) => Arc::clone(same),
-            None => {
-                Arc::new(Roster(instances.iter().map(|(id, instance)| entry(id, instance, before)).collect()))
-            }
+        let roster = match unchanged {
+            Some(roster) => Arc::clone(roster),
+            None => Arc::new(Roster(
+                instances.iter().map(|(id, instance)| build_entry(id, instance, previous)).collect(),
+            )),
         };
         Self { at, server_now: page.now, roster, states, heartbeats }
     }
 
-    /// Makes a frame from stored parts. `None` unless there is a state and a heartbeat for every entry.
-    pub fn of_parts(
+    /// Builds a frame from stored parts. `None` unless there is a state and a heartbeat for every entry.
+    pub fn from_parts(
         at: WallTime,
         server_now: Option<WallTime>,
         roster: Arc<Roster>,
-        states: Vec<ShownState>,
+        states: Vec<DisplayedState>,
         heartbeats: Vec<i64>,
     ) -> Option<Self> {
-        let fits = states.len() == roster.0.len() && heartbeats.len() == roster.0.len();
-        fits.then(|| Self { at, server_now, roster, states: states.into(), heartbeats: heartbeats.into() })
+        let lengths_match = states.len() == roster.0.len() && heartbeats.len() == roster.0.len();
+        lengths_match.then(|| Self {
+            at,
+            server_now,
+            roster,
+            states: states.into(),
+            heartbeats: heartbeats.into(),
+        })
     }
 
-    /// The state on the page for the entry at this position.
-    pub fn state(&self, place: usize) -> ShownState {
-        self.states[place]
+    /// The state on the page for the roster entry at `index`.
+    pub fn state(&self, index: usize) -> DisplayedState {
+        self.states[index]
     }
 
-    /// The last heartbeat of the entry at this position, in Unix seconds.
-    pub fn heartbeat(&self, place: usize) -> i64 {
-        self.heartbeats[place]
+    /// The last heartbeat of the roster entry at `index`, in Unix seconds.
+    pub fn heartbeat(&self, index: usize) -> i64 {
+        self.heartbeats[index]
     }
 
-    /// The server's clock, or the reader's if the page does not have it.
+    /// The server's clock, or the local one if the page does not have it.
     pub fn now(&self) -> WallTime {
         self.server_now.unwrap_or(self.at)
     }
 
-    /// The page it was made from, without tombstones.
-    pub fn page(&self) -> RingPage {
+    /// Rebuilds the page that this frame was made from, without tombstones.
+    pub fn to_page(&self) -> RingPage {
         let mut reported = BTreeMap::new();
-        let instances = self.roster.0.iter().enumerate().map(|(place, entry)| {
-            let state = self.states[place];
+        let instances = self.roster.0.iter().enumerate().map(|(index, entry)| {
+            let state = self.states[index];
             reported.insert(Arc::clone(&entry.id), state);
             let instance = InstanceDesc {
                 addr: Arc::clone(&entry.addr),
                 zone: Arc::clone(&entry.zone),
-                state: state.assumed(),
-                timestamp: self.heartbeats[place],
+                state: state.assumed_state(),
+                timestamp: self.heartbeats[index],
                 registered_timestamp: entry.registered_timestamp,
                 read_only: entry.read_only,
                 read_only_updated_timestamp: entry.read_only_updated_timestamp,
@@ -138,13 +143,13 @@ impl Frame {
     }
 
     pub(super) fn own_bytes(&self) -> usize {
-        size_of::<Self>() + self.states.len() * (size_of::<ShownState>() + size_of::<i64>()) + 32
+        size_of::<Self>() + self.states.len() * (size_of::<DisplayedState>() + size_of::<i64>()) + 32
     }
 }
 
-fn entry(id: &Arc<str>, instance: &InstanceDesc, before: Option<&Arc<Roster>>) -> Entry {
-    let old = before.and_then(|before| Some(&before.0[before.place(id)?]));
-    let shared = |text: &Arc<str>, old: Option<&Arc<str>>| match old {
+fn build_entry(id: &Arc<str>, instance: &InstanceDesc, previous: Option<&Arc<Roster>>) -> RosterEntry {
+    let old = previous.and_then(|previous| Some(&previous.0[previous.index_of(id)?]));
+    let reuse = |text: &Arc<str>, old: Option<&Arc<str>>| match old {
         Some(old) if old == text => Arc::clone(old),
         _ => Arc::clone(text),
     };
@@ -152,10 +157,10 @@ fn entry(id: &Arc<str>, instance: &InstanceDesc, before: Option<&Arc<Roster>>) -
         Some(old) if old.tokens == instance.tokens => old.tokens.clone(),
         _ => instance.tokens.clone(),
     };
-    Entry {
-        id: shared(id, old.map(|old| &old.id)),
-        addr: shared(&instance.addr, old.map(|old| &old.addr)),
-        zone: shared(&instance.zone, old.map(|old| &old.zone)),
+    RosterEntry {
+        id: reuse(id, old.map(|old| &old.id)),
+        addr: reuse(&instance.addr, old.map(|old| &old.addr)),
+        zone: reuse(&instance.zone, old.map(|old| &old.zone)),
         tokens,
         registered_timestamp: instance.registered_timestamp,
         read_only: instance.read_only,
@@ -163,8 +168,8 @@ fn entry(id: &Arc<str>, instance: &InstanceDesc, before: Option<&Arc<Roster>>) -
     }
 }
 
-impl Entry {
-    fn is(&self, id: &str, instance: &InstanceDesc) -> bool {
+impl RosterEntry {
+    fn matches(&self, id: &str, instance: &InstanceDesc) -> bool {
         *self.id == *id
             && self.addr == instance.addr
             && self.zone == instance.zone

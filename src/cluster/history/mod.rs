@@ -1,8 +1,8 @@
 //! Everything one source has reported about a ring: frames, and the changes between them.
 //!
-//! A frame shares everything but states and heartbeats with the previous one, so a ring of 1,000 instances costs nine
-//! bytes per instance and poll, not all its tokens. Memory is limited: when it is full, every second of the older
-//! frames is dropped. Changes are kept longer than frames.
+//! A frame shares everything but states and heartbeats with the previous one, so a ring of 1,000 instances
+//! costs nine bytes per instance and poll, rather than all its tokens. Memory is limited: when the limit is
+//! reached, every other frame of the older half is dropped. Changes are kept longer than frames.
 
 mod change;
 mod frame;
@@ -11,8 +11,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use change::{Change, ChangeKind, between};
-pub use frame::{Entry, Frame, Roster};
+pub use change::{ChangeKind, InstanceChange, changes_between};
+pub use frame::{RingFrame, Roster, RosterEntry};
 
 use super::endpoints::ring::RingPage;
 use crate::base::time::WallTime;
@@ -21,15 +21,15 @@ use crate::base::time::WallTime;
 const MAX_BYTES: usize = 48 << 20;
 /// Above this number the oldest changes are dropped.
 const MAX_CHANGES: usize = 20_000;
-/// This many frames are always kept.
-const LEAST_FRAMES: usize = 8;
+/// This many frames are always kept, even above the memory limit.
+const MIN_FRAMES: usize = 8;
 
-/// A request that returned no ring.
+/// A request that returned no ring, or a run of requests that failed for the same reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Miss {
-    /// When, by the reader's clock.
+pub struct FailedPoll {
+    /// The time of the first failure, by the local clock.
     pub at: WallTime,
-    /// When it was so for the last time in a row.
+    /// The time of the last failure in the run.
     pub until: WallTime,
     /// The reason in a few words.
     pub why: Arc<str>,
@@ -37,145 +37,150 @@ pub struct Miss {
 
 /// Everything one source has reported.
 #[derive(Debug, Clone, Default)]
-pub struct History {
-    frames: VecDeque<Frame>,
-    changes: VecDeque<Change>,
-    misses: VecDeque<Miss>,
-    /// Total number of frames and changes, including dropped ones.
-    taken: u64,
-    forgotten: u64,
+pub struct SourceHistory {
+    frames: VecDeque<RingFrame>,
+    changes: VecDeque<InstanceChange>,
+    failures: VecDeque<FailedPoll>,
+    /// Total number of frames, including dropped ones.
+    recorded_count: u64,
+    dropped_changes: u64,
 }
 
-impl History {
+impl SourceHistory {
     /// Adds a page received at `at`, which is never earlier than the previous one. Returns how many changes there
     /// were; see [`Self::changes`].
     ///
     /// `gap` is how long a heartbeat may be missing before its return counts as a change.
     pub fn record(&mut self, at: WallTime, page: &RingPage, gap: Duration) -> usize {
         let at = self.frames.back().map_or(at, |last| at.max(last.at));
-        let frame = Frame::new(at, page, self.frames.back().map(|last| &last.roster));
-        let changes = self.frames.back().map_or(Vec::new(), |last| between(last, &frame, gap));
+        let frame = RingFrame::new(at, page, self.frames.back().map(|last| &last.roster));
+        let changes = self.frames.back().map_or(Vec::new(), |last| changes_between(last, &frame, gap));
         let count = changes.len();
         self.changes.extend(changes);
         self.frames.push_back(frame);
-        self.taken += 1;
+        self.recorded_count += 1;
         while self.changes.len() > MAX_CHANGES {
             self.changes.pop_front();
-            self.forgotten += 1;
+            self.dropped_changes += 1;
         }
-        self.thin();
+        self.downsample();
         count
     }
 
-    /// Records a request that returned no ring. One that fails as the one before goes on with it.
-    pub fn miss(&mut self, at: WallTime, why: &str) {
+    /// Records a request that returned no ring. If the previous request failed for the same reason, its entry
+    /// is extended instead.
+    pub fn record_failure(&mut self, at: WallTime, reason: &str) {
         let newest = self.frames.back().map(|frame| frame.at);
-        let same = self
-            .misses
+        let ongoing = self
+            .failures
             .back_mut()
-            .filter(|last| *last.why == *why && newest.is_none_or(|newest| newest <= last.at));
-        if let Some(same) = same {
-            same.until = at;
+            .filter(|last| *last.why == *reason && newest.is_none_or(|newest| newest <= last.at));
+        if let Some(ongoing) = ongoing {
+            ongoing.until = at;
             return;
         }
-        self.misses.push_back(Miss { at, until: at, why: why.into() });
-        if self.misses.len() > MAX_CHANGES {
-            self.misses.pop_front();
+        self.failures.push_back(FailedPoll { at, until: at, why: reason.into() });
+        if self.failures.len() > MAX_CHANGES {
+            self.failures.pop_front();
         }
     }
 
-    /// The kept frames, oldest first.
-    pub fn frames(&self) -> impl DoubleEndedIterator<Item = &Frame> + ExactSizeIterator + Clone {
+    /// The frames that haven't been dropped, oldest first.
+    pub fn frames(&self) -> impl DoubleEndedIterator<Item = &RingFrame> + ExactSizeIterator + Clone {
         self.frames.iter()
     }
 
-    /// The kept changes, oldest first.
-    pub fn changes(&self) -> impl DoubleEndedIterator<Item = &Change> + ExactSizeIterator + Clone {
+    /// The changes that haven't been dropped, oldest first.
+    pub fn changes(&self) -> impl DoubleEndedIterator<Item = &InstanceChange> + ExactSizeIterator + Clone {
         self.changes.iter()
     }
 
     /// The failed requests, oldest first.
-    pub fn misses(&self) -> impl DoubleEndedIterator<Item = &Miss> + ExactSizeIterator + Clone {
-        self.misses.iter()
+    pub fn failures(&self) -> impl DoubleEndedIterator<Item = &FailedPoll> + ExactSizeIterator + Clone {
+        self.failures.iter()
     }
 
-    pub fn latest(&self) -> Option<&Frame> {
+    pub fn latest(&self) -> Option<&RingFrame> {
         self.frames.back()
     }
 
-    /// When the source was last asked, whether or not it answered.
-    pub fn end(&self) -> Option<WallTime> {
-        let miss = self.misses.back().map(|miss| miss.until);
-        self.latest().map(|frame| frame.at).max(miss)
+    /// When the source was last polled, whether or not it answered.
+    pub fn last_poll_at(&self) -> Option<WallTime> {
+        let failure = self.failures.back().map(|failure| failure.until);
+        self.latest().map(|frame| frame.at).max(failure)
     }
 
     /// The frame that was current at an instant; before the first frame, the first.
-    pub fn at(&self, at: WallTime) -> Option<&Frame> {
-        let next = self.frames.partition_point(|frame| frame.at <= at);
+    pub fn frame_at(&self, frame_at: WallTime) -> Option<&RingFrame> {
+        let next = self.frames.partition_point(|frame| frame.at <= frame_at);
         self.frames.get(next.saturating_sub(1))
     }
 
-    /// The failure since the last frame, at an instant.
-    pub fn silence_at(&self, at: WallTime) -> Option<&Miss> {
-        let miss = self.misses().rev().find(|miss| miss.at <= at)?;
-        let frame = self.at(at).filter(|frame| frame.at <= at);
-        frame.is_none_or(|frame| frame.at < miss.at).then_some(miss)
+    /// The failure that was current at `at`: the latest one, unless a frame has arrived since.
+    pub fn failure_at(&self, at: WallTime) -> Option<&FailedPoll> {
+        let failure = self.failures().rev().find(|failure| failure.at <= at)?;
+        let frame = self.frame_at(at).filter(|frame| frame.at <= at);
+        frame.is_none_or(|frame| frame.at < failure.at).then_some(failure)
     }
 
     /// Number of pages received, including dropped ones.
-    pub fn taken(&self) -> u64 {
-        self.taken
+    pub fn recorded_count(&self) -> u64 {
+        self.recorded_count
     }
 
-    /// Number of dropped changes.
-    pub fn forgotten_changes(&self) -> u64 {
-        self.forgotten
+    pub fn dropped_change_count(&self) -> u64 {
+        self.dropped_changes
     }
 
     /// Approximate memory use.
-    pub fn bytes(&self) -> usize {
+    pub fn memory_bytes(&self) -> usize {
         let mut bytes = 0;
         let mut last: Option<&Arc<Roster>> = None;
         for frame in &self.frames {
             bytes += frame.own_bytes();
             if last.is_none_or(|last| !Arc::ptr_eq(last, &frame.roster)) {
-                bytes += frame.roster.bytes_beside(last.map(|last| &**last));
+                bytes += frame.roster.unshared_bytes(last.map(|last| &**last));
             }
             last = Some(&frame.roster);
         }
         bytes
     }
 
-    /// If it uses too much memory, drops every second frame of the older half, but never the first.
-    fn thin(&mut self) {
-        // Measuring takes time proportional to the number of frames, so it is not done for each of them.
-        if !self.taken.is_multiple_of(16) {
+    /// While the history is over the memory limit, drops every second frame of the older half, but never the
+    /// first frame.
+    fn downsample(&mut self) {
+        // Measuring takes time proportional to the number of frames, so it is only done for every 16th frame.
+        if !self.recorded_count.is_multiple_of(16) {
             return;
         }
-        while self.frames.len() > LEAST_FRAMES && self.bytes() > MAX_BYTES {
-            let older = self.frames.len() / 2;
-            let mut place = 0;
+        while self.frames.len() > MIN_FRAMES && self.memory_bytes() > MAX_BYTES {
+            let older_count = self.frames.len() / 2;
+            let mut position = 0;
             self.frames.retain(|_| {
-                place += 1;
-                place > older || place % 2 == 1
+                position += 1;
+                position > older_count || position % 2 == 1
             });
         }
     }
 
     /// Rebuilds a history from stored parts, for recordings.
-    pub(super) fn from_frames(frames: Vec<Frame>, misses: Vec<Miss>, gap: Duration) -> Self {
-        let mut history = Self { taken: frames.len() as u64, misses: misses.into(), ..Self::default() };
+    pub(super) fn from_frames(frames: Vec<RingFrame>, failures: Vec<FailedPoll>, gap: Duration) -> Self {
+        let mut history =
+            Self { recorded_count: frames.len() as u64, failures: failures.into(), ..Self::default() };
         for pair in frames.windows(2) {
-            history.changes.extend(between(&pair[0], &pair[1], gap));
+            history.changes.extend(changes_between(&pair[0], &pair[1], gap));
         }
         history.frames = frames.into();
         while history.changes.len() > MAX_CHANGES {
             history.changes.pop_front();
-            history.forgotten += 1;
+            history.dropped_changes += 1;
         }
         history
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_cluster_history::*;
 
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,5 @@
-//! What Kubernetes, Docker or Podman say of pods and containers: lists of them, with any option for more columns or as JSON, and
-//! what `kubectl describe pod` prints.
+//! Parses the status of pods and containers from the output of Kubernetes, Docker or Podman: lists (with any
+//! extra columns, or as JSON), and `kubectl describe pod`.
 
 mod containers;
 mod describe;
@@ -10,52 +10,56 @@ mod termination;
 
 pub use pod::ListedPod;
 
-/// How version 0.1.0 ended the reason for a pod that isn't running.
+/// The suffix that version 0.1.0 appended to the reason for a pod that isn't running.
 #[deprecated = "a `ListedPod` says whether it is down"]
 pub const NOT_RUNNING: &str = ", says Kubernetes";
 
-/// Number of lines in which a list or a description has to begin. The command may stand before it.
-const FIRST_LINES: usize = 5;
+/// A list or a description must begin within this many lines. The command may precede it.
+const MAX_PREAMBLE_LINES: usize = 5;
 
-/// Maximum length of these lines in bytes. No head of a list and no command is longer.
-const LONGEST_HEAD: usize = 1_000;
+/// The maximum length in bytes of a header line or a command line.
+const MAX_HEADER_LEN: usize = 1_000;
 
-/// The pods of a list, or those that are described; `None` if it is something else. Among others only Loki's, if any is called so.
+/// The pods in a list or a description; `None` if the text is something else. If any pod's name or namespace
+/// contains `loki`, only those pods are returned.
 pub fn parse(text: &str) -> Option<Vec<ListedPod>> {
     if let Some(containers) = containers::parse(text) {
         return Some(containers);
     }
     let pods = describe::parse(text).or_else(|| table::parse(text)).or_else(|| pod_json::parse(text))?;
-    let is_lokis = |pod: &ListedPod| {
+    let is_loki = |pod: &ListedPod| {
         let namespace = pod.place.namespace.as_deref();
         pod.name.contains("loki") || namespace.is_some_and(|name| name.contains("loki"))
     };
-    let is_mixed = pods.iter().any(is_lokis);
-    Some(pods.into_iter().filter(|pod| is_lokis(pod) || !is_mixed).collect())
+    let has_loki = pods.iter().any(is_loki);
+    Some(pods.into_iter().filter(|pod| is_loki(pod) || !has_loki).collect())
 }
 
-/// Whether a text begins like one of them.
-pub fn is_one(head: &str) -> bool {
-    pod_json::is_one(head) || parse(head).is_some()
+/// Whether `head`, the start of a text, looks like a list or a description of pods.
+pub fn looks_like_pod_list(head: &str) -> bool {
+    pod_json::looks_like_pod_json(head) || parse(head).is_some()
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_cluster_pod_list::*;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// The name of each pod, why it does not run, and its namespace.
-    fn told(text: &str) -> Vec<(String, Option<String>, Option<String>)> {
+    /// The name of each pod, why it isn't running, and its namespace.
+    fn summarize(text: &str) -> Vec<(String, Option<String>, Option<String>)> {
         let pods = parse(text).unwrap_or_else(|| panic!("no list: {text}"));
         pods.into_iter().map(|pod| (pod.name, pod.is_down, pod.place.namespace)).collect()
     }
 
-    fn pod(name: &str, is_down: &str, namespace: &str) -> (String, Option<String>, Option<String>) {
-        let some = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-        (name.to_owned(), some(is_down), some(namespace))
+    fn pod(name: &str, down_reason: &str, namespace: &str) -> (String, Option<String>, Option<String>) {
+        let non_empty = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
+        (name.to_owned(), non_empty(down_reason), non_empty(namespace))
     }
 
     #[test]
-    fn the_same_is_said_of_a_pod_however_it_was_listed() {
+    fn all_formats_give_the_same_status() {
         let json = r#"{"apiVersion": "v1", "items": [{"apiVersion": "v1", "kind": "Pod",
             "metadata": {"name": "loki-1", "namespace": "logs"}, "status": {"phase": "Running", "containerStatuses": [
                 {"name": "loki", "ready": false, "restartCount": 3, "state": {"waiting": {"reason": "CrashLoopBackOff"}},
@@ -70,19 +74,19 @@ mod tests {
             json,
             described,
         ] {
-            assert_eq!(told(list), [pod("loki-1", "OOMKilled", "logs")], "{list}");
+            assert_eq!(summarize(list), [pod("loki-1", "OOMKilled", "logs")], "{list}");
         }
     }
 
     #[test]
-    fn of_pods_of_several_programs_only_those_of_loki_count() {
+    fn other_pods_are_dropped_if_there_are_loki_pods() {
         let list = "NAME READY STATUS RESTARTS AGE\ngrafana-5d 0/1 Error 9 5d\nloki-0 1/1 Running 0 5d\n";
-        assert_eq!(told(list), [pod("loki-0", "", "")]);
-        assert_eq!(told(&list.replace("loki-0", "write-0")).len(), 2);
+        assert_eq!(summarize(list), [pod("loki-0", "", "")]);
+        assert_eq!(summarize(&list.replace("loki-0", "write-0")).len(), 2);
     }
 
     #[test]
-    fn a_log_and_a_list_of_something_else_are_no_pods() {
+    fn logs_and_other_lists_are_rejected() {
         for text in [
             "",
             "No resources found in default namespace.\n",
@@ -93,7 +97,7 @@ mod tests {
             "Name: x\nimage: y\n",
         ] {
             assert_eq!(parse(text), None, "{text}");
-            assert!(!is_one(text), "{text}");
+            assert!(!looks_like_pod_list(text), "{text}");
         }
     }
 }

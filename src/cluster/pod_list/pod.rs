@@ -1,45 +1,45 @@
 //! A pod as Kubernetes or Docker lists it.
 
-use crate::cluster::platform::{Place, Tool};
+use crate::cluster::platform::{Platform, PlatformCli};
 
 /// A pod, as Kubernetes sees it, or a container, as Docker does.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ListedPod {
     pub name: String,
-    /// Why it isn't running, in a word of Kubernetes or Docker such as `CrashLoopBackOff`. A running pod may still be hung, or its
-    /// node may be gone.
+    /// Why the pod isn't running, in the terms of Kubernetes or Docker, such as `CrashLoopBackOff`; `None` if
+    /// it is running. A running pod may still be hung, or its node may be gone.
     pub is_down: Option<String>,
-    /// Whether it runs and is not ready.
+    /// Whether the pod is running but not ready.
     pub is_unready: bool,
-    /// If it runs again, what ended it before, in such a word.
+    /// For a pod that is running again, why it last terminated, such as `OOMKilled`.
     pub ended: Option<String>,
-    /// If it was restarted within the last hour, how long ago: `5m`.
+    /// If the pod was restarted within the last hour, how long ago: `5m`.
     pub restarted: Option<String>,
-    /// Whether its liveness probe killed it.
+    /// Whether the pod was killed because its liveness probe failed.
     pub is_killed_by_probe: bool,
-    /// Which of its containers is or was down, if it has several.
+    /// The container that is or was down, if the pod has several.
     pub container: Option<String>,
-    /// Its address, if that was shown.
+    /// The pod's IP address, if the output has it.
     pub ip: Option<String>,
-    /// Whether it was described, which says more than a list.
+    /// Whether the status comes from `kubectl describe`, which has more detail than a list.
     pub is_described: bool,
-    /// Where it runs.
-    pub place: Place,
+    /// The platform that the pod runs on.
+    pub place: Platform,
 }
 
 impl ListedPod {
-    /// Where it runs. Without a command, a list of pods is from kubectl.
-    pub fn place(&self) -> Place {
-        Place { tool: Some(self.tool()), ..self.place.clone() }
+    /// The pod's platform. Without a command in the input, the CLI is assumed to be kubectl.
+    pub fn platform(&self) -> Platform {
+        Platform { tool: Some(self.tool()), ..self.place.clone() }
     }
 
-    /// The program that shows it.
-    pub fn tool(&self) -> Tool {
+    /// The CLI that listed the pod.
+    pub fn tool(&self) -> PlatformCli {
         self.place.tool.unwrap_or_default()
     }
 
-    /// Whether it runs again after it was down.
-    pub fn is_back(&self) -> bool {
+    /// Whether the pod is running again after it was down.
+    pub fn has_restarted(&self) -> bool {
         self.ended.is_some() || self.restarted.is_some()
     }
 }

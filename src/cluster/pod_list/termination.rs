@@ -1,61 +1,65 @@
-//! Why a pod does not run, by the state of its containers.
+//! Derives why a pod isn't running from the state of its containers.
 
 use super::pod::ListedPod;
 
-/// A container of a pod, as far as its state was told.
+/// A container of a pod, as far as the output reports its state.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Container {
     pub(super) name: String,
     pub(super) is_down: bool,
     pub(super) is_ready: bool,
-    /// Why it is in this state.
+    /// The reason for the current state.
     pub(super) reason: Option<String>,
-    /// What ended it before, and with which code.
+    /// The reason for the previous termination, and its exit code.
     pub(super) last_reason: Option<String>,
     pub(super) exit_code: Option<String>,
-    /// Whether its liveness probe has killed it.
     pub(super) is_killed_by_probe: bool,
 }
 
-/// The reason of a container that used too much memory. It says more than an exit code.
+/// The reason for a container that ran out of memory. It is more informative than the exit code.
 const OUT_OF_MEMORY: &str = "OOMKilled";
 
 impl Container {
-    /// What ended it. That says more than that it waits for its next start.
-    fn why(&self) -> Option<String> {
-        let own = self.reason.as_ref().filter(|_| self.is_down);
-        let reason = self.last_reason.as_ref().or(own)?;
+    /// Why the container terminated. That is more informative than the reason it is waiting for its next
+    /// start.
+    fn termination_reason(&self) -> Option<String> {
+        let current = self.reason.as_ref().filter(|_| self.is_down);
+        let reason = self.last_reason.as_ref().or(current)?;
         Some(match self.exit_code.as_deref().filter(|_| reason != OUT_OF_MEMORY) {
             Some(code) => format!("{reason} with exit code {code}"),
             None => reason.clone(),
         })
     }
 
-    /// Whether it only waits for another one.
-    fn waits(&self) -> bool {
+    /// Whether the container is only waiting for another one.
+    fn is_waiting(&self) -> bool {
         matches!(self.reason.as_deref(), None | Some("PodInitializing" | "ContainerCreating"))
     }
 }
 
-/// Adds to a pod what its containers tell: why it is down, else what ended it before.
-pub(super) fn explain(pod: &mut ListedPod, containers: &[Container]) {
-    let down = || containers.iter().filter(|one| one.is_down);
-    let first = down().find(|one| !one.waits()).or_else(|| down().next());
-    let is_back = |one: &&Container| !one.is_down && one.last_reason.is_some();
-    let (one, why) = match first.and_then(|one| Some((one, one.why()?))) {
-        Some((one, why)) => {
-            pod.is_down = Some(why.clone());
-            (one, why)
-        }
-        None if pod.is_down.is_some() => return,
-        None => {
-            pod.is_unready = containers.iter().any(|one| !one.is_ready);
-            let back = containers.iter().find(is_back).and_then(|one| Some((one, one.why()?)));
-            let Some((one, why)) = back else { return };
-            pod.ended = Some(why.clone());
-            (one, why)
-        }
-    };
-    pod.is_killed_by_probe = one.is_killed_by_probe && why != OUT_OF_MEMORY;
-    pod.container = Some(one.name.clone()).filter(|name| containers.len() > 1 && !name.is_empty());
+/// Records on `pod` why it is down or, if it is running, why it last terminated.
+pub(super) fn apply_container_states(pod: &mut ListedPod, containers: &[Container]) {
+    let down = || containers.iter().filter(|container| container.is_down);
+    let culprit = down().find(|container| !container.is_waiting()).or_else(|| down().next());
+    let has_restarted = |container: &&Container| !container.is_down && container.last_reason.is_some();
+    let (container, reason) =
+        match culprit.and_then(|container| Some((container, container.termination_reason()?))) {
+            Some((container, reason)) => {
+                pod.is_down = Some(reason.clone());
+                (container, reason)
+            }
+            None if pod.is_down.is_some() => return,
+            None => {
+                pod.is_unready = containers.iter().any(|container| !container.is_ready);
+                let restarted = containers
+                    .iter()
+                    .find(has_restarted)
+                    .and_then(|container| Some((container, container.termination_reason()?)));
+                let Some((container, reason)) = restarted else { return };
+                pod.ended = Some(reason.clone());
+                (container, reason)
+            }
+        };
+    pod.is_killed_by_probe = container.is_killed_by_probe && reason != OUT_OF_MEMORY;
+    pod.container = Some(container.name.clone()).filter(|name| containers.len() > 1 && !name.is_empty());
 }

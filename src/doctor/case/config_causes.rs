@@ -1,60 +1,66 @@
-//! Adds to the cause in a log where in the configurations it is.
+//! Links the cause of a log incident to the config setting that is responsible for it.
 
-use crate::doctor::config::{Examined, Severity, Value};
+use crate::doctor::config::{ConfigReport, ConfigValue, Severity};
 use crate::doctor::logs::catalogue::Catalogue;
-use crate::doctor::logs::{Clue, Incident, Reading, Verdict};
+use crate::doctor::logs::{ConfigClue, Incident, LogReport, Verdict};
 
-/// What a configuration adds.
-struct Ground {
+/// What a config adds to an incident: the cause, a check and a fix.
+struct ConfigExplanation {
     why: String,
     check: String,
     fix: String,
 }
 
-/// Says in the first incident where in the configurations its cause is.
-pub fn explained(mut reading: Reading, configs: &[(&str, &Examined)]) -> Reading {
-    let is_open = reading.verdict == Verdict::Act;
-    let Some(first) = reading.incidents.first_mut().filter(|_| is_open) else { return reading };
-    let ground = share(first, configs).or_else(|| memory(first, configs)).or_else(|| rule(first, configs));
-    if let Some(Ground { why, check, fix }) = ground {
-        first.why = format!("{why} {}", first.why);
-        (first.check, first.asks_rings) = (check, false);
-        (first.fix, first.avoid, reading.avoid) = (fix, None, None);
-        reading.why.clone_from(&first.why);
+/// If the log needs action, adds to its first incident where in the configs the cause is.
+pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
+    let needs_action = report.verdict == Verdict::Act;
+    let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
+    let explanation = explain_shared_limit(incident, configs)
+        .or_else(|| explain_in_memory_ring(incident, configs))
+        .or_else(|| explain_by_rule(incident, configs));
+    if let Some(ConfigExplanation { why, check, fix }) = explanation {
+        incident.why = format!("{why} {}", incident.why);
+        (incident.check, incident.asks_rings) = (check, false);
+        (incident.fix, incident.avoid, report.avoid) = (fix, None, None);
+        report.why.clone_from(&incident.why);
     }
-    reading
+    report
 }
 
-fn rule(first: &Incident, configs: &[(&str, &Examined)]) -> Option<Ground> {
-    let findings =
-        || configs.iter().flat_map(|(name, config)| config.findings.iter().map(move |found| (*name, found)));
-    // What Loki refuses comes before anything else.
-    let (name, found) = if first.id == "config" {
-        findings().find(|(_, found)| found.severity == Severity::Act)
+fn explain_by_rule(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
+    let findings = || {
+        configs.iter().flat_map(|(name, config)| config.findings.iter().map(move |finding| (*name, finding)))
+    };
+    // If Loki rejects its config, any severe finding explains that.
+    let (name, finding) = if incident.id == "config" {
+        findings().find(|(_, finding)| finding.severity == Severity::Act)
     } else {
-        // What is only good to know by itself explains what has happened.
-        findings().find(|(_, found)| Catalogue::embedded().is_explained_by(&first.id, found.rule))
+        // A finding that is only informational by itself can still explain an incident.
+        findings().find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))
     }?;
-    let place = found.line.map_or_else(String::new, |line| format!(" at line {line}"));
-    let check = format!("Open {name}{place}.");
-    Some(Ground { why: found.what.clone(), check, fix: found.advice.clone() })
+    let location = finding.line.map_or_else(String::new, |line| format!(" at line {line}"));
+    let check = format!("Open {name}{location}.");
+    Some(ConfigExplanation { why: finding.what.clone(), check, fix: finding.advice.clone() })
 }
 
-/// An empty ring although ingesters are running: each process has one in its own memory.
-fn memory(first: &Incident, configs: &[(&str, &Examined)]) -> Option<Ground> {
+/// Explains an empty ring despite running ingesters: each process keeps its own ring in memory.
+fn explain_in_memory_ring(
+    incident: &Incident,
+    configs: &[(&str, &ConfigReport)],
+) -> Option<ConfigExplanation> {
     const STORE: &str = "ingester.lifecycler.ring.kvstore.store";
-    let is_empty = first.clue == Some(Clue::EmptyRing);
-    let in_memory = |config: &Examined| {
+    let is_empty = incident.clue == Some(ConfigClue::EmptyRing);
+    let in_memory = |config: &ConfigReport| {
         config
             .get(STORE)
-            .filter(|store| store.value == Value::Text("inmemory".into()))
+            .filter(|store| store.value == ConfigValue::Text("inmemory".into()))
             .map(|store| store.line())
     };
     let (name, line) =
         configs.iter().find_map(|(name, config)| Some((*name, in_memory(config)?))).filter(|_| is_empty)?;
-    let place = line.map_or_else(String::new, |line| format!(" at line {line}"));
-    Some(Ground {
-        why: format!("The rings are in memory ({name}{place}), so each process has its own ring."),
+    let location = line.map_or_else(String::new, |line| format!(" at line {line}"));
+    Some(ConfigExplanation {
+        why: format!("The rings are in memory ({name}{location}), so each process has its own ring."),
         check: "Does Loki run as one process, or as several?".to_owned(),
         fix: "With several processes, set the store to memberlist, with join_members that point to all of them. A single process \
               has no ingester in its ring until it has replayed its write-ahead log."
@@ -62,13 +68,13 @@ fn memory(first: &Incident, configs: &[(&str, &Examined)]) -> Option<Ground> {
     })
 }
 
-/// A rate limit that the distributors divide among themselves.
-fn share(first: &Incident, configs: &[(&str, &Examined)]) -> Option<Ground> {
+/// Explains a rate limit that the distributors divide among themselves.
+fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
     const MEGABYTE: f64 = 1_048_576.0;
-    let Some(Clue::SharedLimit(share)) = first.clue else { return None };
+    let Some(ConfigClue::SharedLimit(share)) = incident.clue else { return None };
     let share = share as f64;
-    let text = |config: &Examined, key: &str| match &config.get(key)?.value {
-        Value::Text(text) => Some(text.clone()),
+    let text = |config: &ConfigReport, key: &str| match &config.get(key)?.value {
+        ConfigValue::Text(text) => Some(text.clone()),
         _ => None,
     };
     let (name, rate) = configs.iter().find_map(|(name, config)| {
@@ -78,7 +84,7 @@ fn share(first: &Incident, configs: &[(&str, &Examined)]) -> Option<Ground> {
     })?;
     let distributors = rate * MEGABYTE / share;
     let count = distributors.round();
-    (count > 1.0 && (distributors - count).abs() < 0.01 * count).then(|| Ground {
+    (count > 1.0 && (distributors - count).abs() < 0.01 * count).then(|| ConfigExplanation {
         why: format!(
             "{name} allows {rate} MB a second for all distributors together, so each of the {count} gets {:.1} MB.",
             share / MEGABYTE
@@ -92,35 +98,37 @@ fn share(first: &Incident, configs: &[(&str, &Examined)]) -> Option<Ground> {
 mod tests {
     use super::*;
     use crate::doctor::config::examine;
-    use crate::doctor::logs::Decoder;
+    use crate::doctor::logs::LogDecoder;
 
-    fn told(log: &str, config: &str) -> Incident {
-        explained(read(log), &[("loki.yaml", &examine(config).unwrap())]).incidents.remove(0)
+    fn first_incident(log: &str, config: &str) -> Incident {
+        link_to_configs(decode_log(log), &[("loki.yaml", &examine(config).unwrap())]).incidents.remove(0)
     }
 
-    fn read(log: &str) -> Reading {
-        let mut decoder = Decoder::new();
+    fn decode_log(log: &str) -> LogReport {
+        let mut decoder = LogDecoder::new();
         decoder.begin_file("log");
         decoder.feed(log.as_bytes());
         decoder.finish()
     }
 
-    type Find = fn(&Incident, &[(&str, &Examined)]) -> Option<Ground>;
+    type Explainer = fn(&Incident, &[(&str, &ConfigReport)]) -> Option<ConfigExplanation>;
 
-    /// Whether this finds a cause in a configuration for the first incident in a log.
-    fn explains(find: Find, log: &str, config: &str) -> bool {
-        let (reading, config) = (read(log), examine(config).unwrap());
-        find(&reading.incidents[0], &[("loki.yaml", &config)]).is_some()
+    /// Whether `explain` finds a cause in the config for the log's first incident.
+    fn explains(explain: Explainer, log: &str, config: &str) -> bool {
+        let (report, config) = (decode_log(log), examine(config).unwrap());
+        explain(&report.incidents[0], &[("loki.yaml", &config)]).is_some()
     }
 
     #[test]
-    fn a_refused_configuration_is_opened_at_the_line() {
+    fn rejected_config_points_to_the_line() {
         let log = "level=error msg=\"validating config\" err=\"CONFIG ERROR: invalid query_scheduler config: Replication factor must not be changed as it will not take effect\"";
         let config = "common:\n  replication_factor: 1\nquery_scheduler:\n  scheduler_ring:\n    replication_factor: 1\n";
-        let first = told(log, config);
-        assert!(first.check.contains("loki.yaml at line 5"), "{}", first.check);
-        let other =
-            told(log, "common:\n  replication_factor: 1\nmemberlist:\n  join_members: [\"dns+a:7946\"]\n");
+        let incident = first_incident(log, config);
+        assert!(incident.check.contains("loki.yaml at line 5"), "{}", incident.check);
+        let other = first_incident(
+            log,
+            "common:\n  replication_factor: 1\nmemberlist:\n  join_members: [\"dns+a:7946\"]\n",
+        );
         assert!(!other.check.contains("loki.yaml"), "{}", other.check);
     }
 
@@ -132,13 +140,13 @@ mod tests {
             )
         };
         let config = "ingester:\n  lifecycler:\n    ring:\n      kvstore:\n        store: inmemory\n      replication_factor: 1\n";
-        assert!(explains(memory, &push("empty ring"), config));
+        assert!(explains(explain_in_memory_ring, &push("empty ring"), config));
         let dead = push("at least 1 live replicas required, could only find 0");
-        assert!(!explains(memory, &dead, config));
+        assert!(!explains(explain_in_memory_ring, &dead, config));
     }
 
     #[test]
-    fn a_divided_limit_is_put_together_again() {
+    fn per_distributor_limit_is_traced_to_the_global_limit() {
         let log = |limit: u32| {
             format!(
                 "level=error msg=\"write operation failed\" details=\"Ingestion rate limit exceeded (limit: {limit} bytes/sec) while\""
@@ -146,8 +154,9 @@ mod tests {
         };
         let config = "limits_config:\n  ingestion_rate_mb: 50\n  ingestion_rate_strategy: global\n";
         assert!(
-            explains(share, &log(8_738_133), config) && told(&log(8_738_133), config).why.contains("8.3 MB")
+            explains(explain_shared_limit, &log(8_738_133), config)
+                && first_incident(&log(8_738_133), config).why.contains("8.3 MB")
         );
-        assert!(!explains(share, &log(52_428_800), config));
+        assert!(!explains(explain_shared_limit, &log(52_428_800), config));
     }
 }

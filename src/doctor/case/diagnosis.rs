@@ -1,59 +1,73 @@
-//! Judges all that is known at once: the verdict, and what contradicts in what was given.
+//! Diagnoses all inputs together: the verdict, and the contradictions between the inputs.
 
 use std::cmp::Reverse;
 
 use super::cross_check;
-use super::cross_check::{LogFacts, Seen};
+use super::cross_check::{LogFacts, RingObservation};
 use crate::base::time::WallTime;
 use crate::doctor::config;
-use crate::doctor::config::{ConfigPart, Severity};
-use crate::doctor::logs::Reading;
-use crate::doctor::rings::{Assumed, Finding, Rings, Situation, Verdict, Witness, place};
+use crate::doctor::config::{NamedConfigReport, Severity};
+use crate::doctor::logs::LogReport;
+use crate::doctor::rings::{
+    ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions, RingDiagnosis, Verdict, detect_platform,
+};
 
-/// The verdict on a cluster, and what contradicts in its inputs.
+/// The diagnosis of a cluster, and the contradictions between its inputs.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Judged {
-    pub situation: Situation,
-    /// What contradicts, most severe first.
-    pub together: Vec<config::Finding>,
+pub struct CheckResult {
+    pub situation: ClusterDiagnosis,
+    /// Contradictions between pages, logs and configs, most severe first.
+    pub together: Vec<config::ConfigFinding>,
 }
 
-/// Judges what processes, logs and configurations say. Rings without a time of their own are compared as of `now`.
-pub(crate) fn judge(
-    witnesses: &[Witness],
-    assumed: &Assumed,
-    log: Option<&Reading>,
-    configs: &[ConfigPart],
+/// Diagnoses processes, logs and configs together. A ring page without a timestamp is taken to be from `now`.
+pub(crate) fn check_all(
+    processes: &[ProcessEvidence],
+    assumptions: &RingAssumptions,
+    log: Option<&LogReport>,
+    configs: &[NamedConfigReport],
     now: WallTime,
-) -> Judged {
-    let rings = Rings::judge(witnesses, assumed, log);
-    let (is_calm, facts, given) = (rings.are_calm(), log.map(LogFacts::of), cross_check::given(configs));
+) -> CheckResult {
+    let rings = RingDiagnosis::new(processes, assumptions, log);
+    let (is_all_clear, facts, named_configs) =
+        (rings.is_all_clear(), log.map(LogFacts::from_report), cross_check::comparable_configs(configs));
 
-    // How files differ is a finding of its own. What a ring contradicts is among its findings, which count with these files; and a
-    // log may be older than a label.
+    // Differences between config files are findings of their own and affect the verdict. Contradictions with
+    // a ring or a log don't: the ring's own findings already use these configs, and a log may be older than a
+    // label.
     let named = Vec::from_iter(configs.iter().map(|part| (part.name.as_str(), &part.examined)));
-    let mut together = config::compare(&named);
-    // Where nothing else is known, what should only be checked counts as well.
-    let least = if witnesses.is_empty() && log.is_none() { Severity::Look } else { Severity::Act };
-    let found = configs.iter().filter_map(|part| part.examined.findings.first()?.to_judge("config", least));
-    let found = found.chain(together.iter().filter_map(|found| found.to_judge(found.rule, Severity::Act)));
-    let situation = rings.conclude(configs.len(), found);
-    together.extend(given.iter().filter_map(|config| cross_check::label(*config, facts.as_ref()?)));
+    let mut contradictions = config::compare(&named);
+    // If configs are the only input, findings that only need a check also affect the verdict.
+    let min_severity = if processes.is_empty() && log.is_none() { Severity::Look } else { Severity::Act };
+    let config_findings = configs
+        .iter()
+        .filter_map(|part| part.examined.findings.first()?.to_doctor_finding("config", min_severity));
+    let finding = config_findings.chain(
+        contradictions.iter().filter_map(|finding| finding.to_doctor_finding(finding.rule, Severity::Act)),
+    );
+    let diagnosis = rings.conclude(configs.len(), finding);
+    contradictions.extend(
+        named_configs.iter().filter_map(|config| cross_check::check_cluster_label(*config, facts.as_ref()?)),
+    );
 
-    let pages = witnesses.iter().filter_map(|witness| witness.answer.as_ref().ok());
+    let pages = processes.iter().filter_map(|process| process.answer.as_ref().ok());
     for (pages, page) in pages.filter_map(|pages| Some((pages, pages.ring.as_ref()?))) {
-        let seen = Seen { page, now: page.now.or(pages.at).unwrap_or(now), is_calm };
-        for found in cross_check::with_ring(&given, seen, facts.as_ref()) {
-            if !together.contains(&found) {
-                together.push(found);
+        let observation =
+            RingObservation { page, now: page.now.or(pages.at).unwrap_or(now), is_calm: is_all_clear };
+        for finding in cross_check::compare_with_ring(&named_configs, observation, facts.as_ref()) {
+            if !contradictions.contains(&finding) {
+                contradictions.push(finding);
             }
         }
     }
-    // Findings say once that a log is about the past.
-    let is_past = |found: &Finding| found.key == "log" && found.verdict >= Verdict::Harmless;
-    let is_told = situation.findings.iter().any(is_past);
-    together.retain(|found| !is_told || found.rule != "LOG-PAST");
-    together.sort_by_key(|found| Reverse(found.severity));
-    let place = place(witnesses, log);
-    Judged { situation, together: together.into_iter().map(|found| found.fit(&place)).collect() }
+    // Say only once that a log describes the past.
+    let is_past = |finding: &Finding| finding.key == "log" && finding.verdict >= Verdict::Harmless;
+    let is_already_reported = diagnosis.findings.iter().any(is_past);
+    contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
+    contradictions.sort_by_key(|finding| Reverse(finding.severity));
+    let platform = detect_platform(processes, log);
+    CheckResult {
+        situation: diagnosis,
+        together: contradictions.into_iter().map(|finding| finding.localize_commands(&platform)).collect(),
+    }
 }

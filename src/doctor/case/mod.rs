@@ -1,4 +1,5 @@
-//! All that is known of a real cluster, and the way from there to a verdict: for the page, the command line and tests.
+//! Collects all inputs about a real cluster and diagnoses them. The web UI, the CLI and the tests all start
+//! here.
 
 pub mod config_causes;
 pub mod cross_check;
@@ -8,123 +9,129 @@ pub mod report;
 use std::borrow::Cow;
 use std::io::Read;
 
-pub use diagnosis::Judged;
+pub use diagnosis::CheckResult;
 
-use super::config::{self, ConfigPart, Examined};
+use super::config::{self, ConfigReport, NamedConfigReport};
 use super::input::file;
-use super::input::file::Opened;
-pub use super::input::file::Unusable;
-use super::input::kind::Kind;
-use super::logs::{Decoder, Reading};
+use super::input::file::OpenedFile;
+pub use super::input::file::UnusableInput;
+use super::input::kind::InputKind;
+use super::logs::{LogDecoder, LogReport};
 use super::rings::facts::gather;
-use super::rings::{Assumed, Witness};
+use super::rings::{ProcessEvidence, RingAssumptions};
 use crate::base::time::WallTime;
 use crate::cluster::{pasted, recording};
 
-/// Pages, logs and configurations of one cluster.
+/// The pages, logs and configs of one cluster.
 #[derive(Default)]
-pub struct Case<'a> {
-    /// Processes, and what they answered.
-    pub witnesses: Vec<Witness>,
-    configs: Cow<'a, [ConfigPart]>,
-    /// Logs that are read here. More of them may follow.
-    logs: Option<Decoder<'static>>,
-    /// Logs that were read elsewhere.
-    reading: Option<&'a Reading>,
+pub struct ClusterInputs<'a> {
+    /// The processes, each with what it returned.
+    pub witnesses: Vec<ProcessEvidence>,
+    configs: Cow<'a, [NamedConfigReport]>,
+    /// Decodes the logs that are added here. More may follow.
+    decoder: Option<LogDecoder<'static>>,
+    /// Logs that the caller has already decoded.
+    log_report: Option<&'a LogReport>,
 }
 
 /// What an input was recognised as.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum TakenFor {
-    One(Kind),
-    /// Several files, of which these say nothing of a cluster.
+pub enum DetectedInput {
+    One(InputKind),
+    /// An archive. `passed_over` names the files in it that say nothing about a cluster.
     Archive {
         passed_over: Vec<String>,
     },
 }
 
-/// Only a case that borrows nothing takes more: logs that were read elsewhere are at their end.
-impl Case<'static> {
-    /// Takes a file of any kind, or all that is in an archive. A log is read piece by piece.
-    pub fn take(&mut self, name: &str, content: impl Read) -> Result<TakenFor, Unusable> {
-        let mut passed_over = Vec::new();
+/// Inputs can only be added if nothing is borrowed, because a borrowed log report is already finished.
+impl ClusterInputs<'static> {
+    /// Adds a file of any kind, or all files in an archive. A log is read in chunks.
+    pub fn add_input(&mut self, name: &str, content: impl Read) -> Result<DetectedInput, UnusableInput> {
+        let mut skipped = Vec::new();
         for file in file::open(name, content)? {
-            let inner = file.name.clone();
-            match (file.is_packed, self.take_file(file)) {
-                (false, taken) => return taken.map(TakenFor::One),
+            let inner_name = file.name.clone();
+            match (file.is_packed, self.add_file(file)) {
+                (false, result) => return result.map(DetectedInput::One),
                 (true, Ok(_)) => {}
-                (true, Err(_)) => passed_over.push(inner),
+                (true, Err(_)) => skipped.push(inner_name),
             }
         }
-        Ok(TakenFor::Archive { passed_over })
+        Ok(DetectedInput::Archive { passed_over: skipped })
     }
 
-    fn take_file(&mut self, mut file: Opened<'_>) -> Result<Kind, Unusable> {
+    fn add_file(&mut self, mut file: OpenedFile<'_>) -> Result<InputKind, UnusableInput> {
         let kind = file.kind()?;
         match kind {
-            Kind::Log => file.feed(self.logs.get_or_insert_with(Decoder::new))?,
-            Kind::Config => {
-                let examined = config::examine(&file.text()?)?;
-                self.take_config(file.name, examined);
+            InputKind::Log => file.feed(self.decoder.get_or_insert_with(LogDecoder::new))?,
+            InputKind::Config => {
+                let config_report = config::examine(&file.text()?)?;
+                self.add_config(file.name, config_report);
             }
-            Kind::Page => {
+            InputKind::Page => {
                 let text = file.text()?;
-                self.take_page(&file.name, &text)?;
+                self.add_page(&file.name, &text)?;
             }
         }
         Ok(kind)
     }
 
-    /// Takes a text that is known to be a page, several of them, or a recording.
-    pub fn take_page(&mut self, name: &str, text: &str) -> Result<(), Unusable> {
-        if recording::is_one(text) {
+    /// Adds a text that is known to be a page, several pages, or a recording.
+    pub fn add_page(&mut self, name: &str, text: &str) -> Result<(), UnusableInput> {
+        if recording::looks_like_recording(text) {
             gather::add_recording(&mut self.witnesses, text)?;
-        } else if !gather::add(&mut self.witnesses, name, text) {
+        } else if !gather::add_pages(&mut self.witnesses, name, text) {
             pasted::parse(text)?;
         }
         Ok(())
     }
 
-    /// Takes a configuration that was examined already.
-    pub fn take_config(&mut self, name: String, examined: Examined) {
-        self.configs.to_mut().push(ConfigPart { name, examined });
+    /// Adds a config that has already been checked.
+    pub fn add_config(&mut self, name: String, config_report: ConfigReport) {
+        self.configs.to_mut().push(NamedConfigReport { name, examined: config_report });
     }
 }
 
-impl<'a> Case<'a> {
-    /// What is known where logs were read already, and [explained](report::explained) by these configurations.
-    pub fn of(witnesses: Vec<Witness>, configs: &'a [ConfigPart], reading: Option<&'a Reading>) -> Self {
-        Self { witnesses, configs: configs.into(), logs: None, reading }
+impl<'a> ClusterInputs<'a> {
+    /// Builds the inputs from logs that are already decoded and linked to these configs by
+    /// `report::link_to_configs`.
+    pub fn new(
+        processes: Vec<ProcessEvidence>,
+        configs: &'a [NamedConfigReport],
+        log_report: Option<&'a LogReport>,
+    ) -> Self {
+        Self { witnesses: processes, configs: configs.into(), decoder: None, log_report }
     }
 
     pub fn is_empty(&self) -> bool {
-        let has_log = self.logs.is_some() || self.reading.is_some();
+        let has_log = self.decoder.is_some() || self.log_report.is_some();
         self.witnesses.is_empty() && self.configs.is_empty() && !has_log
     }
 
-    pub fn configs(&self) -> &[ConfigPart] {
+    pub fn configs(&self) -> &[NamedConfigReport] {
         &self.configs
     }
 
-    /// What configurations and metrics say of settings that no page shows, else Loki's defaults.
-    pub fn assumed(&self) -> Assumed {
-        Assumed::of(self.configs.iter().map(|part| &part.examined), &self.witnesses)
+    /// The settings that no page shows, taken from configs and metrics, or else from Loki's defaults.
+    pub fn assumptions(&self) -> RingAssumptions {
+        RingAssumptions::from_evidence(self.configs.iter().map(|part| &part.examined), &self.witnesses)
     }
 
-    /// Gives the verdict. A page that doesn't tell its time counts as one of `now`.
-    pub fn judge(mut self, now: WallTime) -> Judged {
-        for pages in self.witnesses.iter_mut().filter_map(|witness| witness.answer.as_mut().ok()) {
+    /// Diagnoses the cluster. A page without a timestamp is taken to be from `now`.
+    pub fn diagnose(mut self, now: WallTime) -> CheckResult {
+        for pages in self.witnesses.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
             pages.at.get_or_insert(now);
         }
-        let assumed = self.assumed();
-        self.judge_as(&assumed, now)
+        let assumptions = self.assumptions();
+        self.diagnose_with(&assumptions, now)
     }
 
-    /// The same with settings that the reader has corrected, of pages as they are.
-    pub fn judge_as(self, assumed: &Assumed, now: WallTime) -> Judged {
-        let Self { witnesses, configs, logs, reading } = self;
-        let own = logs.map(|logs| report::explained(logs.finish(), &configs));
-        diagnosis::judge(&witnesses, assumed, own.as_ref().or(reading), &configs, now)
+    /// Diagnoses the cluster with settings that the user has corrected. Unlike `diagnose`, it doesn't fill in
+    /// missing page times.
+    pub fn diagnose_with(self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
+        let Self { witnesses: processes, configs, decoder: logs, log_report: reading } = self;
+        let decoded = logs.map(|log_decoder| report::link_to_configs(log_decoder.finish(), &configs));
+        diagnosis::check_all(&processes, assumptions, decoded.as_ref().or(reading), &configs, now)
     }
 }
 
@@ -133,31 +140,32 @@ mod tests {
     use super::*;
     use crate::doctor::rings::Verdict;
 
-    const ALONE: &str = include_str!("../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
-    const DEAD_LIST: &str = include_str!("../../../public/samples/doctor/dead-join-list.log");
-    const THREE: &str = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
+    const SINGLE_INGESTER_PAGE: &str =
+        include_str!("../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
+    const DEAD_JOIN_LIST_LOG: &str = include_str!("../../../public/samples/doctor/dead-join-list.log");
+    const RF3_CONFIG: &str = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
 
     fn now() -> WallTime {
         WallTime::from_unix_secs(1_800_000_000)
     }
 
     #[test]
-    fn inputs_of_every_kind_are_recognised_judged_and_compared() {
-        let mut case = Case::default();
-        assert!(case.is_empty());
+    fn inputs_of_every_kind_are_recognised_diagnosed_and_compared() {
+        let mut inputs = ClusterInputs::default();
+        assert!(inputs.is_empty());
         for (name, text, kind) in [
-            ("loki-1", ALONE, Kind::Page),
-            ("loki.yaml", THREE, Kind::Config),
-            ("a.log", DEAD_LIST, Kind::Log),
+            ("loki-1", SINGLE_INGESTER_PAGE, InputKind::Page),
+            ("loki.yaml", RF3_CONFIG, InputKind::Config),
+            ("a.log", DEAD_JOIN_LIST_LOG, InputKind::Log),
         ] {
-            assert_eq!(case.take(name, text.as_bytes()).unwrap(), TakenFor::One(kind), "{name}");
+            assert_eq!(inputs.add_input(name, text.as_bytes()).unwrap(), DetectedInput::One(kind), "{name}");
         }
-        assert!(matches!(case.take("shot.png", &b"\x89PNG\r\n"[..]), Err(Unusable::Foreign(_))));
-        assert!(matches!(case.take("cut.json", &b"{\"shards\":["[..]), Err(Unusable::Page(_))));
-        let Judged { situation, together } = case.judge(now());
-        assert_eq!(situation.verdict, Verdict::Act);
-        assert!(situation.rests_on.contains("loki-1"), "{situation:?}");
-        assert!(together.iter().any(|found| found.rule == "RING-FACTOR"), "{together:?}");
+        assert!(matches!(inputs.add_input("shot.png", &b"\x89PNG\r\n"[..]), Err(UnusableInput::Foreign(_))));
+        assert!(matches!(inputs.add_input("cut.json", &b"{\"shards\":["[..]), Err(UnusableInput::Page(_))));
+        let CheckResult { situation: diagnosis, together: contradictions } = inputs.diagnose(now());
+        assert_eq!(diagnosis.verdict, Verdict::Act);
+        assert!(diagnosis.rests_on.contains("loki-1"), "{diagnosis:?}");
+        assert!(contradictions.iter().any(|finding| finding.rule == "RING-FACTOR"), "{contradictions:?}");
     }
 
     #[test]
@@ -167,56 +175,58 @@ mod tests {
                 "common: {{replication_factor: {factor}}}\nmemberlist: {{join_members: [a], cluster_label: {label}}}\n"
             )
         };
-        let mut case = Case::default();
-        case.take("a.yaml", config(1, "x").as_bytes()).unwrap();
-        case.take("b.yaml", config(1, "y").as_bytes()).unwrap();
-        let Judged { situation, .. } = case.judge(now());
-        assert_eq!(situation.verdict, Verdict::Act);
-        assert_eq!(situation.findings[0].key, "FILES-LABEL");
+        let mut inputs = ClusterInputs::default();
+        inputs.add_input("a.yaml", config(1, "x").as_bytes()).unwrap();
+        inputs.add_input("b.yaml", config(1, "y").as_bytes()).unwrap();
+        let CheckResult { situation: diagnosis, .. } = inputs.diagnose(now());
+        assert_eq!(diagnosis.verdict, Verdict::Act);
+        assert_eq!(diagnosis.findings[0].key, "FILES-LABEL");
 
-        let mut case = Case::default();
-        case.take("loki-1", ALONE.as_bytes()).unwrap();
-        case.take("a.yaml", config(1, "x").as_bytes()).unwrap();
-        case.take("b.yaml", config(3, "x").as_bytes()).unwrap();
-        let together = case.judge(now()).together;
-        let is_its =
-            |found: &config::Finding| found.rule == "RING-FACTOR" && found.what.starts_with("b.yaml ");
-        assert!(together.iter().any(is_its), "{together:?}");
+        let mut inputs = ClusterInputs::default();
+        inputs.add_input("loki-1", SINGLE_INGESTER_PAGE.as_bytes()).unwrap();
+        inputs.add_input("a.yaml", config(1, "x").as_bytes()).unwrap();
+        inputs.add_input("b.yaml", config(3, "x").as_bytes()).unwrap();
+        let contradictions = inputs.diagnose(now()).together;
+        let is_about_b = |finding: &config::ConfigFinding| {
+            finding.rule == "RING-FACTOR" && finding.what.starts_with("b.yaml ")
+        };
+        assert!(contradictions.iter().any(is_about_b), "{contradictions:?}");
 
         // The log may be from before the label was set.
-        let mut case = Case::default();
-        case.take("a.yaml", config(1, "x").as_bytes()).unwrap();
-        case.take("a.log", DEAD_LIST.as_bytes()).unwrap();
-        let Judged { situation, together } = case.judge(now());
-        assert_eq!((situation.findings[0].key, together[0].rule), ("log", "LOG-LABEL"));
+        let mut inputs = ClusterInputs::default();
+        inputs.add_input("a.yaml", config(1, "x").as_bytes()).unwrap();
+        inputs.add_input("a.log", DEAD_JOIN_LIST_LOG.as_bytes()).unwrap();
+        let CheckResult { situation: diagnosis, together: contradictions } = inputs.diagnose(now());
+        assert_eq!((diagnosis.findings[0].key, contradictions[0].rule), ("log", "LOG-LABEL"));
     }
 
     #[test]
-    fn a_configuration_of_another_program_is_called_that_unless_there_is_more() {
+    fn config_of_another_product_is_the_headline_only_if_it_is_the_sole_input() {
         let mimir = "activity_tracker:\n  filepath: /a\nmemberlist:\n  join_members: [mimir:7946]\n";
-        let mut case = Case::default();
-        case.take("mimir.yaml", mimir.as_bytes()).unwrap();
-        let (witnesses, configs) = (Vec::new(), case.configs().to_vec());
-        let Judged { situation, .. } = Case::of(witnesses, &configs, None).judge(now());
-        assert_eq!(situation.verdict, Verdict::CantTell);
-        assert!(situation.headline.contains("Mimir"), "{situation:?}");
-        case.take("loki-1", ALONE.as_bytes()).unwrap();
-        assert!(!case.judge(now()).situation.headline.contains("Mimir"));
+        let mut inputs = ClusterInputs::default();
+        inputs.add_input("mimir.yaml", mimir.as_bytes()).unwrap();
+        let (processes, configs) = (Vec::new(), inputs.configs().to_vec());
+        let CheckResult { situation: diagnosis, .. } =
+            ClusterInputs::new(processes, &configs, None).diagnose(now());
+        assert_eq!(diagnosis.verdict, Verdict::CantTell);
+        assert!(diagnosis.headline.contains("Mimir"), "{diagnosis:?}");
+        inputs.add_input("loki-1", SINGLE_INGESTER_PAGE.as_bytes()).unwrap();
+        assert!(!inputs.diagnose(now()).situation.headline.contains("Mimir"));
     }
 
     #[test]
-    fn what_was_read_elsewhere_is_judged_like_what_is_taken() {
-        let mut taken = Case::default();
-        taken.take("loki-1", ALONE.as_bytes()).unwrap();
-        taken.take("loki.yaml", THREE.as_bytes()).unwrap();
-        let (witnesses, configs) = (taken.witnesses.clone(), taken.configs().to_vec());
-        taken.take("a.log", DEAD_LIST.as_bytes()).unwrap();
+    fn decoded_and_raw_logs_give_the_same_diagnosis() {
+        let mut from_raw = ClusterInputs::default();
+        from_raw.add_input("loki-1", SINGLE_INGESTER_PAGE.as_bytes()).unwrap();
+        from_raw.add_input("loki.yaml", RF3_CONFIG.as_bytes()).unwrap();
+        let (processes, configs) = (from_raw.witnesses.clone(), from_raw.configs().to_vec());
+        from_raw.add_input("a.log", DEAD_JOIN_LIST_LOG.as_bytes()).unwrap();
 
-        let mut logs = Decoder::new();
-        logs.begin_file("a.log");
-        logs.feed(DEAD_LIST.as_bytes());
-        let reading = report::explained(logs.finish(), &configs);
-        let read = Case::of(witnesses, &configs, Some(&reading));
-        assert_eq!(read.judge(now()), taken.judge(now()));
+        let mut decoder = LogDecoder::new();
+        decoder.begin_file("a.log");
+        decoder.feed(DEAD_JOIN_LIST_LOG.as_bytes());
+        let log_report = report::link_to_configs(decoder.finish(), &configs);
+        let from_decoded = ClusterInputs::new(processes, &configs, Some(&log_report));
+        assert_eq!(from_decoded.diagnose(now()), from_raw.diagnose(now()));
     }
 }

@@ -1,19 +1,20 @@
-//! Compares the configurations of one cluster: what has to differ between its processes, and what must not.
+//! Compares the configurations of one cluster's processes. Some settings must match, and others must be
+//! unique.
 
 use std::collections::BTreeMap;
 
-use super::rules::{Rule, finding, shared};
-use super::{Examined, Finding, Flavour, Value};
-use crate::doctor::finding::templates::Words;
+use super::rules::{ConfigRule, cross_file_rules, finding};
+use super::{ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue};
+use crate::doctor::finding::templates::TemplateArgs;
 
-const LABEL: &str = "memberlist.cluster_label";
-const UNCHECKED: &str = "memberlist.cluster_label_verification_disabled";
-const PERIOD: &str = "ingester.lifecycler.heartbeat_period";
-const TIMEOUT: &str = "ingester.lifecycler.ring.heartbeat_timeout";
+const LABEL_KEY: &str = "memberlist.cluster_label";
+const SKIP_LABEL_CHECK_KEY: &str = "memberlist.cluster_label_verification_disabled";
+const PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
+const TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
 
-/// Settings that no two processes may share, because the others tell them apart by it. The last field says whether it
-/// is an address.
-const OWN: [(&str, &str, bool); 6] = [
+/// Settings that identify a process, so no two processes may share a value. Each is (key, description, is an
+/// address).
+const UNIQUE_SETTINGS: [(&str, &str, bool); 6] = [
     ("ingester.lifecycler.id", "the ID in the ring", false),
     ("common.ring.instance_id", "the ID in the ring", false),
     ("common.instance_addr", "the address in the ring", true),
@@ -22,16 +23,24 @@ const OWN: [(&str, &str, bool); 6] = [
     ("memberlist.advertise_addr", "the address for gossip", true),
 ];
 
-/// Contradictions between configurations of one cluster. Each configuration comes with its name. Each rule names one
-/// pair: with three files, one of them odd, everything would be said twice. No rule looks at all pairs, as there may
-/// be hundreds of files.
-pub fn compare(files: &[(&str, &Examined)]) -> Vec<Finding> {
-    let files = files.iter().filter(|(_, examined)| !matches!(examined.flavour, Flavour::Sibling(_)));
+/// Finds contradictions between the configurations of one cluster, each passed with its file name.
+///
+/// Each rule reports one pair of files; otherwise one odd file out of three would be reported twice. No rule
+/// compares all pairs, because there may be hundreds of files.
+pub fn compare(files: &[(&str, &ConfigReport)]) -> Vec<ConfigFinding> {
+    let files = files.iter().filter(|(_, report)| !matches!(report.flavour, ConfigFlavour::Sibling(_)));
     let files = Vec::from_iter(files.copied());
-    let mut findings = Vec::<Finding>::new();
-    let found = shared().map(|rule| differs(rule, &files));
-    for finding in found.chain([same(&files), apart(&files), late(&files)]).flatten() {
-        if findings.iter().all(|known| known.rule != finding.rule) {
+    let mut findings = Vec::<ConfigFinding>::new();
+    let mismatches = cross_file_rules().map(|rule| find_mismatch(rule, &files));
+    for finding in mismatches
+        .chain([
+            find_duplicate_identity(&files),
+            find_disjoint_join_lists(&files),
+            find_slow_heartbeat(&files),
+        ])
+        .flatten()
+    {
+        if findings.iter().all(|existing| existing.rule != finding.rule) {
             findings.push(finding);
         }
     }
@@ -39,105 +48,123 @@ pub fn compare(files: &[(&str, &Examined)]) -> Vec<Finding> {
     findings
 }
 
-type Named<'a> = (&'a str, &'a Examined);
+type NamedReport<'a> = (&'a str, &'a ConfigReport);
 
-fn known<'a>(examined: &'a Examined, key: &str) -> Option<&'a Value> {
-    examined.get(key).map(|known| &known.value).filter(|value| **value != Value::Unknown)
+fn known_value<'a>(report: &'a ConfigReport, key: &str) -> Option<&'a ConfigValue> {
+    report.get(key).map(|setting| &setting.value).filter(|value| **value != ConfigValue::Unknown)
 }
 
-/// The first file that has another value than those before it.
-fn differs(rule: &Rule, files: &[Named<'_>]) -> Option<Finding> {
-    let is_rollout =
-        |file: &Examined| rule.key == LABEL && known(file, UNCHECKED) == Some(&Value::Bool(true));
+/// Reports the first file whose value for the rule's key differs from that of the files before it.
+fn find_mismatch(rule: &ConfigRule, files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
+    let is_label_rollout = |file: &ConfigReport| {
+        rule.key == LABEL_KEY && known_value(file, SKIP_LABEL_CHECK_KEY) == Some(&ConfigValue::Bool(true))
+    };
     let mut values = files
         .iter()
-        .filter(|(_, file)| !is_rollout(file))
-        .filter_map(|(name, file)| Some((name, known(file, &rule.key)?)));
-    let (one, first) = values.next()?;
-    let (other, second) = values.find(|(_, value)| *value != first)?;
-    let shown = |value: &Value| if value.is_empty() { "not set".to_owned() } else { value.to_string() };
-    let words: &Words<'_> = &[
+        .filter(|(_, file)| !is_label_rollout(file))
+        .filter_map(|(name, file)| Some((name, known_value(file, &rule.key)?)));
+    let (first_name, first) = values.next()?;
+    let (second_name, second) = values.find(|(_, value)| *value != first)?;
+    let format_value =
+        |value: &ConfigValue| if value.is_empty() { "not set".to_owned() } else { value.to_string() };
+    let args: &TemplateArgs<'_> = &[
         ("key", &rule.key),
-        ("first", &shown(first)),
-        ("one", one),
-        ("second", &shown(second)),
-        ("other", other),
+        ("first", &format_value(first)),
+        ("one", first_name),
+        ("second", &format_value(second)),
+        ("other", second_name),
     ];
-    Some(finding(&rule.name, None, words))
+    Some(finding(&rule.name, None, args))
 }
 
-/// The first file that has the same ID or address as an earlier one.
-fn same(files: &[Named<'_>]) -> Option<Finding> {
+/// Reports the first file that has the same ID or address as an earlier one.
+fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     let mut owners = BTreeMap::new();
     for (name, file) in files {
         // Processes on one machine share its address, but not its port.
-        let port = ["memberlist.bind_port", "server.grpc_listen_port"].map(|key| known(file, key));
-        for (key, what, is_address) in OWN {
-            let given = file.get(key).filter(|known| known.is_given() && !known.value.is_empty());
-            let Some(value) = given.map(|known| &known.value).filter(|value| **value != Value::Unknown)
+        let ports = ["memberlist.bind_port", "server.grpc_listen_port"].map(|key| known_value(file, key));
+        for (key, description, is_address) in UNIQUE_SETTINGS {
+            let explicit = file.get(key).filter(|setting| setting.is_explicit() && !setting.value.is_empty());
+            let Some(value) =
+                explicit.map(|setting| &setting.value).filter(|value| **value != ConfigValue::Unknown)
             else {
                 continue;
             };
-            let port = if is_address { format!("{port:?}") } else { String::new() };
-            let Some(one) = owners.insert((key, format!("{value:?}"), port), name) else { continue };
-            let words: &Words<'_> =
-                &[("one", one), ("other", name), ("key", &key), ("value", value), ("what", &what)];
-            return Some(finding("FILES-SAME", None, words));
+            let ports_key = if is_address { format!("{ports:?}") } else { String::new() };
+            let Some(first_name) = owners.insert((key, format!("{value:?}"), ports_key), name) else {
+                continue;
+            };
+            let args: &TemplateArgs<'_> = &[
+                ("one", first_name),
+                ("other", name),
+                ("key", &key),
+                ("value", value),
+                ("what", &description),
+            ];
+            return Some(finding("FILES-SAME", None, args));
         }
     }
     None
 }
 
-/// Join lists that lead to different services, so that each side finds only its own.
-fn apart(files: &[Named<'_>]) -> Option<Finding> {
-    const MEMBERS: &str = "memberlist.join_members";
-    // The list of each node has the others, whose names and addresses differ in digits.
-    let family = |member: &String| {
+/// Reports join lists that point to different services, so that each group only discovers its own members.
+fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
+    const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
+    // Each node lists the other nodes, whose names and addresses differ only in digits, so digits are
+    // ignored.
+    let host_pattern = |member: &String| {
         let host = member.rsplit('+').next().unwrap_or_default().split(':').next().unwrap_or_default();
         host.trim_matches('"').replace(|c: char| c.is_ascii_digit(), "")
     };
     let lists = Vec::from_iter(files.iter().filter_map(|(name, file)| {
-        let list = &file.get(MEMBERS).filter(|known| known.is_given())?.value;
+        let list = &file.get(JOIN_MEMBERS_KEY).filter(|setting| setting.is_explicit())?.value;
         Some((name, list, list.as_list().filter(|members| !members.is_empty())?))
     }));
-    let mut by_family = BTreeMap::<String, Vec<usize>>::new();
-    for (place, (.., members)) in lists.iter().enumerate() {
-        members.iter().for_each(|member| by_family.entry(family(member)).or_default().push(place));
+    let mut lists_by_pattern = BTreeMap::<String, Vec<usize>>::new();
+    for (index, (.., members)) in lists.iter().enumerate() {
+        members
+            .iter()
+            .for_each(|member| lists_by_pattern.entry(host_pattern(member)).or_default().push(index));
     }
-    // A list that shares a name with one of these also leads to the first.
-    let (mut is_found, mut next) = (vec![false; lists.len()], vec![0]);
-    while let Some(place) = next.pop() {
-        if let Some(is_found) = is_found.get_mut(place).filter(|is_found| !**is_found) {
-            *is_found = true;
-            let families = lists[place].2.iter().map(family);
-            next.extend(families.filter_map(|family| by_family.remove(&family)).flatten());
+    // Marks every list that is connected to the first one through shared host patterns.
+    let (mut reached, mut stack) = (vec![false; lists.len()], vec![0]);
+    while let Some(index) = stack.pop() {
+        if let Some(is_reached) = reached.get_mut(index).filter(|is_reached| !**is_reached) {
+            *is_reached = true;
+            let patterns = lists[index].2.iter().map(host_pattern);
+            stack.extend(patterns.filter_map(|pattern| lists_by_pattern.remove(&pattern)).flatten());
         }
     }
-    let other = is_found.iter().position(|is_found| !is_found)?;
-    let ((one, first, _), (other, second, _)) = (lists[0], lists[other]);
-    let words: &Words<'_> = &[("one", one), ("first", first), ("other", other), ("second", second)];
-    Some(finding("FILES-JOIN", None, words))
+    let unreached = reached.iter().position(|is_reached| !is_reached)?;
+    let ((first_name, first, _), (second_name, second, _)) = (lists[0], lists[unreached]);
+    let args: &TemplateArgs<'_> =
+        &[("one", first_name), ("first", first), ("other", second_name), ("second", second)];
+    Some(finding("FILES-JOIN", None, args))
 }
 
-/// Heartbeats of one side that come too late for the other. Each file's own pair is checked by itself.
-fn late(files: &[Named<'_>]) -> Option<Finding> {
-    let span = |file: &Examined, key: &str| file.get(key)?.value.as_span();
-    let spans =
-        files.iter().filter_map(|(name, file)| Some((name, span(file, PERIOD), span(file, TIMEOUT)?)));
-    let spans = Vec::from_iter(spans);
-    // The slowest heartbeat against the shortest timeout; if both are of one file, against the next one.
-    let shortest = spans.iter().min_by_key(|(.., timeout)| *timeout)?;
-    let next =
-        spans.iter().filter(|(.., timeout)| *timeout != shortest.2).min_by_key(|(.., timeout)| *timeout)?;
-    let pair = [shortest, next].into_iter().find_map(|expects| {
-        let others = spans.iter().filter(|(.., timeout)| *timeout != expects.2);
-        let (one, period, _) = others.max_by_key(|(_, period, _)| *period)?;
-        Some((one, (*period).filter(|period| *period >= expects.2)?, expects))
+/// Reports a heartbeat period in one file that is at least as long as the timeout in another. The period and
+/// timeout within one file are checked separately.
+fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
+    let duration = |file: &ConfigReport, key: &str| file.get(key)?.value.as_duration();
+    let timings = files
+        .iter()
+        .filter_map(|(name, file)| Some((name, duration(file, PERIOD_KEY), duration(file, TIMEOUT_KEY)?)));
+    let timings = Vec::from_iter(timings);
+    // Compares the longest period with the shortest timeout. If both come from one file, uses the second
+    // shortest timeout.
+    let shortest = timings.iter().min_by_key(|(.., timeout)| *timeout)?;
+    let second_shortest =
+        timings.iter().filter(|(.., timeout)| *timeout != shortest.2).min_by_key(|(.., timeout)| *timeout)?;
+    let pair = [shortest, second_shortest].into_iter().find_map(|observer| {
+        let others = timings.iter().filter(|(.., timeout)| *timeout != observer.2);
+        let (sender_name, period, _) = others.max_by_key(|(_, period, _)| *period)?;
+        Some((sender_name, (*period).filter(|period| *period >= observer.2)?, observer))
     });
-    let (one, period, (other, _, timeout)) = pair?;
-    let (period, timeout) = (Value::Span(period), Value::Span(*timeout));
-    let words: &Words<'_> = &[("one", one), ("period", &period), ("other", other), ("timeout", &timeout)];
-    Some(finding("FILES-HEARTBEAT", None, words))
+    let (sender_name, period, (observer_name, _, timeout)) = pair?;
+    let (period, timeout) = (ConfigValue::Span(period), ConfigValue::Span(*timeout));
+    let args: &TemplateArgs<'_> =
+        &[("one", sender_name), ("period", &period), ("other", observer_name), ("timeout", &timeout)];
+    Some(finding("FILES-HEARTBEAT", None, args))
 }
 
 #[cfg(test)]
@@ -145,22 +172,29 @@ mod tests {
     use super::*;
     use crate::doctor::config::examine;
 
-    fn rules(texts: &[&str]) -> Vec<&'static str> {
+    fn triggered_rules(texts: &[&str]) -> Vec<&'static str> {
         let files = Vec::from_iter(texts.iter().map(|text| examine(text).unwrap()));
         let named = Vec::from_iter(files.iter().map(|file| ("a.yaml", file)));
         compare(&named).into_iter().map(|finding| finding.rule).collect()
     }
 
-    const ONE: &str = "common:\n  instance_addr: 10.0.0.1\n  ring: {kvstore: {store: memberlist}}\nmemberlist: {join_members: [a], cluster_label: x}\n";
+    const BASE_CONFIG: &str = "common:\n  instance_addr: 10.0.0.1\n  ring: {kvstore: {store: memberlist}}\nmemberlist: {join_members: [a], cluster_label: x}\n";
 
     #[test]
-    fn files_that_fit_together_say_nothing() {
-        assert_eq!(rules(&[ONE, &ONE.replace("0.1", "0.2"), &ONE.replace("0.1", "0.3")]), [""; 0]);
+    fn consistent_files_have_no_findings() {
+        assert_eq!(
+            triggered_rules(&[
+                BASE_CONFIG,
+                &BASE_CONFIG.replace("0.1", "0.2"),
+                &BASE_CONFIG.replace("0.1", "0.3")
+            ]),
+            [""; 0]
+        );
     }
 
     #[test]
-    fn what_must_be_the_same_is_missed_and_what_must_not_is_seen() {
-        let other = ONE.replace("0.1", "0.2");
+    fn mismatches_and_duplicates_are_reported() {
+        let other = BASE_CONFIG.replace("0.1", "0.2");
         for (change, rule) in [
             (("label: x", "label: y"), "FILES-LABEL"),
             (("store: memberlist", "store: etcd"), "FILES-STORE"),
@@ -168,15 +202,15 @@ mod tests {
             (("ring: {", "ring: {heartbeat_timeout: 5m, "), "FILES-TIMEOUT"),
             (("0.2", "0.1"), "FILES-SAME"),
         ] {
-            assert_eq!(rules(&[ONE, &other.replace(change.0, change.1)]), [rule]);
+            assert_eq!(triggered_rules(&[BASE_CONFIG, &other.replace(change.0, change.1)]), [rule]);
         }
         let slow = other.replace("ring: {", "ring: {heartbeat_period: 2m, heartbeat_timeout: 10m, ");
-        assert_eq!(rules(&[ONE, &slow]), ["FILES-HEARTBEAT", "FILES-TIMEOUT"]);
+        assert_eq!(triggered_rules(&[BASE_CONFIG, &slow]), ["FILES-HEARTBEAT", "FILES-TIMEOUT"]);
     }
 
     #[test]
     fn processes_on_one_machine_differ_by_their_ports() {
-        let other = format!("{ONE}  \n").replace("memberlist: {", "memberlist: {bind_port: 7947, ");
-        assert_eq!(rules(&[ONE, &other]), [""; 0]);
+        let other = format!("{BASE_CONFIG}  \n").replace("memberlist: {", "memberlist: {bind_port: 7947, ");
+        assert_eq!(triggered_rules(&[BASE_CONFIG, &other]), [""; 0]);
     }
 }

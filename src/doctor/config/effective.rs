@@ -3,24 +3,25 @@
 //! Models loki pkg/loki/config_wrapper.go:71-212, 305-313, 391-512, 567-579, 783-789 and dskit's defaults.
 
 use super::helm::versions;
-use super::source::file::File;
-use super::value::Value;
-use super::{EffectiveValue, Flavour, Origin, helm, keys};
-use crate::dskit::settings::{COMMON, Kind, MEMBERLIST, OTHERS, RING, RINGS, RingPlace, Setting};
+use super::source::file::ConfigFile;
+use super::value::ConfigValue;
+use super::{ConfigFlavour, EffectiveValue, ValueOrigin, helm, keys};
+use crate::dskit::settings::{COMMON, MEMBERLIST, OTHERS, RING, RINGS, RingSection, Setting, ValueKind};
 
 /// A value that Loki would reject.
 #[derive(Debug, Clone)]
-pub(super) struct Mistake {
+pub(super) struct InvalidValue {
     pub(super) key: String,
     pub(super) line: usize,
-    pub(super) kind: Kind,
-    /// What it should be.
-    pub(super) wanted: &'static str,
+    pub(super) kind: ValueKind,
+    /// Describes what a valid value looks like.
+    pub(super) expected: &'static str,
     pub(super) found: String,
 }
 
-/// Fixed numbers of some rings. Loki refuses to start with any other.
-pub(super) const OWN_NUMBERS: [(&str, i64); 5] = [
+/// Replication factors and token counts that are fixed for some rings. Loki refuses to start with any other
+/// value.
+pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
     ("query_scheduler.scheduler_ring.replication_factor", 2),
     ("query_scheduler.scheduler_ring.num_tokens", 1),
     ("compactor.compactor_ring.replication_factor", 1),
@@ -28,43 +29,47 @@ pub(super) const OWN_NUMBERS: [(&str, i64); 5] = [
     ("index_gateway.ring.num_tokens", 128),
 ];
 
-/// All values, in display order, and those that Loki would reject.
-pub(super) fn values(file: &File<'_>) -> (Vec<EffectiveValue>, Vec<Mistake>) {
-    let mut resolver =
-        Resolver { file, values: Vec::new(), mistakes: Vec::new(), is_unknown: file.has_own_text };
-    resolver.chart();
-    resolver.common();
-    resolver.memberlist();
-    for known in OTHERS {
-        resolver.plain("", known);
+/// Returns all effective values in display order, and the values that Loki would reject.
+pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<InvalidValue>) {
+    let mut resolver = Resolver {
+        file,
+        values: Vec::new(),
+        invalid_values: Vec::new(),
+        is_unknown: file.has_config_template,
+    };
+    resolver.resolve_chart();
+    resolver.resolve_common();
+    resolver.resolve_memberlist();
+    for setting in OTHERS {
+        resolver.resolve_setting("", setting);
     }
-    resolver.scheduler_ring();
-    let source = resolver.source_of_rings();
+    resolver.resolve_scheduler_ring();
+    let source = resolver.ring_settings_source();
     for ring in &RINGS {
-        resolver.ring(ring, &source);
+        resolver.resolve_ring(ring, &source);
     }
-    resolver.replication_factors();
-    resolver.tokens_files();
-    resolver.flags_of_pods();
-    resolver.values.sort_by_cached_key(|value| rank(&value.key));
-    (resolver.values, resolver.mistakes)
+    resolver.resolve_replication_factors();
+    resolver.resolve_tokens_files();
+    resolver.apply_zone_flags();
+    resolver.values.sort_by_cached_key(|value| display_rank(&value.key));
+    (resolver.values, resolver.invalid_values)
 }
 
-fn rank(key: &str) -> usize {
-    const FIRST: [&str; 7] =
+fn display_rank(key: &str) -> usize {
+    const SECTION_ORDER: [&str; 7] =
         ["deploymentMode", "common", "memberlist", "target", "ingester", "distributor", "compactor"];
     let section = key.split('.').next().unwrap_or(key);
-    FIRST.iter().position(|first| *first == section).unwrap_or(FIRST.len())
+    SECTION_ORDER.iter().position(|name| *name == section).unwrap_or(SECTION_ORDER.len())
 }
 
 /// The source of settings for rings without their own.
-enum Source {
-    /// From `common.ring`, because this key is set.
+enum RingSettingsSource {
+    /// `common.ring` applies, because the key `from` is set.
     Common {
         from: String,
         line: Option<usize>,
     },
-    /// From memberlist, because `memberlist.join_members` is set.
+    /// Memberlist is the store, because `memberlist.join_members` is set.
     Memberlist {
         line: Option<usize>,
     },
@@ -72,10 +77,10 @@ enum Source {
 }
 
 struct Resolver<'a, 'b> {
-    file: &'a File<'b>,
+    file: &'a ConfigFile<'b>,
     values: Vec<EffectiveValue>,
-    mistakes: Vec<Mistake>,
-    /// Whether Loki's configuration is elsewhere, so that nothing is known about it.
+    invalid_values: Vec<InvalidValue>,
+    /// Whether Loki's configuration is stored elsewhere, so that all of its values are unknown.
     is_unknown: bool,
 }
 
@@ -84,66 +89,73 @@ impl Resolver<'_, '_> {
         self.values.iter().find(|value| value.key == key)
     }
 
-    fn push(&mut self, key: &str, value: Value, origin: Origin, note: &str) {
+    fn push(&mut self, key: &str, value: ConfigValue, origin: ValueOrigin, note: &str) {
         self.values.push(EffectiveValue { key: key.to_owned(), value, origin, note: note.to_owned() });
     }
 
-    /// The value in the text for a key.
-    fn given(&mut self, key: &str, kind: Kind) -> Option<(Value, Origin)> {
+    /// Returns the value that the text sets for `key`, if any. Records the value if it is invalid.
+    fn explicit_value(&mut self, key: &str, kind: ValueKind) -> Option<(ConfigValue, ValueOrigin)> {
         let flags = &self.file.flags;
-        if self.is_unknown || !flags.is_empty() && flags.contains(&keys::flag(key)) {
-            return Some((Value::Unknown, Origin::Default));
+        if self.is_unknown || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
+            return Some((ConfigValue::Unknown, ValueOrigin::Default));
         }
-        let Some(entry) = self.file.given(key) else {
-            return self.file.is_partial.then_some((Value::Unknown, Origin::Default));
+        let Some(entry) = self.file.explicit_entry(key) else {
+            return self.file.is_partial.then_some((ConfigValue::Unknown, ValueOrigin::Default));
         };
         let node = self.file.tree.node(entry.value.node);
-        let value = match Value::of_node(kind, &self.file.tree, node) {
+        let value = match ConfigValue::from_node(kind, &self.file.tree, node) {
             Ok(value) => value,
-            Err(wanted) => {
-                let found = node.text().map_or_else(String::new, super::value::shown);
-                self.mistakes.push(Mistake { key: key.to_owned(), line: entry.line, kind, wanted, found });
-                Value::Unknown
+            Err(expected) => {
+                let found = node.text().map_or_else(String::new, super::value::display_value);
+                self.invalid_values.push(InvalidValue {
+                    key: key.to_owned(),
+                    line: entry.line,
+                    kind,
+                    expected,
+                    found,
+                });
+                ConfigValue::Unknown
             }
         };
-        Some((value, Origin::Given { line: entry.line }))
+        Some((value, ValueOrigin::Given { line: entry.line }))
     }
 
-    fn plain(&mut self, section: &str, setting: &Setting) {
+    fn resolve_setting(&mut self, section: &str, setting: &Setting) {
         let name = setting.name;
         let key = if section.is_empty() { name.to_owned() } else { format!("{section}.{name}") };
-        match self.given(&key, setting.kind) {
+        match self.explicit_value(&key, setting.kind) {
             Some((value, origin)) => self.push(&key, value, origin, ""),
-            None => match self.by_chart(&key) {
+            None => match self.chart_default(&key) {
                 Some(default) => {
-                    let value = Value::of_default(&Setting { default, ..*setting });
-                    self.push(&key, value, Origin::Derived { from: "the chart".into(), line: None }, "");
+                    let value = ConfigValue::from_default(&Setting { default, ..*setting });
+                    self.push(&key, value, ValueOrigin::Derived { from: "the chart".into(), line: None }, "");
                 }
-                None => self.push(&key, Value::of_default(setting), Origin::Default, ""),
+                None => self.push(&key, ConfigValue::from_default(setting), ValueOrigin::Default, ""),
             },
         }
     }
 
-    /// What the chart writes for a key that the values don't set.
-    fn by_chart(&self, key: &str) -> Option<&'static str> {
-        if self.file.flavour != Flavour::Helm {
+    /// Returns the value that the chart writes for a key that the values file doesn't set.
+    fn chart_default(&self, key: &str) -> Option<&'static str> {
+        if self.file.flavour != ConfigFlavour::Helm {
             return None;
         }
-        let default = versions::written(self.file.release, key)?;
+        let default = versions::config_default(self.file.release, key)?;
         let values = self.file.values();
-        let is_replaced =
-            helm::has_config(values) || key.starts_with("memberlist.") && helm::has_memberlist(values);
+        let is_replaced = helm::overrides_config(values)
+            || key.starts_with("memberlist.") && helm::overrides_memberlist(values);
         (!is_replaced).then_some(default)
     }
 
-    fn chart(&mut self) {
+    fn resolve_chart(&mut self) {
         let Some(topology) = &self.file.topology else { return };
-        let origin = |line: Option<usize>| line.map_or(Origin::Default, |line| Origin::Given { line });
+        let origin =
+            |line: Option<usize>| line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
         let mode = helm::mode_name(self.file.values(), self.file.release);
-        let mode = mode.map_or(Value::Unknown, |name| Value::Text(name.to_owned()));
+        let mode = mode.map_or(ConfigValue::Unknown, |name| ConfigValue::Text(name.to_owned()));
         self.push("deploymentMode", mode, origin(topology.mode_line), "from the chart");
         for pods in &topology.pods {
-            let count = pods.count.map_or(Value::Unknown, |count| Value::Int(count as i64));
+            let count = pods.count.map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64));
             let note = match pods.name == "ingester" && topology.has_zones {
                 true => "from the chart; a third of them in each of 3 zones",
                 false => "from the chart",
@@ -152,16 +164,16 @@ impl Resolver<'_, '_> {
         }
         let key = "memberlist.service.publishNotReadyAddresses";
         let line = helm::scalar(self.file.values(), key).map(|node| node.line);
-        let value = topology.publish_not_ready.map_or(Value::Unknown, Value::Bool);
+        let value = topology.publish_not_ready.map_or(ConfigValue::Unknown, ConfigValue::Bool);
         self.push(key, value, origin(line), "from the chart");
     }
 
-    fn common(&mut self) {
-        for known in COMMON {
-            self.plain("common", known);
+    fn resolve_common(&mut self) {
+        for setting in COMMON {
+            self.resolve_setting("common", setting);
         }
-        for known in RING {
-            self.plain("common.ring", known);
+        for setting in RING {
+            self.resolve_setting("common.ring", setting);
         }
         for name in ["instance_addr", "instance_interface_names"] {
             let from = format!("common.{name}");
@@ -170,200 +182,229 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// If a key is not set, copies the value of another key that is.
+    /// Copies the value of `from` to `key` if only `from` is set explicitly.
     fn derive(&mut self, key: &str, from: &str) {
-        let Some(source) = self.get(from).filter(|source| source.is_given() && !source.value.is_empty())
+        let Some(source) = self.get(from).filter(|source| source.is_explicit() && !source.value.is_empty())
         else {
             return;
         };
         let (value, line) = (source.value.clone(), source.line());
-        self.set(key, value, Origin::Derived { from: from.to_owned(), line });
+        self.override_default(key, value, ValueOrigin::Derived { from: from.to_owned(), line });
     }
 
-    /// Changes a default.
-    fn set(&mut self, key: &str, value: Value, origin: Origin) {
-        let known = self.values.iter_mut().find(|known| known.key == key && !known.is_given());
-        if let Some(known) = known.filter(|known| known.value != Value::Unknown) {
-            (known.value, known.origin) = (value, origin);
+    /// Replaces the value of `key`, unless it is set explicitly or unknown.
+    fn override_default(&mut self, key: &str, value: ConfigValue, origin: ValueOrigin) {
+        let entry = self.values.iter_mut().find(|entry| entry.key == key && !entry.is_explicit());
+        if let Some(entry) = entry.filter(|entry| entry.value != ConfigValue::Unknown) {
+            (entry.value, entry.origin) = (value, origin);
         }
     }
 
-    fn memberlist(&mut self) {
-        for known in MEMBERLIST {
-            self.plain("memberlist", known);
+    fn resolve_memberlist(&mut self) {
+        for setting in MEMBERLIST {
+            self.resolve_setting("memberlist", setting);
         }
         self.derive("memberlist.advertise_addr", "common.instance_addr");
         self.derive("memberlist.rejoin_seed_nodes", "memberlist.join_members");
     }
 
-    fn scheduler_ring(&mut self) {
+    fn resolve_scheduler_ring(&mut self) {
         let addresses = [
             "frontend.scheduler_address",
             "frontend.downstream_url",
             "frontend_worker.scheduler_address",
             "frontend_worker.frontend_address",
         ];
-        let values = addresses.map(|key| self.get(key).map(|known| known.value.clone()));
-        let origin = Origin::Derived { from: "no frontend or scheduler address is set".into(), line: None };
+        let values = addresses.map(|key| self.get(key).map(|entry| entry.value.clone()));
+        let origin =
+            ValueOrigin::Derived { from: "no frontend or scheduler address is set".into(), line: None };
         match () {
-            () if values.contains(&Some(Value::Unknown)) => {
-                self.set("query_scheduler.use_scheduler_ring", Value::Unknown, Origin::Default);
+            () if values.contains(&Some(ConfigValue::Unknown)) => {
+                self.override_default(
+                    "query_scheduler.use_scheduler_ring",
+                    ConfigValue::Unknown,
+                    ValueOrigin::Default,
+                );
             }
-            () if values.iter().flatten().all(Value::is_empty) => {
-                self.set("query_scheduler.use_scheduler_ring", Value::Bool(true), origin);
+            () if values.iter().flatten().all(ConfigValue::is_empty) => {
+                self.override_default("query_scheduler.use_scheduler_ring", ConfigValue::Bool(true), origin);
             }
             () => {}
         }
     }
 
-    fn source_of_rings(&self) -> Source {
-        let touched = self.values.iter().find(|value| {
+    fn ring_settings_source(&self) -> RingSettingsSource {
+        let customized = self.values.iter().find(|value| {
             let Some(field) = value.key.strip_prefix("common.ring.") else { return false };
-            let default = RING.iter().find(|known| known.name == field);
-            let default = default.map(Value::of_default);
-            value.origin != Origin::Default && Some(&value.value) != default.as_ref()
+            let default = RING.iter().find(|setting| setting.name == field);
+            let default = default.map(ConfigValue::from_default);
+            value.origin != ValueOrigin::Default && Some(&value.value) != default.as_ref()
         });
-        if let Some(touched) = touched {
-            let from = match &touched.origin {
-                Origin::Derived { from, .. } => from.clone(),
-                _ => touched.key.clone(),
+        if let Some(customized) = customized {
+            let from = match &customized.origin {
+                ValueOrigin::Derived { from, .. } => from.clone(),
+                _ => customized.key.clone(),
             };
-            return Source::Common { from, line: touched.line() };
+            return RingSettingsSource::Common { from, line: customized.line() };
         }
-        // The settings of a store are not among those that are known here, but they count like all others.
+        // Store-specific settings aren't modelled here, but they make `common.ring` apply like any other
+        // setting in it.
         let stores = ["consul", "etcd", "multi"].map(|store| format!("common.ring.kvstore.{store}"));
-        let has_some = |key: &String| {
-            let entry = self.file.given(key)?;
+        let line_if_configured = |key: &String| {
+            let entry = self.file.explicit_entry(key)?;
             (!self.file.tree.node(entry.value.node).entries().is_empty()).then_some(entry.line)
         };
-        if let Some((from, line)) = stores.into_iter().find_map(|key| has_some(&key).map(|line| (key, line)))
+        if let Some((from, line)) =
+            stores.into_iter().find_map(|key| line_if_configured(&key).map(|line| (key, line)))
         {
-            return Source::Common { from, line: Some(line) };
+            return RingSettingsSource::Common { from, line: Some(line) };
         }
         match self.get("memberlist.join_members") {
-            Some(members) if !members.value.is_empty() => Source::Memberlist { line: members.line() },
-            _ => Source::Ingester,
+            Some(members) if !members.value.is_empty() => {
+                RingSettingsSource::Memberlist { line: members.line() }
+            }
+            _ => RingSettingsSource::Ingester,
         }
     }
 
-    fn ring(&mut self, ring: &RingPlace, source: &Source) {
-        let own = ring.settings().map(|setting| (format!("{}.{}", ring.path, setting.name), setting));
-        let own = Vec::from_iter(own.map(|(key, setting)| (self.given(&key, setting.kind), key, setting)));
-        let says_nothing = own.iter().all(|(given, ..)| given.is_none());
-        for (given, key, setting) in own {
-            let own_number = OWN_NUMBERS.iter().find(|(own, _)| *own == key);
-            let default = match (setting.name, own_number) {
-                ("heartbeat_period", _) => Value::Span(ring.kind.preset(false).heartbeat_period),
-                (_, Some((_, number))) => Value::Int(*number),
-                _ => Value::of_default(setting),
+    fn resolve_ring(&mut self, resolve_ring: &RingSection, source: &RingSettingsSource) {
+        let settings = resolve_ring
+            .settings()
+            .map(|setting| (format!("{}.{}", resolve_ring.path, setting.name), setting));
+        let settings = Vec::from_iter(
+            settings.map(|(key, setting)| (self.explicit_value(&key, setting.kind), key, setting)),
+        );
+        let is_unconfigured = settings.iter().all(|(explicit, ..)| explicit.is_none());
+        for (explicit, key, setting) in settings {
+            let fixed_value = FIXED_RING_VALUES.iter().find(|(fixed_key, _)| *fixed_key == key);
+            let default = match (setting.name, fixed_value) {
+                ("heartbeat_period", _) => {
+                    ConfigValue::Span(resolve_ring.kind.preset(false).heartbeat_period)
+                }
+                (_, Some((_, number))) => ConfigValue::Int(*number),
+                _ => ConfigValue::from_default(setting),
             };
-            match given {
+            match explicit {
                 Some((value, origin)) => self.push(&key, value, origin, ""),
-                None => self.push(&key, default, Origin::Default, ""),
+                None => self.push(&key, default, ValueOrigin::Default, ""),
             }
         }
         match source {
-            Source::Common { from, line } => {
-                for field in RING.iter().map(|setting| setting.name).filter(|field| is_shared(field)) {
-                    let origin = || Origin::Derived { from: from.clone(), line: *line };
+            RingSettingsSource::Common { from, line } => {
+                for field in RING.iter().map(|setting| setting.name).filter(|field| is_inherited(field)) {
+                    let origin = || ValueOrigin::Derived { from: from.clone(), line: *line };
                     let Some(common) = self.get(&format!("common.ring.{field}")) else { continue };
                     let (value, common_origin) = (common.value.clone(), common.origin.clone());
                     let origin = match common_origin {
-                        Origin::Given { line } => {
-                            Origin::Derived { from: format!("common.ring.{field}"), line: Some(line) }
+                        ValueOrigin::Given { line } => {
+                            ValueOrigin::Derived { from: format!("common.ring.{field}"), line: Some(line) }
                         }
-                        Origin::Derived { .. } => common_origin,
-                        Origin::Default => origin(),
+                        ValueOrigin::Derived { .. } => common_origin,
+                        ValueOrigin::Default => origin(),
                     };
-                    self.set(&ring.key(field), value, origin);
+                    self.override_default(&resolve_ring.key(field), value, origin);
                 }
             }
-            Source::Memberlist { line } => {
-                let origin = Origin::Derived { from: "memberlist.join_members".into(), line: *line };
-                self.set(&ring.key("kvstore.store"), Value::Text("memberlist".into()), origin);
+            RingSettingsSource::Memberlist { line } => {
+                let origin = ValueOrigin::Derived { from: "memberlist.join_members".into(), line: *line };
+                self.override_default(
+                    &resolve_ring.key("kvstore.store"),
+                    ConfigValue::Text("memberlist".into()),
+                    origin,
+                );
             }
-            Source::Ingester if says_nothing && !ring.has_lifecycler() => {
+            RingSettingsSource::Ingester if is_unconfigured && !resolve_ring.has_lifecycler() => {
                 let ingester = RINGS[0];
                 for field in ["kvstore.store", "kvstore.prefix", "heartbeat_period", "heartbeat_timeout"] {
                     let from = ingester.key(field);
-                    let Some(known) = self.get(&from) else { continue };
-                    let (value, line) = (known.value.clone(), known.line());
-                    if known.is_given() || field == "heartbeat_period" {
-                        self.set(&ring.key(field), value, Origin::Derived { from, line });
+                    let Some(entry) = self.get(&from) else { continue };
+                    let (value, line) = (entry.value.clone(), entry.line());
+                    if entry.is_explicit() || field == "heartbeat_period" {
+                        self.override_default(
+                            &resolve_ring.key(field),
+                            value,
+                            ValueOrigin::Derived { from, line },
+                        );
                     }
                 }
             }
-            Source::Ingester => {}
+            RingSettingsSource::Ingester => {}
         }
     }
 
-    /// Ingesters use `common.replication_factor`, whatever `common.ring` has.
-    fn replication_factors(&mut self) {
+    /// Ingesters use `common.replication_factor`, regardless of the factor in `common.ring`.
+    fn resolve_replication_factors(&mut self) {
         for key in ["ingester.lifecycler.ring.replication_factor", "index_gateway.ring.replication_factor"] {
             let Some(common) = self.get("common.replication_factor") else { continue };
             let (value, line) = (common.value.clone(), common.line());
             let origin = match common.origin {
-                Origin::Default => Origin::Default,
-                _ => Origin::Derived { from: "common.replication_factor".into(), line },
+                ValueOrigin::Default => ValueOrigin::Default,
+                _ => ValueOrigin::Derived { from: "common.replication_factor".into(), line },
             };
-            self.set(key, value, origin);
+            self.override_default(key, value, origin);
         }
     }
 
-    fn tokens_files(&mut self) {
-        const FILES: [(&str, &str); 4] = [
+    fn resolve_tokens_files(&mut self) {
+        const TOKENS_FILES: [(&str, &str); 4] = [
             ("ingester.lifecycler.tokens_file_path", "ingester.tokens"),
             ("compactor.compactor_ring.tokens_file_path", "compactor.tokens"),
             ("query_scheduler.scheduler_ring.tokens_file_path", "scheduler.tokens"),
             ("index_gateway.ring.tokens_file_path", "indexgateway.tokens"),
         ];
-        let known = |key: &str| self.get(key).map(|known| (known.value.clone(), known.line()));
-        let (Some((Value::Bool(true), line)), Some((prefix, _))) =
-            (known("common.persist_tokens"), known("common.path_prefix"))
+        let setting = |key: &str| self.get(key).map(|setting| (setting.value.clone(), setting.line()));
+        let (Some((ConfigValue::Bool(true), line)), Some((prefix, _))) =
+            (setting("common.persist_tokens"), setting("common.path_prefix"))
         else {
             return;
         };
-        for (key, file) in FILES {
-            let value =
-                prefix.as_text().map_or(Value::Unknown, |prefix| Value::Text(format!("{prefix}/{file}")));
-            self.set(key, value, Origin::Derived { from: "common.persist_tokens".into(), line });
+        for (key, file) in TOKENS_FILES {
+            let value = prefix
+                .as_text()
+                .map_or(ConfigValue::Unknown, |prefix| ConfigValue::Text(format!("{prefix}/{file}")));
+            self.override_default(
+                key,
+                value,
+                ValueOrigin::Derived { from: "common.persist_tokens".into(), line },
+            );
         }
     }
 
-    /// What the chart sets on command lines if the ingesters are in zones.
-    fn flags_of_pods(&mut self) {
+    /// Applies the command-line flags that the chart sets when the ingesters are deployed in zones.
+    fn apply_zone_flags(&mut self) {
         let Some(topology) = self.file.topology.as_ref().filter(|topology| topology.has_zones) else {
             return;
         };
-        let is_aware =
+        let is_zone_aware =
             topology.updates.migration.is_none_or(|migration| migration.pushes && migration.queries);
         let line =
             helm::scalar(self.file.values(), "ingester.zoneAwareReplication.enabled").map(|node| node.line);
         let flags = [
-            // That of distributors and queriers, which look for replicas.
-            ("ring.zone_awareness_enabled", Value::Bool(is_aware)),
-            ("availability_zone", Value::Text("zone-a, zone-b, zone-c".into())),
-            ("unregister_on_shutdown", Value::Bool(false)),
-            ("tokens_file_path", Value::Text("/var/loki/ring-tokens".into())),
+            // This is the value on distributors and queriers, which are the ones that look up replicas.
+            ("ring.zone_awareness_enabled", ConfigValue::Bool(is_zone_aware)),
+            ("availability_zone", ConfigValue::Text("zone-a, zone-b, zone-c".into())),
+            ("unregister_on_shutdown", ConfigValue::Bool(false)),
+            ("tokens_file_path", ConfigValue::Text("/var/loki/ring-tokens".into())),
         ];
         for (name, value) in flags {
             let key = format!("ingester.lifecycler.{name}");
-            let origin = Origin::Derived { from: "ingester.zoneAwareReplication.enabled".into(), line };
-            if let Some(known) = self.values.iter_mut().find(|known| known.key == key) {
-                (known.value, known.origin) = (value, origin);
+            let origin = ValueOrigin::Derived { from: "ingester.zoneAwareReplication.enabled".into(), line };
+            if let Some(entry) = self.values.iter_mut().find(|entry| entry.key == key) {
+                (entry.value, entry.origin) = (value, origin);
             }
         }
     }
 }
 
-/// What `common.ring` sets for every ring that has it and no setting of its own.
-fn is_shared(field: &str) -> bool {
+/// Whether a ring without its own value for `field` inherits it from `common.ring`.
+fn is_inherited(field: &str) -> bool {
     !matches!(field, "replication_factor" | "num_tokens" | "tokens_file_path")
 }
 
-/// The rings in use, as far as known.
-pub(super) fn rings_in_use<'a>(value: impl Fn(&str) -> &'a Value) -> Vec<&'static RingPlace> {
+/// Returns the rings that the configuration is known to enable. `lookup` returns the effective value of a
+/// key.
+pub(super) fn rings_in_use<'a>(lookup: impl Fn(&str) -> &'a ConfigValue) -> Vec<&'static RingSection> {
     let is_used =
-        |ring: &&RingPlace| ring.switch.is_none_or(|switch| value(switch.key).to_string() == switch.on);
+        |ring: &&RingSection| ring.switch.is_none_or(|switch| lookup(switch.key).to_string() == switch.on);
     RINGS.iter().filter(is_used).collect()
 }

@@ -1,115 +1,123 @@
-//! Examines everything that people paste as a configuration: as it is, repaired, decoded, or as flags.
+//! Examines a pasted configuration in any form: plain YAML, YAML with broken indentation, an embedded
+//! document, or flags.
 
 use std::collections::BTreeMap;
 
 use super::edit::Editor;
 use super::helm::versions;
-use super::source::file::File;
+use super::source::file::ConfigFile;
 use super::source::flags::CommandLine;
-use super::source::wrapper::Chart;
+use super::source::wrapper::ChartRef;
 use super::source::{compose, flags, helm_set, recognise};
 use super::syntax::{encoded, indent};
-use super::{ConfigError, Examined, Finding, Fix, Flavour, Origin, Severity, effective, rules};
+use super::{
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, Fix, Severity, ValueOrigin, effective, rules,
+};
 use crate::base::redact::redact;
 
-/// The most fixes to try out. No real configuration has more findings.
-const MOST_TRIED: usize = 40;
+/// Limits how many fixes are verified. No real configuration has more findings.
+const MAX_FIXES_TO_VERIFY: usize = 40;
 
-/// Examines a pasted text: a configuration, what it is wrapped in, or the flags of a command line.
-pub fn examine(text: &str) -> Result<Examined, ConfigError> {
-    let why = match File::read(text) {
+/// Examines a pasted text: a configuration, a document that wraps one, or the flags of a command line.
+pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
+    let parse_error = match ConfigFile::parse(text) {
         Ok(mut file) => {
-            let mut examined = of_file(&file);
-            try_fixes(text, &mut examined);
-            if let Some(found) = other_release(&mut file, &examined) {
-                let place = examined.findings.partition_point(|known| known.severity >= found.severity);
-                examined.findings.insert(place, found);
+            let mut report = examine_file(&file);
+            verify_fixes(text, &mut report);
+            if let Some(finding) = check_other_chart_versions(&mut file, &report) {
+                let index = report.findings.partition_point(|existing| existing.severity >= finding.severity);
+                report.findings.insert(index, finding);
             }
-            return Ok(examined);
+            return Ok(report);
         }
         Err(ConfigError::TooLarge { bytes }) => return Err(ConfigError::TooLarge { bytes }),
         Err(error) => error,
     };
-    if why.is_syntax() {
-        let straight = indent::straightened(text).filter(|_| matches!(why, ConfigError::Indent { .. }));
-        if let Some((first, mut examined)) =
-            straight.and_then(|(text, first)| Some((first, as_it_is(&text).ok()?)))
+    if parse_error.is_syntax() {
+        let reindented =
+            indent::reindent_first_line(text).filter(|_| matches!(parse_error, ConfigError::Indent { .. }));
+        if let Some((first_line, mut report)) =
+            reindented.and_then(|(text, first_line)| Some((first_line, examine_yaml(&text).ok()?)))
         {
-            without_fixes(&mut examined);
-            examined.findings.insert(0, rules::first_line(&first));
-            return Ok(examined);
+            clear_fixes(&mut report);
+            report.findings.insert(0, rules::first_line_indent(&first_line));
+            return Ok(report);
         }
-        // A mistake in a configuration matters more than flags in its comments.
-        if text.lines().any(|line| line.split_once(':').is_some_and(|(key, _)| recognise::is_known(key))) {
-            return Err(why);
+        // A syntax error in a configuration matters more than flags in its comments.
+        if text
+            .lines()
+            .any(|line| line.split_once(':').is_some_and(|(key, _)| recognise::is_known_section(key)))
+        {
+            return Err(parse_error);
         }
-    } else if let Some((key, mut examined)) =
-        encoded::find(text).and_then(|found| Some((found.key, as_it_is(&found.text).ok()?)))
+    } else if let Some((key, mut report)) =
+        encoded::find(text).and_then(|embedded| Some((embedded.key, examine_yaml(&embedded.text).ok()?)))
     {
-        without_fixes(&mut examined);
-        examined.place = key;
-        return Ok(examined);
+        clear_fixes(&mut report);
+        report.place = key;
+        return Ok(report);
     }
-    if let Some(values) = helm_set::read(text) {
-        return laid_out(&values, Chart::in_text(text), false);
+    if let Some(values) = helm_set::parse(text) {
+        return examine_generated_yaml(&values, ChartRef::from_text(text), false);
     }
-    let read = flags::read(text).map_or(Err(why), |command| from_flags(&command));
-    match (compose::health(text), read) {
-        (found, read) if found.is_empty() => read,
-        (mut found, Ok(mut examined)) => {
-            found.append(&mut examined.findings);
-            Ok(Examined { findings: found, ..examined })
+    let result = flags::parse(text).map_or(Err(parse_error), |command| examine_flags(&command));
+    match (compose::health_check_findings(text), result) {
+        (findings, result) if findings.is_empty() => result,
+        (mut findings, Ok(mut report)) => {
+            findings.append(&mut report.findings);
+            Ok(ConfigReport { findings: findings, ..report })
         }
-        (findings, Err(_)) => Ok(Examined { findings, ..unseen()? }),
+        (findings, Err(_)) => Ok(ConfigReport { findings, ..unknown_config_report()? }),
     }
 }
 
-/// A change of the text that gives a value to a key of Loki's configuration or of the chart.
+/// Returns a fix that sets `key`, of Loki's configuration or of the chart, to `value`.
 pub fn set(text: &str, key: &str, value: &str) -> Option<Fix> {
-    let file = File::read(text).ok()?;
-    let path = if file.at(key).is_some() { key.to_owned() } else { file.place(key) };
+    let file = ConfigFile::parse(text).ok()?;
+    let path = if file.at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
     let editor = Editor { text, tree: &file.tree };
     let edit = editor.set(file.root, &Vec::from_iter(path.split('.')), value)?;
     Fix::new(text, vec![edit])
 }
 
-/// A configuration in another file, of which nothing is known.
-fn unseen() -> Result<Examined, ConfigError> {
-    let mut file = File::read("common: {}\n")?;
+/// Returns the report for a configuration that is in another file, so all of its values are unknown.
+fn unknown_config_report() -> Result<ConfigReport, ConfigError> {
+    let mut file = ConfigFile::parse("common: {}\n")?;
     file.is_partial = true;
-    Ok(of_file(&file))
+    Ok(examine_file(&file))
 }
 
-/// A finding about a text that Loki does not start with; `None` if it is not a configuration at all.
-pub fn refused(name: &str, error: &ConfigError) -> Option<Examined> {
+/// Returns a report whose only finding is that Loki won't start with this file. `None` unless `error` is a
+/// syntax error.
+pub fn syntax_error_report(name: &str, error: &ConfigError) -> Option<ConfigReport> {
     let finding = rules::finding("YAML", None, &[("name", &name), ("error", error)]);
-    let examined = unseen().ok().filter(|_| error.is_syntax())?;
-    Some(Examined { findings: vec![finding], ..examined })
+    let report = unknown_config_report().ok().filter(|_| error.is_syntax())?;
+    Some(ConfigReport { findings: vec![finding], ..report })
 }
 
-fn as_it_is(text: &str) -> Result<Examined, ConfigError> {
-    Ok(of_file(&File::read(text)?))
+fn examine_yaml(text: &str) -> Result<ConfigReport, ConfigError> {
+    Ok(examine_file(&ConfigFile::parse(text)?))
 }
 
-fn of_file(file: &File<'_>) -> Examined {
-    let (mut values, mistakes) = effective::values(file);
-    let config = rules::Config {
+fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
+    let (mut values, invalid_values) = effective::resolve(file);
+    let config = rules::RuleContext {
         values: values.iter().map(|value| (value.key.as_str(), value)).collect::<BTreeMap<_, _>>(),
         file,
-        mistakes,
+        invalid_values,
     };
-    let mut findings = rules::find(&config);
-    say_what_is_missing(&mut findings);
-    if let Flavour::Sibling(_) = file.flavour {
-        // The others have defaults of their own.
-        values.retain(|value| value.is_given() && value.key.starts_with("memberlist."));
+    let mut findings = rules::check_all(&config);
+    mention_removed_lines(&mut findings);
+    if let ConfigFlavour::Sibling(_) = file.flavour {
+        // Loki's sibling projects have defaults of their own.
+        values.retain(|value| value.is_explicit() && value.key.starts_with("memberlist."));
     }
-    let (topology, place) = (file.topology.clone(), file.place.clone());
-    Examined { flavour: file.flavour, findings, effective: values, topology, place }
+    let (topology, location) = (file.topology.clone(), file.location.clone());
+    ConfigReport { flavour: file.flavour, findings, effective: values, topology, place: location }
 }
 
-/// If the first finding needs action, adds to it that lines were taken out of the text.
-fn say_what_is_missing(findings: &mut [Finding]) {
+/// If the first finding needs action, appends a note to it that lines were removed from the text.
+fn mention_removed_lines(findings: &mut [ConfigFinding]) {
     let skipped = findings.iter().find(|finding| finding.rule == "TEXT-TAKEN-OUT");
     let skipped = skipped.map(|finding| format!(" {}", finding.what));
     if let (Some(skipped), Some(first)) = (skipped, findings.first_mut())
@@ -119,87 +127,106 @@ fn say_what_is_missing(findings: &mut [Finding]) {
     }
 }
 
-/// The rules of all findings to act on.
-fn acts(examined: &Examined) -> Vec<&'static str> {
-    let acts = examined.findings.iter().filter(|finding| finding.severity == Severity::Act);
-    acts.map(|finding| finding.rule).collect()
+/// Returns the rule IDs of all findings that need action.
+fn actionable_rules(report: &ConfigReport) -> Vec<&'static str> {
+    let actionable = report.findings.iter().filter(|finding| finding.severity == Severity::Act);
+    actionable.map(|finding| finding.rule).collect()
 }
 
-/// Says which release of the chart was assumed, if the text names none and another one would lead to another answer.
-fn other_release(file: &mut File<'_>, examined: &Examined) -> Option<Finding> {
-    if file.flavour != Flavour::Helm || file.chart.version.is_some() {
+/// Reports which chart version was assumed, if the text names none and another version would give different
+/// findings.
+fn check_other_chart_versions(file: &mut ConfigFile<'_>, report: &ConfigReport) -> Option<ConfigFinding> {
+    if file.flavour != ConfigFlavour::Helm || file.chart.version.is_some() {
         return None;
     }
-    let (own, known) = (file.release, acts(examined));
-    let mut after = None;
-    for release in versions::turns() {
-        let is_own = release <= own && after.is_none_or(|after| own < after);
-        if !is_own {
-            file.read_as(release);
-            let other = of_file(file);
-            if acts(&other) != known {
-                return Some(rules::other_release(own, (release, after), &other.findings, &known));
+    let (assumed, assumed_rules) = (file.release, actionable_rules(report));
+    let mut newer = None;
+    for release in versions::versions_with_changes() {
+        let covers_assumed = release <= assumed && newer.is_none_or(|newer| assumed < newer);
+        if !covers_assumed {
+            file.set_chart_version(release);
+            let other_report = examine_file(file);
+            if actionable_rules(&other_report) != assumed_rules {
+                return Some(rules::chart_version_matters(
+                    assumed,
+                    (release, newer),
+                    &other_report.findings,
+                    &assumed_rules,
+                ));
             }
         }
-        after = Some(release);
+        newer = Some(release);
     }
     None
 }
 
-/// Removes the fixes, as their lines refer to another text than the reader's.
-fn without_fixes(examined: &mut Examined) {
-    examined.findings.iter_mut().for_each(|finding| finding.fix = None);
+/// Removes the fixes, because their lines refer to a transformed text instead of the user's.
+fn clear_fixes(report: &mut ConfigReport) {
+    report.findings.iter_mut().for_each(|finding| finding.fix = None);
 }
 
-/// Applies each fix, and keeps it only if it resolves its finding and causes nothing worse.
-fn try_fixes(text: &str, examined: &mut Examined) {
-    let before = acts(examined);
-    let fixed = examined.findings.iter_mut().filter(|finding| finding.fix.is_some());
-    for (tried, finding) in fixed.enumerate() {
-        let after = finding.fix.as_ref().filter(|_| tried < MOST_TRIED).map(|fix| as_it_is(&fix.apply(text)));
-        let ends = after.and_then(Result::ok).is_some_and(|after| {
-            let is_left =
-                after.findings.iter().any(|left| left.rule == finding.rule && left.what == finding.what);
-            !is_left && acts(&after).iter().all(|rule| before.contains(rule))
+/// Applies each fix, and keeps it only if it resolves its finding and causes no new finding that needs
+/// action.
+fn verify_fixes(text: &str, report: &mut ConfigReport) {
+    let before = actionable_rules(report);
+    let fixable = report.findings.iter_mut().filter(|finding| finding.fix.is_some());
+    for (index, finding) in fixable.enumerate() {
+        let after = finding
+            .fix
+            .as_ref()
+            .filter(|_| index < MAX_FIXES_TO_VERIFY)
+            .map(|fix| examine_yaml(&fix.apply(text)));
+        let is_resolved = after.and_then(Result::ok).is_some_and(|after| {
+            let persists = after
+                .findings
+                .iter()
+                .any(|remaining| remaining.rule == finding.rule && remaining.what == finding.what);
+            !persists && actionable_rules(&after).iter().all(|rule| before.contains(rule))
         });
-        if !ends {
+        if !is_resolved {
             finding.fix = None;
         }
     }
 }
 
-/// Examines the settings of a command line. What it does not set may be in a file.
-fn from_flags(command: &CommandLine) -> Result<Examined, ConfigError> {
+/// Examines the settings of a command line. Settings that it lacks may be in a configuration file.
+fn examine_flags(command: &CommandLine) -> Result<ConfigReport, ConfigError> {
     let CommandLine { yaml, file, .. } = command;
     if let (true, Some((path, line))) = (yaml.is_empty(), file) {
         return Err(ConfigError::Named { path: redact(path).chars().take(80).collect(), line: *line });
     }
-    let mut examined = laid_out(command, Chart::default(), file.is_some())?;
+    let mut report = examine_generated_yaml(command, ChartRef::default(), file.is_some())?;
     let file = file.as_ref().map(|(path, line)| (path.as_str(), *line));
-    examined.findings.push(rules::only_flags(file));
-    Ok(examined)
+    report.findings.push(rules::only_flags(file));
+    Ok(report)
 }
 
-/// Examines settings that were laid out as YAML, and tells their lines in the text.
-fn laid_out(command: &CommandLine, chart: Chart, is_partial: bool) -> Result<Examined, ConfigError> {
+/// Examines settings that were converted to YAML, and maps line numbers back to the original text.
+fn examine_generated_yaml(
+    command: &CommandLine,
+    chart: ChartRef,
+    is_partial: bool,
+) -> Result<ConfigReport, ConfigError> {
     let CommandLine { yaml, lines, .. } = command;
-    let mut read = File::read(yaml)?;
-    read.is_partial = is_partial;
-    if let (Flavour::Helm, Some(release)) = (read.flavour, chart.version) {
-        read.chart = chart;
-        read.read_as(release);
+    let mut file = ConfigFile::parse(yaml)?;
+    file.is_partial = is_partial;
+    if let (ConfigFlavour::Helm, Some(release)) = (file.flavour, chart.version) {
+        file.chart = chart;
+        file.set_chart_version(release);
     }
-    let mut examined = of_file(&read);
-    without_fixes(&mut examined);
-    let there = |line: usize| lines.get(line.wrapping_sub(1)).copied().unwrap_or(line);
-    for finding in &mut examined.findings {
-        finding.line = finding.line.map(there);
+    let mut report = examine_file(&file);
+    clear_fixes(&mut report);
+    let original_line = |line: usize| lines.get(line.wrapping_sub(1)).copied().unwrap_or(line);
+    for finding in &mut report.findings {
+        finding.line = finding.line.map(original_line);
     }
-    for value in &mut examined.effective {
+    for value in &mut report.effective {
         match &mut value.origin {
-            Origin::Given { line } | Origin::Derived { line: Some(line), .. } => *line = there(*line),
+            ValueOrigin::Given { line } | ValueOrigin::Derived { line: Some(line), .. } => {
+                *line = original_line(*line)
+            }
             _ => {}
         }
     }
-    Ok(examined)
+    Ok(report)
 }

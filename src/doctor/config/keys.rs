@@ -1,63 +1,64 @@
-//! The keys of Loki's configuration, of its chart's values and of their neighbours, from `keys.json`, which can be extended
-//! without Rust. And the flags that set keys.
+//! Lists of the keys of Loki's configuration, its chart's values and related products, and the flag that sets
+//! each key. The lists are in `keys.json`, which can be extended without writing Rust.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-const EMBEDDED: &str = include_str!("keys.json");
+const KEYS_JSON: &str = include_str!("keys.json");
 
-/// Lists of keys. Some have paths, such as `storage.trace`.
+/// The contents of `keys.json`. Some entries are dotted paths, such as `storage.trace`.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Keys {
-    /// All sections that a release of Loki has or had.
-    // This makes every list borrow its words from the file.
+    /// All top-level sections of any Loki version.
+    // Makes every list borrow its strings from the embedded file.
     #[serde(borrow)]
     pub(super) sections: Vec<&'static str>,
-    /// What people write instead of a key of Loki, and the key.
+    /// Maps commonly used wrong names to Loki's actual keys.
     pub(super) misnamed: BTreeMap<&'static str, &'static str>,
-    /// Settings of hashicorp's library that can't be changed in Loki.
+    /// Settings of hashicorp/memberlist that Loki doesn't expose.
     pub(super) not_settable: Vec<&'static str>,
-    /// Sections of Promtail's configuration, which is often mounted in the place of Loki's.
+    /// Sections of Promtail's configuration, which is often mounted instead of Loki's by mistake.
     pub(super) promtail: Vec<&'static str>,
     /// Top-level keys that only Loki's configuration has.
     pub(super) only_loki: Vec<&'static str>,
     /// Top-level keys that only the chart's values have.
     pub(super) only_chart: Vec<&'static str>,
-    /// Top-level keys that both have.
+    /// Top-level keys that both Loki's configuration and the chart's values have.
     pub(super) loki_and_chart: Vec<&'static str>,
-    /// Keys that are enough to know a mapping inside another document.
+    /// Keys that are distinctive enough to identify a configuration nested in another document.
     pub(super) telling: Vec<&'static str>,
-    /// What the chart's values have below `loki`.
+    /// Keys below `loki` in the chart's values.
     pub(super) below_loki: Vec<&'static str>,
-    /// What only Loki has, even if the rest looks like another database.
+    /// Keys that only Loki has. They decide even if the rest looks like Mimir, Tempo or Cortex.
     pub(super) never_a_sibling: Vec<&'static str>,
-    /// What only Tempo has.
+    /// Keys that only Tempo has.
     pub(super) tempo: Vec<&'static str>,
-    /// What only Cortex has, among them the names that Loki gave up before its first release.
+    /// Keys that only Cortex has, including names that Loki dropped before its first release.
     pub(super) cortex: Vec<&'static str>,
-    /// What only Mimir has.
+    /// Keys that only Mimir has.
     pub(super) mimir: Vec<&'static str>,
-    /// What Mimir and Cortex have, and Loki has not.
+    /// Keys that Mimir and Cortex have, but Loki doesn't.
     pub(super) mimir_or_cortex: Vec<&'static str>,
-    /// Values of today's chart below its own name, in those of a parent chart.
+    /// Keys that identify the current chart as a subchart, below its name in a parent chart's values.
     pub(super) chart_loki: Vec<&'static str>,
-    /// What only the values of the old chart `loki-distributed` have.
+    /// Keys that only the legacy chart `loki-distributed` has.
     pub(super) chart_loki_distributed: Vec<&'static str>,
-    /// What the old chart `loki-stack` has beside `loki`.
+    /// Keys that the legacy chart `loki-stack` has next to `loki`.
     pub(super) chart_loki_stack: Vec<&'static str>,
-    /// Keys whose values hold no secrets, besides those of rings, so that a fix may show their lines.
+    /// Keys other than ring settings whose values hold no secrets, so that a fix may show their lines.
     pub(super) shown_in_fixes: Vec<&'static str>,
-    /// Flags that aren't named like the key that they set.
+    /// Maps keys to flags, for the flags whose names can't be derived from the key.
     flags: BTreeMap<&'static str, &'static str>,
 }
 
-pub(super) static KEYS: LazyLock<Keys> = LazyLock::new(|| serde_json::from_str(EMBEDDED).unwrap_or_default());
+pub(super) static KEYS: LazyLock<Keys> =
+    LazyLock::new(|| serde_json::from_str(KEYS_JSON).unwrap_or_default());
 
-/// The flag that sets a key, without its dash.
-pub(super) fn flag(key: &str) -> String {
+/// Returns the name of the flag that sets a key, without the leading dash.
+pub(super) fn flag_name(key: &str) -> String {
     let dashed = |text: &str| text.replace('_', "-");
     if let Some(flag) = KEYS.flags.get(key) {
         return (*flag).to_owned();
@@ -72,7 +73,7 @@ pub(super) fn flag(key: &str) -> String {
         [("ingester.lifecycler.", ""), ("pattern_ingester.lifecycler.", "pattern-ingester.")]
     {
         if let Some(name) = key.strip_prefix(section) {
-            return lifecycler(name, prefix);
+            return lifecycler_flag_name(name, prefix);
         }
     }
     let (prefix, name) = PREFIXES
@@ -82,9 +83,9 @@ pub(super) fn flag(key: &str) -> String {
     format!("{prefix}{}", dashed(&name.replace("kvstore.", "")))
 }
 
-/// The flags of ingesters, which are older than their keys.
-fn lifecycler(name: &str, prefix: &str) -> String {
-    let own = if prefix.is_empty() { "ingester." } else { prefix };
+/// Lifecycler flags predate their YAML keys, so their names are irregular.
+fn lifecycler_flag_name(name: &str, prefix: &str) -> String {
+    let component = if prefix.is_empty() { "ingester." } else { prefix };
     match name {
         "ring.kvstore.store" if prefix.is_empty() => "ring.store".into(),
         "ring.kvstore.prefix" if prefix.is_empty() => "ring.prefix".into(),
@@ -94,11 +95,11 @@ fn lifecycler(name: &str, prefix: &str) -> String {
         "ring.replication_factor" => format!("{prefix}distributor.replication-factor"),
         "ring.zone_awareness_enabled" => format!("{prefix}distributor.zone-awareness-enabled"),
         "ring.excluded_zones" => format!("{prefix}distributor.excluded-zones"),
-        "interface_names" => format!("{own}lifecycler.interface"),
-        "address" => format!("{own}lifecycler.addr"),
-        "port" => format!("{own}lifecycler.port"),
-        "id" => format!("{own}lifecycler.ID"),
-        name => format!("{own}{}", name.replace('_', "-")),
+        "interface_names" => format!("{component}lifecycler.interface"),
+        "address" => format!("{component}lifecycler.addr"),
+        "port" => format!("{component}lifecycler.port"),
+        "id" => format!("{component}lifecycler.ID"),
+        name => format!("{component}{}", name.replace('_', "-")),
     }
 }
 
@@ -109,10 +110,10 @@ mod tests {
     use serde_json::Value;
 
     use super::*;
-    use crate::dskit::settings::{KVSTORE, SECTIONS};
+    use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
 
     #[test]
-    fn flags_are_called_as_loki_prints_them() {
+    fn flag_names_match_lokis() {
         for (key, name) in [
             ("memberlist.cluster_label", "memberlist.cluster-label"),
             ("common.ring.kvstore.store", "common.storage.ring.store"),
@@ -127,24 +128,24 @@ mod tests {
             ("frontend_worker.scheduler_address", "querier.scheduler-address"),
             ("target", "target"),
         ] {
-            assert_eq!(flag(key), name);
+            assert_eq!(flag_name(key), name);
         }
     }
 
     #[test]
     fn the_built_in_lists_have_each_key_once() {
-        assert!(!serde_json::from_str::<Keys>(EMBEDDED).unwrap().sections.is_empty());
-        for (name, list) in serde_json::from_str::<BTreeMap<String, Value>>(EMBEDDED).unwrap() {
-            let mut known = BTreeSet::new();
+        assert!(!serde_json::from_str::<Keys>(KEYS_JSON).unwrap().sections.is_empty());
+        for (name, list) in serde_json::from_str::<BTreeMap<String, Value>>(KEYS_JSON).unwrap() {
+            let mut seen = BTreeSet::new();
             for key in list.as_array().into_iter().flatten() {
                 assert!(key.as_str().is_some_and(|key| !key.trim().is_empty()), "{name} has an empty key");
-                assert!(known.insert(key.as_str()), "{name} has {key} twice");
+                assert!(seen.insert(key.as_str()), "{name} has {key} twice");
             }
         }
     }
 
     #[test]
-    fn the_built_in_lists_tell_loki_from_its_chart() {
+    fn the_built_in_lists_distinguish_loki_from_its_chart() {
         let Keys { sections, only_loki, only_chart, loki_and_chart, .. } = &*KEYS;
         for key in only_loki.iter().chain(loki_and_chart) {
             assert!(sections.contains(key), "{key} is missing in `sections`");
@@ -157,10 +158,10 @@ mod tests {
     #[test]
     fn a_built_in_wrong_name_leads_to_a_key_that_exists() {
         let nested = SECTIONS.iter().flat_map(|section| section.names());
-        let known = BTreeSet::from_iter(nested.chain(KVSTORE).chain(KEYS.sections.iter().copied()));
-        for (written, key) in &KEYS.misnamed {
-            assert!(known.contains(key), "`misnamed`: {written} leads to {key}, which is no key");
-            assert!(!known.contains(written), "`misnamed`: {written} is a key itself");
+        let valid_keys = BTreeSet::from_iter(nested.chain(KVSTORE_KEYS).chain(KEYS.sections.iter().copied()));
+        for (wrong_name, key) in &KEYS.misnamed {
+            assert!(valid_keys.contains(key), "`misnamed`: {wrong_name} leads to {key}, which is no key");
+            assert!(!valid_keys.contains(wrong_name), "`misnamed`: {wrong_name} is a key itself");
         }
     }
 }

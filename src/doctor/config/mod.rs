@@ -1,9 +1,10 @@
 //! Examines the ring and memberlist settings of a Loki configuration or of Helm values.
 //!
-//! Computes the values Loki would use (loki pkg/loki/config_wrapper.go:71-212): settings of a ring win, then
-//! `common.ring` if anything in it is set, then `memberlist.join_members`, then the ingesters' ring. Rules check
-//! these values. If a value is unknown (a template, a flag of single pods, a key of another version), rules that need
-//! it stay silent. Unlike Loki, this reads as much as it can of a text that Loki would reject.
+//! Computes the values Loki would use (loki pkg/loki/config_wrapper.go:71-212): a ring's own settings win,
+//! then `common.ring` if anything in it is set, then `memberlist.join_members`, then the ingesters' ring.
+//! Rules check these values. If a value is unknown (a template, a flag on some pods only, a key of another
+//! version), the rules that need it are skipped. Unlike Loki, this module reads as much as it can of an
+//! invalid text.
 
 pub(crate) mod compare;
 pub(crate) mod edit;
@@ -23,37 +24,36 @@ mod tests;
 pub use compare::compare;
 pub use edit::changes::{Change, changes};
 pub use edit::diff::Fix;
-pub use edit::redact::masked;
-pub use examine::{examine, refused, set};
-pub use helm::updates::{Migration, Updates};
-pub(crate) use helm::versions::kind as kind_of_pods;
+pub use edit::redact::redact_config;
+pub use examine::{examine, set, syntax_error_report};
+pub use helm::updates::{RolloutSettings, ZoneMigration};
+pub(crate) use helm::versions::known_component as kind_of_pods;
 pub use helm::{Mode, Replicas, Topology};
 pub(super) use rules::finding;
-pub use scenario::{Simulated, scenario};
+pub use scenario::{ConfigScenario, scenario};
 pub use source::product::Product;
 pub(super) use source::recognise::has_section;
 pub(crate) use source::unread::unread_change;
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
-pub use value::{Value, without_password};
+pub use value::{ConfigValue, without_password};
 
 pub use super::finding::Severity;
-use super::finding::{self as judged, First, Urgency, scenarios};
-use crate::cluster::platform::Place;
+use super::finding::{self as judged, NextStep, Urgency, scenarios};
+use crate::cluster::platform::Platform;
 use crate::dskit::settings;
 
-/// The type of a text.
+/// The kind of configuration that a text holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Flavour {
+pub enum ConfigFlavour {
     /// Loki's own configuration, or the output of `/config`.
     Loki,
     /// Values of the chart grafana/loki.
     Helm,
-    /// The configuration of another of Grafana's databases, of which only memberlist is examined.
+    /// The configuration of another Grafana database. Only its memberlist settings are examined.
     Sibling(Product),
 }
 
-impl Flavour {
-    /// What the text is.
+impl ConfigFlavour {
     pub fn title(self) -> String {
         match self {
             Self::Loki => "Loki\u{2019}s configuration".to_owned(),
@@ -65,19 +65,19 @@ impl Flavour {
 
 /// Where a value comes from.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Origin {
+pub enum ValueOrigin {
     /// Set in the text.
     Given {
-        /// Its line, from 1.
+        /// 1-based.
         line: usize,
     },
     /// Loki's default, or the chart's.
     Default,
     /// Derived from another setting or from the chart.
     Derived {
-        /// The key it is derived from.
+        /// The key that the value is derived from, or a short description of another source.
         from: String,
-        /// That key's line, if it is in the text.
+        /// The line of the `from` key, if it is in the text.
         line: Option<usize>,
     },
 }
@@ -87,108 +87,112 @@ pub enum Origin {
 pub struct EffectiveValue {
     /// The key, as a path in Loki's configuration or in the chart's values.
     pub key: String,
-    pub value: Value,
-    /// Where it comes from.
-    pub origin: Origin,
-    /// A remark; usually empty.
+    pub value: ConfigValue,
+    pub origin: ValueOrigin,
+    /// A remark to show next to the value; usually empty.
     pub note: String,
 }
 
 impl EffectiveValue {
-    /// The line that decides it, if there is one.
+    /// Returns the line that determines the value, if there is one.
     pub fn line(&self) -> Option<usize> {
         match self.origin {
-            Origin::Given { line } => Some(line),
-            Origin::Derived { line, .. } => line,
-            Origin::Default => None,
+            ValueOrigin::Given { line } => Some(line),
+            ValueOrigin::Derived { line, .. } => line,
+            ValueOrigin::Default => None,
         }
     }
 
     /// Whether Loki would use the same value without any configuration.
-    pub fn is_usual(&self) -> bool {
-        let usual = settings::find(&self.key).map(Value::of_default);
-        self.origin == Origin::Default || usual.as_ref() == Some(&self.value)
+    pub fn is_default(&self) -> bool {
+        let default = settings::find(&self.key).map(ConfigValue::from_default);
+        self.origin == ValueOrigin::Default || default.as_ref() == Some(&self.value)
     }
 
-    /// Whether it is set in the text.
-    pub fn is_given(&self) -> bool {
-        matches!(self.origin, Origin::Given { .. })
+    /// Whether the value is set in the text.
+    pub fn is_explicit(&self) -> bool {
+        matches!(self.origin, ValueOrigin::Given { .. })
     }
 }
 
-/// A problem, or something worth knowing.
+/// A problem in a configuration, or something worth knowing about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Finding {
-    /// A stable name for the rule.
+pub struct ConfigFinding {
+    /// The stable ID of the rule.
     pub rule: &'static str,
-    /// How much it weighs.
     pub severity: Severity,
-    /// The line, from 1; `None` if something is missing.
+    /// The 1-based line; `None` if the finding is about something that is missing.
     pub line: Option<usize>,
-    /// What is wrong.
+    /// A sentence that states the problem.
     pub what: String,
-    /// Why it matters.
+    /// Explains why the problem matters.
     pub why: String,
     pub advice: String,
-    /// Where to read more: a link, or a place in public source code.
+    /// Further reading: a link, or a location in public source code.
     pub source: &'static str,
-    /// A change of the text that fixes it, if possible.
+    /// An edit that resolves the finding, if one can be generated.
     pub fix: Option<Fix>,
 }
 
-impl Finding {
-    /// The same for the judge, if it weighs at least that much.
-    pub(super) fn to_judge(&self, key: &'static str, least: Severity) -> Option<judged::Finding> {
-        let first = First { what: self.advice.clone(), command: None };
+impl ConfigFinding {
+    /// Converts this to one of the doctor's findings, if its severity is at least `min_severity`.
+    pub(super) fn to_doctor_finding(
+        &self,
+        key: &'static str,
+        min_severity: Severity,
+    ) -> Option<judged::Finding> {
+        let next_step = NextStep { what: self.advice.clone(), command: None };
         let verdict = Urgency::from(self.severity).into();
-        (self.severity >= least).then(|| judged::Finding {
+        (self.severity >= min_severity).then(|| judged::Finding {
             scenario: self.scenario(),
-            ..judged::Finding::new(key, verdict, &*self.what, &*self.why, first)
+            ..judged::Finding::new(key, verdict, &*self.what, &*self.why, next_step)
         })
     }
 
-    /// The built-in scenario that shows what comes of it.
+    /// Returns the built-in scenario that demonstrates the consequences.
     pub fn scenario(&self) -> Option<String> {
-        scenarios::of_rule(self.rule)
+        scenarios::for_rule(self.rule)
     }
 
-    /// With commands that work where the cluster runs.
-    pub(super) fn fit(self, place: &Place) -> Self {
-        Self { why: place.fit(&self.why), advice: place.fit(&self.advice), ..self }
+    /// Adapts the commands in `why` and `advice` to the platform that the cluster runs on.
+    pub(super) fn localize_commands(self, platform: &Platform) -> Self {
+        Self {
+            why: platform.localize_commands(&self.why),
+            advice: platform.localize_commands(&self.advice),
+            ..self
+        }
     }
 }
 
 /// The result of examining a configuration.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Examined {
-    /// The detected type.
-    pub flavour: Flavour,
+pub struct ConfigReport {
+    pub flavour: ConfigFlavour,
     /// The findings, most severe first, then by line.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<ConfigFinding>,
     /// The values of all relevant keys, in a fixed order.
     pub effective: Vec<EffectiveValue>,
-    /// What the values deploy; only for the chart's values.
+    /// The deployment that the values describe; `None` unless the text is Helm values.
     pub topology: Option<Topology>,
-    /// The keys that lead to it in the text, such as `spec.source.helm.values`; empty if it is the whole text.
+    /// The dotted path to the configuration in the text, such as `spec.source.helm.values`; empty if it is
+    /// the whole text.
     pub place: String,
 }
 
-impl Examined {
-    /// The value of a key, by its path in Loki's configuration or, for the chart's own keys, in its values.
+impl ConfigReport {
+    /// Looks up a key by its path in Loki's configuration or, for the chart's own keys, in the Helm values.
     pub fn get(&self, key: &str) -> Option<&EffectiveValue> {
         self.effective.iter().find(|value| value.key == key)
     }
 
-    /// The highest severity found.
-    pub fn worst(&self) -> Option<Severity> {
+    pub fn max_severity(&self) -> Option<Severity> {
         self.findings.iter().map(|finding| finding.severity).max()
     }
 }
 
-/// A configuration, and where it is from.
+/// A configuration's report, with the name of the input that it came from.
 #[derive(Debug, Clone, PartialEq)]
-pub struct ConfigPart {
-    /// Name of the input.
+pub struct NamedConfigReport {
     pub name: String,
-    pub examined: Examined,
+    pub examined: ConfigReport,
 }

@@ -8,15 +8,15 @@ use std::net::Ipv4Addr;
 use serde_json::Value as Json;
 
 use super::effective::rings_in_use;
-use super::value::{Value, shown};
-use super::{Examined, Topology};
-use crate::base::text::list;
-use crate::dskit::settings::{MEMBERLIST, RingPlace};
-use crate::sim::{Group, LifecyclerOptions, Options, OptionsError, Scenario, Span, StoreKind, Target};
+use super::value::{ConfigValue, display_value};
+use super::{ConfigReport, Topology};
+use crate::base::text::format_list;
+use crate::dskit::settings::{MEMBERLIST, RingSection};
+use crate::sim::{LifecyclerOptions, Options, OptionsError, PodGroup, Scenario, Span, StoreKind, Target};
 
-/// The cluster as a scenario.
+/// A scenario built from a configuration, with notes on where it may differ from the real cluster.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Simulated {
+pub struct ConfigScenario {
     pub scenario: Scenario,
     /// Assumptions, one sentence each.
     pub assumed: Vec<String>,
@@ -24,41 +24,48 @@ pub struct Simulated {
     pub left_out: Vec<String>,
 }
 
-const SERVICE: &str = "gossip-ring";
+const GOSSIP_SERVICE: &str = "gossip-ring";
 const ZONES: [&str; 3] = ["zone-a", "zone-b", "zone-c"];
 
-/// A scenario that starts the cluster and runs it for five minutes with some pushes and queries.
+/// Builds a scenario that starts the cluster and runs it for five minutes with some pushes and queries.
 ///
 /// # Errors
 ///
-/// A value that the simulator rejects, such as more than 10,000 pods.
-pub fn scenario(examined: &Examined) -> Result<Simulated, OptionsError> {
-    let mut run = Builder { examined, unset: Vec::new(), assumed: Vec::new(), left_out: Vec::new() };
-    let mut options = Options { groups: run.groups(), ..Options::default() };
-    run.memberlist(&mut options);
-    run.join_members(&mut options);
-    run.store(&mut options);
-    run.lifecycler(&mut options);
-    run.zones(&mut options);
-    run.heartbeats(&mut options);
-    options.replication_factor = match run.value("ingester.lifecycler.ring.replication_factor") {
-        Value::Int(factor) => usize::try_from(*factor).unwrap_or(0),
+/// Fails if the simulator rejects a value, such as more than 10,000 pods.
+pub fn scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsError> {
+    let mut builder = ScenarioBuilder {
+        report,
+        defaulted_keys: Vec::new(),
+        assumptions: Vec::new(),
+        omissions: Vec::new(),
+    };
+    let mut options = Options { groups: builder.groups(), ..Options::default() };
+    builder.apply_memberlist(&mut options);
+    builder.apply_join_members(&mut options);
+    builder.apply_store(&mut options);
+    builder.apply_lifecycler(&mut options);
+    builder.apply_zones(&mut options);
+    builder.note_heartbeat_periods(&mut options);
+    options.replication_factor = match builder.value("ingester.lifecycler.ring.replication_factor") {
+        ConfigValue::Int(factor) => usize::try_from(*factor).unwrap_or(0),
         _ => {
-            run.assumed.push("Replication factor 3, because none is set.".into());
+            builder.assumptions.push("Replication factor 3, because none is set.".into());
             3
         }
     };
-    options.dns.publish_not_ready_addresses = run.publishes();
+    options.dns.publish_not_ready_addresses = builder.publishes_not_ready();
     options.workload.pushes_per_second = 2;
     options.workload.queries_per_second = 1;
     options.workload.streams = 20;
     options.check()?;
-    run.assumed.extend(match &run.unset[..] {
+    builder.assumptions.extend(match &builder.defaulted_keys[..] {
         [] => None,
-        [one] => Some(format!("{one} isn\u{2019}t set, so it has its default.")),
-        all => Some(format!("These keys aren\u{2019}t set, so they have their defaults: {}.", list(all))),
+        [key] => Some(format!("{key} isn\u{2019}t set, so it has its default.")),
+        keys => {
+            Some(format!("These keys aren\u{2019}t set, so they have their defaults: {}.", format_list(keys)))
+        }
     });
-    let (assumed, left_out) = (run.assumed, run.left_out);
+    let (assumed, left_out) = (builder.assumptions, builder.omissions);
     let scenario = Scenario {
         name: "your-configuration".into(),
         title: "The cluster in your configuration".into(),
@@ -70,98 +77,99 @@ pub fn scenario(examined: &Examined) -> Result<Simulated, OptionsError> {
         watch: Vec::new(),
         expect: Vec::new(),
     };
-    Ok(Simulated { scenario, assumed, left_out })
+    Ok(ConfigScenario { scenario, assumed, left_out })
 }
 
-struct Builder<'a> {
-    examined: &'a Examined,
-    /// Keys that have their defaults.
-    unset: Vec<String>,
-    assumed: Vec<String>,
-    left_out: Vec<String>,
+struct ScenarioBuilder<'a> {
+    report: &'a ConfigReport,
+    /// The keys without a known value, for which the simulator's defaults are used.
+    defaulted_keys: Vec<String>,
+    assumptions: Vec<String>,
+    omissions: Vec<String>,
 }
 
-impl<'a> Builder<'a> {
-    fn value(&self, key: &str) -> &'a Value {
-        self.examined.get(key).map_or(&Value::Unknown, |known| &known.value)
+impl<'a> ScenarioBuilder<'a> {
+    fn value(&self, key: &str) -> &'a ConfigValue {
+        self.report.get(key).map_or(&ConfigValue::Unknown, |effective| &effective.value)
     }
 
-    fn is(&self, key: &str) -> bool {
+    fn is_true(&self, key: &str) -> bool {
         self.value(key).as_bool() == Some(true)
     }
 
-    fn groups(&mut self) -> Vec<Group> {
-        match &self.examined.topology {
-            Some(topology) => self.deployed(topology),
-            None => self.guessed().into_iter().map(group).collect(),
+    fn groups(&mut self) -> Vec<PodGroup> {
+        match &self.report.topology {
+            Some(topology) => self.groups_from_topology(topology),
+            None => self.guess_groups().into_iter().map(new_group).collect(),
         }
     }
 
-    fn deployed(&mut self, topology: &Topology) -> Vec<Group> {
+    fn groups_from_topology(&mut self, topology: &Topology) -> Vec<PodGroup> {
         if topology.pods.is_empty() {
-            self.assumed.push("3 single binaries: the values deploy no pods, or do not say which.".into());
-            return vec![group(("loki".into(), Target::All, 3))];
+            self.assumptions
+                .push("3 single binaries: the values deploy no pods, or do not say which.".into());
+            return vec![new_group(("loki".into(), Target::All, 3))];
         }
         let prefix = &topology.updates.prefix;
         let mut groups = Vec::new();
         for pods in &topology.pods {
             let name = match pods.name {
                 "singleBinary" => prefix.clone(),
-                // The chart gives these no other name.
+                // The chart always uses these names, whatever the prefix is.
                 name @ ("write" | "read" | "backend") => format!("loki-{name}"),
-                name => format!("{prefix}-{}", dashed(name)),
+                name => format!("{prefix}-{}", to_kebab_case(name)),
             };
             let count = pods.count.unwrap_or_else(|| {
-                self.assumed.push(format!("3 {} pods, because no number is given.", pods.name));
+                self.assumptions.push(format!("3 {} pods, because no number is given.", pods.name));
                 3
             });
             if topology.has_zones && pods.target == Target::Ingester {
-                groups.extend(ZONES.map(|zone| Group {
+                groups.extend(ZONES.map(|zone| PodGroup {
                     zones: vec![zone.to_owned()],
-                    ..group((format!("{name}-{zone}"), pods.target, count.div_ceil(ZONES.len())))
+                    ..new_group((format!("{name}-{zone}"), pods.target, count.div_ceil(ZONES.len())))
                 }));
-                groups.extend(topology.updates.migration.map(|migration| Group {
+                groups.extend(topology.updates.migration.map(|migration| PodGroup {
                     zones: vec!["zone-default".to_owned()],
-                    ..group((name, pods.target, migration.old.unwrap_or(count)))
+                    ..new_group((name, pods.target, migration.old.unwrap_or(count)))
                 }));
             } else {
-                groups.push(group((name, pods.target, count)));
+                groups.push(new_group((name, pods.target, count)));
             }
         }
         groups
     }
 
-    fn guessed(&mut self) -> Vec<(String, Target, usize)> {
+    fn guess_groups(&mut self) -> Vec<(String, Target, usize)> {
         let factor = match self.value("ingester.lifecycler.ring.replication_factor") {
-            Value::Int(factor) => usize::try_from(*factor).unwrap_or(1).clamp(1, 100),
+            ConfigValue::Int(factor) => usize::try_from(*factor).unwrap_or(1).clamp(1, 100),
             _ => 3,
         };
-        let named = self
+        let listed_addresses = self
             .value("memberlist.join_members")
             .as_list()
-            .map_or(0, |members| members.iter().filter(|member| address(member).is_some()).count());
+            .map_or(0, |members| members.iter().filter(|member| member_ip(member).is_some()).count());
         let count = if self.value("ingester.lifecycler.ring.kvstore.store").as_text() == Some("inmemory") {
             1
         } else {
-            factor.max(named).min(100)
+            factor.max(listed_addresses).min(100)
         };
         let target = self.value("target").as_text().unwrap_or("all");
         match target.split(',').next().unwrap_or("all").trim() {
             "all" => {
-                self.assumed.push(format!(
+                self.assumptions.push(format!(
                     "{} with target all, because no number is given.",
                     if count == 1 { "1 process".to_owned() } else { format!("{count} processes") }
                 ));
                 vec![("loki".into(), Target::All, count)]
             }
             "read" | "write" | "backend" => {
-                self.assumed.push("3 pods each of write, read and backend, of which this is one.".into());
+                self.assumptions.push("3 pods each of write, read and backend, of which this is one.".into());
                 [("write", Target::Write), ("read", Target::Read), ("backend", Target::Backend)]
                     .map(|(name, target)| (name.into(), target, 3))
                     .into()
             }
             _ => {
-                self.assumed.push(format!(
+                self.assumptions.push(format!(
                     "{count} ingesters and one pod of each other target, of which this is one."
                 ));
                 [
@@ -178,8 +186,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Memberlist settings that have the same name in the simulator.
-    fn memberlist(&mut self, options: &mut Options) {
+    /// Copies the memberlist settings that have the same name in the simulator.
+    fn apply_memberlist(&mut self, options: &mut Options) {
         let Ok(Json::Object(mut fields)) = serde_json::to_value(&options.memberlist) else { return };
         for setting in MEMBERLIST {
             let name = setting.name;
@@ -187,23 +195,25 @@ impl<'a> Builder<'a> {
             let value = self.value(&key);
             match (name, fields.get_mut(name)) {
                 ("join_members" | "rejoin_seed_nodes" | "node_name", _) => {}
-                ("advertise_addr", _) if !self.examined.get(&key).is_some_and(|known| known.is_given()) => {}
+                ("advertise_addr", _)
+                    if !self.report.get(&key).is_some_and(|effective| effective.is_explicit()) => {}
                 ("zone_aware_routing.enabled", _) => {
-                    fields.insert("zone_aware_routing".into(), Json::Bool(self.is(&key)));
+                    fields.insert("zone_aware_routing".into(), Json::Bool(self.is_true(&key)));
                 }
-                (_, Some(field)) => match json(value) {
+                (_, Some(field)) => match to_json(value) {
                     Some(value) => *field = value,
                     None => {
-                        self.unset.push(match setting.default {
+                        self.defaulted_keys.push(match setting.default {
                             "" => key,
                             default => format!("{key} ({})", default.replace("m0s", "m")),
                         });
                     }
                 },
                 (name, None) if !name.starts_with("zone_aware_routing") => {
-                    let differs = *value != Value::Unknown && *value != Value::of_default(setting);
+                    let differs =
+                        *value != ConfigValue::Unknown && *value != ConfigValue::from_default(setting);
                     if differs {
-                        self.left_out.push(format!("{key} ({value}) isn\u{2019}t modelled."));
+                        self.omissions.push(format!("{key} ({value}) isn\u{2019}t modelled."));
                     }
                 }
                 _ => {}
@@ -211,34 +221,35 @@ impl<'a> Builder<'a> {
         }
         match serde_json::from_value(Json::Object(fields)) {
             Ok(memberlist) => options.memberlist = memberlist,
-            Err(_) => self.left_out.push(
+            Err(_) => self.omissions.push(
                 "memberlist settings that the simulator rejects: defaults are used for all of them.".into(),
             ),
         }
     }
 
-    fn join_members(&mut self, options: &mut Options) {
+    fn apply_join_members(&mut self, options: &mut Options) {
         let Some(members) = self.value("memberlist.join_members").as_list() else {
-            self.assumed.push(format!("join_members is dns+{SERVICE}:7946, because it isn\u{2019}t set."));
-            options.memberlist.join_members = vec![format!("dns+{SERVICE}:7946")];
+            self.assumptions
+                .push(format!("join_members is dns+{GOSSIP_SERVICE}:7946, because it isn\u{2019}t set."));
+            options.memberlist.join_members = vec![format!("dns+{GOSSIP_SERVICE}:7946")];
             return;
         };
-        options.dns.service = SERVICE.into();
-        let addresses = Vec::from_iter(members.iter().filter_map(|member| address(member)));
-        let in_row =
+        options.dns.service = GOSSIP_SERVICE.into();
+        let addresses = Vec::from_iter(members.iter().filter_map(|member| member_ip(member)));
+        let are_consecutive =
             addresses.windows(2).all(|pair| u32::from(pair[1]) == u32::from(pair[0]).wrapping_add(1));
         let count = options.groups.first().map_or(0, |group| group.count);
         if let Some(first) = addresses.first().filter(|_| addresses.len() == members.len()) {
-            if in_row && addresses.len() <= count && options.groups.len() == 1 {
+            if are_consecutive && addresses.len() <= count && options.groups.len() == 1 {
                 options.groups[0].address = first.to_string();
                 options.memberlist.join_members =
                     addresses.iter().map(|address| format!("{address}:7946")).collect();
-                self.assumed
+                self.assumptions
                     .push(format!("The pods have the addresses in join_members, starting with {first}."));
                 return;
             }
-            options.memberlist.join_members = vec![format!("dns+{SERVICE}:7946")];
-            self.assumed.push("join_members lists the addresses of all pods.".into());
+            options.memberlist.join_members = vec![format!("dns+{GOSSIP_SERVICE}:7946")];
+            self.assumptions.push("join_members lists the addresses of all pods.".into());
             return;
         }
         let mut names = Vec::new();
@@ -246,30 +257,30 @@ impl<'a> Builder<'a> {
             let (lookup, rest) =
                 member.split_once('+').map_or(("", member.as_str()), |(lookup, rest)| (lookup, rest));
             if lookup.starts_with("dnssrv") {
-                self.left_out.push(format!(
+                self.omissions.push(format!(
                     "{}: SRV records aren\u{2019}t modelled, so the addresses of the name are used.",
-                    shown(member)
+                    display_value(member)
                 ));
             }
             let name = match lookup {
-                "" if rest.rsplit_once(':').is_some() => format!("{SERVICE}:7946"),
-                "" => SERVICE.to_owned(),
-                _ => format!("dns+{SERVICE}:7946"),
+                "" if rest.rsplit_once(':').is_some() => format!("{GOSSIP_SERVICE}:7946"),
+                "" => GOSSIP_SERVICE.to_owned(),
+                _ => format!("dns+{GOSSIP_SERVICE}:7946"),
             };
             if !names.contains(&name) {
                 names.push(name);
             }
         }
         if let Some(first) = members.first() {
-            self.assumed.push(format!(
-                "{} is the service for all pods; the simulator calls it {SERVICE}.",
-                shown(first)
+            self.assumptions.push(format!(
+                "{} is the service for all pods; the simulator calls it {GOSSIP_SERVICE}.",
+                display_value(first)
             ));
         }
         options.memberlist.join_members = names;
     }
 
-    fn store(&mut self, options: &mut Options) {
+    fn apply_store(&mut self, options: &mut Options) {
         let store = self.value("ingester.lifecycler.ring.kvstore.store").as_text();
         options.store = match store {
             Some("consul") => StoreKind::Consul,
@@ -278,7 +289,8 @@ impl<'a> Builder<'a> {
             Some("memberlist") => StoreKind::Memberlist,
             other => {
                 let other = other.unwrap_or("not set");
-                self.left_out.push(format!("The ring store ({}): memberlist is used instead.", shown(other)));
+                self.omissions
+                    .push(format!("The ring store ({}): memberlist is used instead.", display_value(other)));
                 StoreKind::Memberlist
             }
         };
@@ -286,17 +298,17 @@ impl<'a> Builder<'a> {
         let others = rings.iter().filter(|ring| self.value(&ring.key("kvstore.store")).as_text() != store);
         let others = others.map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
         if !others.is_empty() {
-            self.left_out
+            self.omissions
                 .push(format!("Rings in other stores ({others}): all use the ingesters\u{2019} store."));
         }
     }
 
-    fn rings(&self) -> Vec<&'static RingPlace> {
+    fn rings(&self) -> Vec<&'static RingSection> {
         rings_in_use(|key| self.value(key))
     }
 
-    fn lifecycler(&mut self, options: &mut Options) {
-        const NAMES: [&str; 8] = [
+    fn apply_lifecycler(&mut self, options: &mut Options) {
+        const COPIED_SETTINGS: [&str; 8] = [
             "heartbeat_period",
             "num_tokens",
             "join_after",
@@ -307,19 +319,19 @@ impl<'a> Builder<'a> {
             "readiness_check_ring_health",
         ];
         let Ok(Json::Object(mut fields)) = serde_json::to_value(&options.lifecycler) else { return };
-        let named = NAMES.map(|name| (name, format!("ingester.lifecycler.{name}")));
+        let keys = COPIED_SETTINGS.map(|name| (name, format!("ingester.lifecycler.{name}")));
         let timeout = ("heartbeat_timeout", "ingester.lifecycler.ring.heartbeat_timeout".to_owned());
-        for (name, key) in named.into_iter().chain([timeout]) {
-            match json(self.value(&key)) {
+        for (name, key) in keys.into_iter().chain([timeout]) {
+            match to_json(self.value(&key)) {
                 Some(value) => {
                     fields.insert(name.into(), value);
                 }
-                None => self.unset.push(key),
+                None => self.defaulted_keys.push(key),
             }
         }
         match serde_json::from_value(Json::Object(fields)) {
             Ok(lifecycler) => options.lifecycler = lifecycler,
-            Err(_) => self.left_out.push(
+            Err(_) => self.omissions.push(
                 "Lifecycler settings that the simulator rejects: defaults are used for all of them.".into(),
             ),
         }
@@ -327,97 +339,100 @@ impl<'a> Builder<'a> {
         let rings = self.rings();
         options.lifecycler.rings =
             rings.iter().map(|ring| ring.kind.name().to_owned()).filter(|name| name != "ingester").collect();
-        options.ingester.autoforget_unhealthy = self.is("ingester.autoforget_unhealthy");
+        options.ingester.autoforget_unhealthy = self.is_true("ingester.autoforget_unhealthy");
         options.ingester.wal = self.value("ingester.wal.enabled").as_bool() != Some(false);
-        options.ingester.flush_on_shutdown = self.is("ingester.wal.flush_on_shutdown");
-        let updates = self.examined.topology.as_ref().map(|topology| &topology.updates);
+        options.ingester.flush_on_shutdown = self.is_true("ingester.wal.flush_on_shutdown");
+        let updates = self.report.topology.as_ref().map(|topology| &topology.updates);
         let grace = updates.and_then(|updates| u64::try_from(updates.grace_seconds.value.as_int()?).ok());
         options.deployment.termination_grace_period =
             grace.map_or(options.deployment.termination_grace_period, |grace| Span::secs(grace.min(86_400)));
     }
 
-    /// The simulator has one period for all rings, except those with a default of 15 s.
-    fn heartbeats(&mut self, options: &mut Options) {
+    /// Notes the heartbeat periods that can't be modelled. The simulator has one period for all rings, except
+    /// those with a default of 15 s.
+    fn note_heartbeat_periods(&mut self, options: &mut Options) {
         let period = options.lifecycler.heartbeat_period;
-        let differs = |ring: &&&RingPlace| {
-            let usual = match period {
-                LifecyclerOptions::HEARTBEAT_PERIOD => Span(ring.kind.preset(false).heartbeat_period),
+        let differs = |ring: &&&RingSection| {
+            let simulated = match period {
+                LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD => Span(ring.kind.preset(false).heartbeat_period),
                 _ => period,
             };
-            let own = self.value(&ring.key("heartbeat_period"));
-            own.as_span().is_some_and(|own| Span(own) != usual)
+            let configured = self.value(&ring.key("heartbeat_period"));
+            configured.as_duration().is_some_and(|configured| Span(configured) != simulated)
         };
         let rings = self.rings();
         let others = rings.iter().filter(differs).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
         if !others.is_empty() {
-            self.left_out.push(format!("Different heartbeat periods ({others})."));
+            self.omissions.push(format!("Different heartbeat periods ({others})."));
         }
     }
 
-    fn zones(&mut self, options: &mut Options) {
-        options.zone_awareness_enabled = self.is("ingester.lifecycler.ring.zone_awareness_enabled");
-        let by_chart = self.examined.topology.as_ref().is_some_and(|topology| topology.has_zones);
-        let routed = options.memberlist.zone_aware_routing;
-        let is_named = match self.value("ingester.lifecycler.availability_zone") {
-            Value::Text(zone) => !zone.is_empty(),
+    fn apply_zones(&mut self, options: &mut Options) {
+        options.zone_awareness_enabled = self.is_true("ingester.lifecycler.ring.zone_awareness_enabled");
+        let has_chart_zones = self.report.topology.as_ref().is_some_and(|topology| topology.has_zones);
+        let has_zone_routing = options.memberlist.zone_aware_routing;
+        let has_zone_name = match self.value("ingester.lifecycler.availability_zone") {
+            ConfigValue::Text(zone) => !zone.is_empty(),
             // A template means that each pod has its own zone.
             _ => true,
         };
-        if !(is_named && options.zone_awareness_enabled || by_chart || routed) {
+        if !(has_zone_name && options.zone_awareness_enabled || has_chart_zones || has_zone_routing) {
             return;
         }
         // The chart gives each zone a StatefulSet of its own.
-        let others = options.groups.iter_mut().filter(|group| group.zones.is_empty());
-        for group in others.filter(|group| routed || !by_chart && group.target.has_ingester()) {
+        let unzoned = options.groups.iter_mut().filter(|group| group.zones.is_empty());
+        for group in
+            unzoned.filter(|group| has_zone_routing || !has_chart_zones && group.target.has_ingester())
+        {
             group.zones = ZONES.map(String::from).into();
         }
-        if !by_chart {
-            self.assumed.push(
+        if !has_chart_zones {
+            self.assumptions.push(
                 "3 zones with the pods spread over them: the configuration names the zone of at most one pod."
                     .into(),
             );
         }
     }
 
-    fn publishes(&mut self) -> bool {
-        let known = self.examined.topology.as_ref().and_then(|topology| topology.publish_not_ready);
-        known.unwrap_or_else(|| {
-            let assumed =
+    fn publishes_not_ready(&mut self) -> bool {
+        let configured = self.report.topology.as_ref().and_then(|topology| topology.publish_not_ready);
+        configured.unwrap_or_else(|| {
+            let assumption =
                 "The service lists pods before they are ready (publishNotReadyAddresses), because it isn\u{2019}t set.";
-            self.assumed.push(assumed.into());
+            self.assumptions.push(assumption.into());
             true
         })
     }
 }
 
-fn group((name, target, count): (String, Target, usize)) -> Group {
-    Group { name, target, count, ..Group::default() }
+fn new_group((name, target, count): (String, Target, usize)) -> PodGroup {
+    PodGroup { name, target, count, ..PodGroup::default() }
 }
 
-/// The IP address in an item of join_members, if it has one.
-fn address(member: &str) -> Option<Ipv4Addr> {
+/// Returns the IP address in an item of `join_members`, if it has one.
+fn member_ip(member: &str) -> Option<Ipv4Addr> {
     member.split_once(':').map_or(member, |(host, _)| host).parse().ok()
 }
 
-fn json(value: &Value) -> Option<Json> {
+fn to_json(value: &ConfigValue) -> Option<Json> {
     Some(match value {
-        Value::Unknown => return None,
-        Value::Bool(value) => (*value).into(),
-        Value::Int(value) => (*value).into(),
-        Value::Span(value) => Span(*value).to_string().into(),
-        Value::Text(text) => text.as_str().into(),
-        Value::List(items) => items.clone().into(),
+        ConfigValue::Unknown => return None,
+        ConfigValue::Bool(value) => (*value).into(),
+        ConfigValue::Int(value) => (*value).into(),
+        ConfigValue::Span(value) => Span(*value).to_string().into(),
+        ConfigValue::Text(text) => text.as_str().into(),
+        ConfigValue::List(items) => items.clone().into(),
     })
 }
 
 /// Converts `queryFrontend` to a pod name: `query-frontend`.
-fn dashed(name: &str) -> String {
-    let mut dashed = String::new();
+fn to_kebab_case(name: &str) -> String {
+    let mut result = String::new();
     for c in name.chars() {
         if c.is_ascii_uppercase() {
-            dashed.push('-');
+            result.push('-');
         }
-        dashed.push(c.to_ascii_lowercase());
+        result.push(c.to_ascii_lowercase());
     }
-    dashed
+    result
 }

@@ -2,30 +2,28 @@ use std::fmt;
 use std::time::Duration;
 
 use super::syntax::paste;
-use super::syntax::yaml::{Node, Tree};
+use super::syntax::yaml::{Node, YamlTree};
 use crate::base::go::duration;
 use crate::base::redact::redact;
-use crate::dskit::settings::{Kind, Setting};
+use crate::dskit::settings::{Setting, ValueKind};
 
-/// Maximum length of a value in messages.
-const SHOWN: usize = 80;
+/// Values in messages are truncated to this many characters.
+const MAX_DISPLAY_CHARS: usize = 80;
 
 /// A value as Loki would read it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Value {
-    /// Unknown until Loki runs: a template, a flag of each pod, or something unreadable.
+pub enum ConfigValue {
+    /// Unknown until Loki runs: a template, a per-pod flag, or an invalid value.
     Unknown,
-    /// `true` or `false`.
     Bool(bool),
     Int(i64),
     /// A duration.
     Span(Duration),
     Text(String),
-    /// A list of strings.
     List(Vec<String>),
 }
 
-impl Value {
+impl ConfigValue {
     pub(super) fn as_bool(&self) -> Option<bool> {
         match self {
             Self::Bool(value) => Some(*value),
@@ -40,7 +38,7 @@ impl Value {
         }
     }
 
-    pub(super) fn as_span(&self) -> Option<Duration> {
+    pub(super) fn as_duration(&self) -> Option<Duration> {
         match self {
             Self::Span(value) => Some(*value),
             _ => None,
@@ -61,7 +59,7 @@ impl Value {
         }
     }
 
-    /// Whether it is an empty text or list.
+    /// Whether the value is an empty string or an empty list.
     pub(super) fn is_empty(&self) -> bool {
         match self {
             Self::Text(text) => text.is_empty(),
@@ -70,23 +68,24 @@ impl Value {
         }
     }
 
-    /// A default as the table of settings has it.
-    pub(super) fn of_default(setting: &Setting) -> Self {
+    /// Parses a setting's default from the settings table.
+    pub(super) fn from_default(setting: &Setting) -> Self {
         let text = setting.default;
         match setting.kind {
-            Kind::List => {
+            ValueKind::List => {
                 Self::List(text.split(',').filter(|item| !item.is_empty()).map(Into::into).collect())
             }
-            kind => Self::of_text(kind, text).unwrap_or(Self::Unknown),
+            kind => Self::from_text(kind, text).unwrap_or(Self::Unknown),
         }
     }
 
-    /// Reads a node as this kind of value, or explains why Loki would reject it.
-    pub(super) fn of_node(kind: Kind, tree: &Tree, node: &Node) -> Result<Self, &'static str> {
+    /// Parses a node as the given kind of value. If Loki would reject it, the error describes what is
+    /// expected.
+    pub(super) fn from_node(kind: ValueKind, tree: &YamlTree, node: &Node) -> Result<Self, &'static str> {
         if is_unknown(node) {
             return Ok(Self::Unknown);
         }
-        if let Kind::List = kind {
+        if let ValueKind::List = kind {
             if !node.items().is_empty() || node.text().is_none() && !node.is_map() {
                 let mut items = Vec::new();
                 for item in node.items() {
@@ -102,14 +101,14 @@ impl Value {
             return Err("a list, such as [\"…\"]");
         }
         match node.text() {
-            Some(text) => Self::of_text(kind, text),
-            None => Err(wanted(kind)),
+            Some(text) => Self::from_text(kind, text),
+            None => Err(expected_format(kind)),
         }
     }
 
-    fn of_text(kind: Kind, text: &str) -> Result<Self, &'static str> {
+    fn from_text(kind: ValueKind, text: &str) -> Result<Self, &'static str> {
         let value = match kind {
-            Kind::Bool => match text {
+            ValueKind::Bool => match text {
                 "true" | "True" | "TRUE" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" | "y" | "Y" => {
                     Some(Self::Bool(true))
                 }
@@ -118,36 +117,38 @@ impl Value {
                 }
                 _ => None,
             },
-            Kind::Count { .. } => text.replace('_', "").parse().ok().map(Self::Int),
-            Kind::Span { .. } => duration::parse(text).ok().map(Self::Span),
-            Kind::Text | Kind::Store | Kind::List => Some(Self::Text(without_credentials(text))),
+            ValueKind::Count { .. } => text.replace('_', "").parse().ok().map(Self::Int),
+            ValueKind::Span { .. } => duration::parse(text).ok().map(Self::Span),
+            ValueKind::Text | ValueKind::Store | ValueKind::List => {
+                Some(Self::Text(without_credentials(text)))
+            }
         };
-        value.ok_or(wanted(kind))
+        value.ok_or(expected_format(kind))
     }
 }
 
-/// The boolean that an unquoted word stands for: `true`, `True`, `yes`.
-pub(super) fn truth(word: &str) -> Option<bool> {
-    Value::of_text(Kind::Bool, word).ok()?.as_bool()
+/// Parses an unquoted YAML 1.1 boolean, such as `true`, `True` or `yes`.
+pub(super) fn parse_bool(word: &str) -> Option<bool> {
+    ConfigValue::from_text(ValueKind::Bool, word).ok()?.as_bool()
 }
 
-/// Whether the text does not show the value: it is a template, or was taken out.
+/// Whether the text hides the value behind a template or a redaction.
 fn is_unknown(node: &Node) -> bool {
     node.is_template || node.text().is_some_and(paste::is_redacted)
 }
 
-const fn wanted(kind: Kind) -> &'static str {
+const fn expected_format(kind: ValueKind) -> &'static str {
     match kind {
-        Kind::Bool => "true or false",
-        Kind::Count { .. } => "a whole number",
-        Kind::Span { .. } => "a duration with its unit, such as 15s or 1m30s",
-        Kind::Text => "a text",
-        Kind::List => "a list, such as [\"…\"]",
-        Kind::Store => "memberlist, consul, etcd, inmemory or multi",
+        ValueKind::Bool => "true or false",
+        ValueKind::Count { .. } => "a whole number",
+        ValueKind::Span { .. } => "a duration with its unit, such as 15s or 1m30s",
+        ValueKind::Text => "a text",
+        ValueKind::List => "a list, such as [\"…\"]",
+        ValueKind::Store => "memberlist, consul, etcd, inmemory or multi",
     }
 }
 
-impl fmt::Display for Value {
+impl fmt::Display for ConfigValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unknown => f.write_str("?"),
@@ -155,10 +156,10 @@ impl fmt::Display for Value {
             Self::Int(value) => value.fmt(f),
             Self::Span(value) => f.write_str(&duration::format(*value)),
             Self::Text(text) if text.is_empty() => f.write_str("\"\""),
-            Self::Text(text) => f.write_str(&shown(text)),
+            Self::Text(text) => f.write_str(&display_value(text)),
             Self::List(items) => {
                 let items = Vec::from_iter(items.iter().map(|item| without_password(item)));
-                write!(f, "[{}]", cut(&items.join(", ")))
+                write!(f, "[{}]", truncate(&items.join(", ")))
             }
         }
     }
@@ -169,21 +170,21 @@ fn without_credentials(text: &str) -> String {
     if redact(text) == text { text.to_owned() } else { without_password(text) }
 }
 
-/// The start of a value, without user names and passwords in addresses.
-pub(super) fn shown(text: &str) -> String {
-    cut(&without_password(text))
+/// Prepares a value for a message: removes credentials from addresses, and truncates it.
+pub(super) fn display_value(text: &str) -> String {
+    truncate(&without_password(text))
 }
 
-fn cut(text: &str) -> String {
+fn truncate(text: &str) -> String {
     match text.chars().count() {
-        0..=SHOWN => text.to_owned(),
-        _ => text.chars().take(SHOWN).chain(['…']).collect(),
+        0..=MAX_DISPLAY_CHARS => text.to_owned(),
+        _ => text.chars().take(MAX_DISPLAY_CHARS).chain(['…']).collect(),
     }
 }
 
-/// A value without the user name and password of an address, which may lack a scheme.
+/// Removes the user name and password from an address, which may lack a scheme.
 pub fn without_password(text: &str) -> String {
-    let Some(at) = text.rfind('@') else { return redact(text).into_owned() };
-    let start = text[..at].find("://").map_or(0, |scheme| scheme + 3);
-    format!("{}…{}", &text[..start], redact(&text[at..]))
+    let Some(at_sign) = text.rfind('@') else { return redact(text).into_owned() };
+    let start = text[..at_sign].find("://").map_or(0, |scheme| scheme + 3);
+    format!("{}…{}", &text[..start], redact(&text[at_sign..]))
 }

@@ -1,7 +1,7 @@
-//! What is found in rings, logs and configurations, in one form, and how urgent it is.
+//! The common form of findings from rings, logs and configs, and the scales of urgency.
 //!
-//! The judge thinks in [`Verdict`]s. Logs and configurations keep the words that others read in their JSON, so they have scales
-//! of their own. This file converts between them.
+//! The doctor works with [`Verdict`]s. Logs and configs have scales of their own, because other tools read
+//! their names in JSON. This file converts between the scales.
 
 pub mod prose;
 pub(super) mod scenarios;
@@ -9,29 +9,29 @@ pub(super) mod templates;
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::text::sentences;
+use crate::base::text::join_sentences;
 use crate::base::time::WallTime;
-use crate::cluster::platform::Place;
-use crate::loki::service::Service;
+use crate::cluster::platform::Platform;
+use crate::loki::service::Availability;
 
-/// What the reader should do, most urgent first.
+/// What the user should do, most urgent first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Verdict {
     /// Something fails, or will not recover by itself.
     Act,
-    /// It works, but one more loss breaks it.
+    /// Requests work, but one more loss breaks them.
     NoSpare,
-    /// It recovers by itself; the text says when.
+    /// The cluster recovers by itself, and the text says when.
     Wait,
     /// The input isn't enough for a verdict; the text says what to add.
     CantTell,
-    /// It looks worse than it is.
+    /// The symptom looks worse than it is.
     Harmless,
     Healthy,
 }
 
 impl Verdict {
-    /// The word in JSON.
+    /// The identifier used in JSON.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Act => "act",
@@ -43,7 +43,7 @@ impl Verdict {
         }
     }
 
-    /// The word on a page.
+    /// The label shown in the web UI.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Act => "Act now",
@@ -56,12 +56,12 @@ impl Verdict {
     }
 }
 
-impl From<Service> for Verdict {
-    fn from(service: Service) -> Self {
+impl From<Availability> for Verdict {
+    fn from(service: Availability) -> Self {
         match service {
-            Service::Fails => Self::Act,
-            Service::NoSpare => Self::NoSpare,
-            Service::Works => Self::Healthy,
+            Availability::Fails => Self::Act,
+            Availability::NoSpare => Self::NoSpare,
+            Availability::Works => Self::Healthy,
         }
     }
 }
@@ -69,7 +69,7 @@ impl From<Service> for Verdict {
 impl From<Urgency> for Verdict {
     fn from(urgency: Urgency) -> Self {
         match urgency {
-            // A log doesn't show everything, so one without problems proves nothing.
+            // A log doesn't show everything, so a log without problems proves nothing.
             Urgency::Unknown | Urgency::NothingFound | Urgency::Look => Self::CantTell,
             Urgency::Harmless => Self::Harmless,
             Urgency::Wait => Self::Wait,
@@ -78,7 +78,7 @@ impl From<Urgency> for Verdict {
     }
 }
 
-/// How urgent something is that a log says: a line, an incident, or all of it; higher is more urgent.
+/// The urgency of a log line, an incident or a whole log. Greater is more urgent.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Urgency {
@@ -91,14 +91,14 @@ pub enum Urgency {
     Harmless,
     /// Usually harmless, but something outside the log has to confirm it.
     Look,
-    /// Normal for now; the text says what to wait for.
+    /// Normal for the moment. The text says what to wait for.
     Wait,
-    /// Something has to be done; the text says what first.
+    /// Action is needed. The text says what to do first.
     Act,
 }
 
 impl Urgency {
-    /// The word in JSON.
+    /// The identifier used in JSON.
     pub const fn key(self) -> &'static str {
         match self {
             Self::NothingFound => "nothing-found",
@@ -106,7 +106,7 @@ impl Urgency {
         }
     }
 
-    /// The word in a terminal and in a ticket.
+    /// The label used in the terminal and in tickets.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Unknown => "unknown",
@@ -118,7 +118,7 @@ impl Urgency {
         }
     }
 
-    /// The word on a page.
+    /// The label shown in the web UI.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Unknown => "Nothing recognised",
@@ -141,7 +141,7 @@ impl From<Severity> for Urgency {
     }
 }
 
-/// How much a rule about configurations weighs, lowest first.
+/// The severity of a config rule, lowest first.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Severity {
@@ -150,12 +150,12 @@ pub enum Severity {
     Note,
     /// May be intended, but should be checked.
     Look,
-    /// It fails, or will.
+    /// Something fails, or will fail.
     Act,
 }
 
 impl Severity {
-    /// The word in JSON.
+    /// The identifier used in JSON.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Note => "note",
@@ -165,68 +165,71 @@ impl Severity {
     }
 }
 
-/// The first thing to do. It looks before it changes anything.
+/// The first thing to do about a finding. It inspects the cluster and changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct First {
+pub struct NextStep {
     pub what: String,
-    /// To copy into a terminal.
+    /// A command to copy into a terminal.
     pub command: Option<String>,
 }
 
-impl First {
-    pub(super) fn look(what: impl Into<String>, command: impl Into<String>) -> Self {
-        Self { what: what.into(), command: Some(command.into()) }
+impl NextStep {
+    pub(super) fn with_command(description: impl Into<String>, command: impl Into<String>) -> Self {
+        Self { what: description.into(), command: Some(command.into()) }
     }
 
-    /// With a command that works where the cluster runs.
-    pub(super) fn fit(self, place: &Place) -> Self {
-        Self { what: place.fit(&self.what), command: self.command.map(|command| place.fit(&command)) }
+    /// Rewrites the commands for the platform on which the cluster runs.
+    pub(super) fn localize_commands(self, platform: &Platform) -> Self {
+        Self {
+            what: platform.localize_commands(&self.what),
+            command: self.command.map(|command| platform.localize_commands(&command)),
+        }
     }
 }
 
-/// What to do after the first step, as a sentence; empty if there is nothing.
-pub(super) fn then(fix: &str) -> String {
+/// Formats a fix as the step after the first one. Empty if there is no fix.
+pub(super) fn format_follow_up(fix: &str) -> String {
     if fix.is_empty() { String::new() } else { format!("Then: {fix}") }
 }
 
-/// A part of an incident in a log.
+/// A section of the description of a log incident.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Part {
+pub enum IncidentSection {
     Why,
     Check,
     Fix,
 }
 
-/// What is wrong, and what follows from it.
+/// A statement of what is wrong, followed by its consequences.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Headline {
     pub(super) text: String,
-    /// How much of it says what is wrong, in bytes.
-    pub(super) gist: usize,
-    /// The same in a few words, without a long quote; empty if there are no fewer.
+    /// The length in bytes of the part of `text` that says what is wrong.
+    pub(super) summary_len: usize,
+    /// A shorter version of the summary, without a long quote. Empty if the summary is already short.
     pub(super) brief: String,
-    /// That quote.
+    /// The quote that `brief` leaves out.
     pub(super) quote: String,
 }
 
 impl Headline {
-    /// A sentence, and those that follow from it, if there are any.
-    pub(super) fn new(gist: impl Into<String>, follows: &str) -> Self {
-        let gist = gist.into();
-        Self { gist: gist.len(), text: sentences([&*gist, follows]), ..Self::default() }
+    /// `consequence` may be empty.
+    pub(super) fn new(summary: impl Into<String>, consequence: &str) -> Self {
+        let summary = summary.into();
+        Self { summary_len: summary.len(), text: join_sentences([&*summary, consequence]), ..Self::default() }
     }
 
-    /// The first of these sentences says what is wrong.
-    pub(super) fn of_sentences(all: impl IntoIterator<Item = String>) -> Self {
-        let mut all = all.into_iter();
-        let gist = all.next().unwrap_or_default();
-        Self::new(gist, &Vec::from_iter(all).join(" "))
+    /// The first sentence says what is wrong, and the rest are its consequences.
+    pub(super) fn from_sentences(parts: impl IntoIterator<Item = String>) -> Self {
+        let mut parts = parts.into_iter();
+        let summary = parts.next().unwrap_or_default();
+        Self::new(summary, &Vec::from_iter(parts).join(" "))
     }
 
-    /// Splits a text: what is wrong, and what follows from it.
-    pub(super) fn parts(text: &str, gist: usize) -> (&str, &str) {
-        let parts = text.split_at_checked(gist).filter(|(gist, _)| !gist.is_empty());
-        parts.map_or((text, ""), |(gist, follows)| (gist, follows.trim_start()))
+    /// Splits a headline's text into the summary and the consequences.
+    pub(super) fn split(text: &str, summary_len: usize) -> (&str, &str) {
+        let parts = text.split_at_checked(summary_len).filter(|(summary, _)| !summary.is_empty());
+        parts.map_or((text, ""), |(summary, consequence)| (summary, consequence.trim_start()))
     }
 }
 
@@ -242,34 +245,36 @@ impl From<&str> for Headline {
     }
 }
 
-/// Something that is true of the cluster, and what shows it.
+/// A fact about the cluster, with its evidence and advice.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
-    /// A stable name for its kind.
+    /// A stable identifier for the kind of finding.
     pub key: &'static str,
     pub verdict: Verdict,
-    /// What is wrong, and what follows from it.
+    /// The headline: what is wrong, followed by its consequences.
     pub what: String,
-    /// How much of [`Self::what`] says what is wrong, in bytes.
+    /// The length in bytes of the part of [`Self::what`] that says what is wrong.
     pub gist: usize,
-    /// The same in a few words, without a long quote; empty if there are no fewer. See [`Self::brief`].
+    /// A shorter version of that part, without a long quote. Empty if it is already short. See
+    /// [`Self::brief`].
     pub brief: String,
-    /// That quote.
+    /// The quote that `brief` leaves out.
     pub quote: String,
-    /// The instances that it names.
+    /// The instances that the finding names.
     pub about: Vec<String>,
-    /// What shows it, and what follows.
+    /// The explanation: the evidence and its implications.
     pub why: String,
-    /// What not to do meanwhile: whole sentences, the one that matters most first.
+    /// Warnings about what not to do in the meantime, as whole sentences, most important first.
     pub avoid: Vec<String>,
-    /// What it repeats of the most urgent incident in a log, so that the log needn't say it again.
-    pub repeats: Vec<Part>,
-    /// Since when, if known.
+    /// The sections of the log's most urgent incident that this finding already includes, so that the log
+    /// report can omit them.
+    pub repeats: Vec<IncidentSection>,
+    /// When the problem started, if known.
     pub since: Option<WallTime>,
-    pub first: First,
-    /// What to do after that; empty if that depends on what the first step shows.
+    pub first: NextStep,
+    /// What to do after the first step. Empty if that depends on the first step's result.
     pub fix: String,
-    /// A built-in scenario that shows it.
+    /// A built-in scenario that demonstrates the problem.
     pub scenario: Option<String>,
 }
 
@@ -277,11 +282,11 @@ impl Finding {
     pub(super) fn new(
         key: &'static str,
         verdict: Verdict,
-        what: impl Into<Headline>,
-        why: impl Into<String>,
-        first: First,
+        headline: impl Into<Headline>,
+        explanation: impl Into<String>,
+        next_step: NextStep,
     ) -> Self {
-        let Headline { text: what, gist, brief, quote } = what.into();
+        let Headline { text: what, summary_len: gist, brief, quote } = headline.into();
         Self {
             key,
             verdict,
@@ -290,77 +295,77 @@ impl Finding {
             brief,
             quote,
             about: Vec::new(),
-            why: why.into(),
+            why: explanation.into(),
             avoid: Vec::new(),
             repeats: Vec::new(),
             since: None,
-            first,
+            first: next_step,
             fix: String::new(),
             scenario: None,
         }
     }
 
-    /// What is wrong, and what follows from it.
-    pub fn parts(&self) -> (&str, &str) {
-        Headline::parts(&self.what, self.gist)
+    /// The headline, split into what is wrong and its consequences.
+    pub fn headline_parts(&self) -> (&str, &str) {
+        Headline::split(&self.what, self.gist)
     }
 
-    /// What is so, in a few words.
+    /// The shortest available statement of what is wrong.
     pub fn brief(&self) -> &str {
-        if self.brief.is_empty() { self.parts().0 } else { &self.brief }
+        if self.brief.is_empty() { self.headline_parts().0 } else { &self.brief }
     }
 
-    /// Adds a sentence on what follows from it.
-    pub(super) fn add(&mut self, follows: &str) {
-        self.what = sentences([&*self.what, follows]);
+    /// Appends a sentence to the headline.
+    pub(super) fn append_consequence(&mut self, consequence: &str) {
+        self.what = join_sentences([&*self.what, consequence]);
     }
 
-    /// With the instances that it names.
-    pub(super) fn about(mut self, names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+    pub(super) fn with_instances(mut self, names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
         self.about.extend(names.into_iter().map(|name| name.as_ref().to_owned()));
         self
     }
 
-    /// With a sentence on what not to do meanwhile.
-    pub(super) fn warn(mut self, avoid: impl Into<String>) -> Self {
-        self.avoid.push(avoid.into());
+    /// Adds a sentence about what not to do in the meantime.
+    pub(super) fn with_warning(mut self, warning: impl Into<String>) -> Self {
+        self.avoid.push(warning.into());
         self
     }
 
-    /// With commands that work where the cluster runs.
-    pub(super) fn fit(self, place: &Place) -> Self {
-        let avoid = self.avoid.iter().map(|text| place.fit(text)).collect();
+    /// Rewrites the commands for the platform on which the cluster runs.
+    pub(super) fn localize_commands(self, platform: &Platform) -> Self {
+        let avoid = self.avoid.iter().map(|text| platform.localize_commands(text)).collect();
         Self {
-            why: place.fit(&self.why),
+            why: platform.localize_commands(&self.why),
             avoid,
-            first: self.first.fit(place),
-            fix: place.fit(&self.fix),
+            first: self.first.localize_commands(platform),
+            fix: platform.localize_commands(&self.fix),
             ..self
         }
     }
 
-    /// What shows it, what to do after the first step, and what not to do meanwhile.
+    /// The explanation, the fix and all warnings as one text.
     pub fn reason(&self) -> String {
-        let then = then(&self.fix);
-        sentences([&self.why, &then].into_iter().chain(&self.avoid).map(String::as_str))
+        let follow_up = format_follow_up(&self.fix);
+        join_sentences([&self.why, &follow_up].into_iter().chain(&self.avoid).map(String::as_str))
     }
 
-    /// What shows it, and what not to do, for readers who have seen one of its warnings.
-    pub(super) fn reason_after(&self, seen: Option<&String>) -> String {
-        let warnings = self.avoid.iter().filter(|avoid| Some(*avoid) != seen);
-        sentences(std::iter::once(&self.why).chain(warnings).map(String::as_str))
+    /// The explanation and the warnings, without the warning `shown` that the user has already seen.
+    pub(super) fn reason_without(&self, shown: Option<&String>) -> String {
+        let warnings = self.avoid.iter().filter(|warning| Some(*warning) != shown);
+        join_sentences(std::iter::once(&self.why).chain(warnings).map(String::as_str))
     }
 
-    /// What to do after the first step, with the word before it; the first thing to do if there is no such step.
-    pub fn then(&self) -> Option<(&'static str, &str)> {
-        let word = if self.first.what.is_empty() { "Do" } else { "Then" };
-        (!self.fix.is_empty()).then_some((word, &self.fix))
+    /// The fix with its label: "Then" if it follows a first step, and "Do" otherwise.
+    pub fn follow_up(&self) -> Option<(&'static str, &str)> {
+        let label = if self.first.what.is_empty() { "Do" } else { "Then" };
+        (!self.fix.is_empty()).then_some((label, &self.fix))
     }
 
-    /// The first step and what comes after it, each with the word before it; none if only the first step is known.
+    /// The first step and the fix, each with its label. Empty if there is no fix.
     pub fn steps(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        let first = Some(("First", self.first.what.as_str())).filter(|(_, what)| !what.is_empty());
-        self.then().into_iter().flat_map(move |then| first.into_iter().chain([then]))
+        let first =
+            Some(("First", self.first.what.as_str())).filter(|(_, description)| !description.is_empty());
+        self.follow_up().into_iter().flat_map(move |follow_up| first.into_iter().chain([follow_up]))
     }
 }
 
@@ -369,16 +374,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_taken_apart_where_its_gist_ends_whatever_it_quotes() {
-        let gist = "loki-1 exits: \u{201c}no disk. No luck\u{201d}.";
-        let headline = Headline::new(gist, "Pushes fail.");
-        let mut finding = Finding::new("exit", Verdict::Act, headline, "", First::default());
-        finding.add("Queries work.");
-        assert_eq!(finding.parts(), (gist, "Pushes fail. Queries work."));
+    fn headline_splits_after_its_summary_even_if_that_quotes_a_full_stop() {
+        let summary = "loki-1 exits: \u{201c}no disk. No luck\u{201d}.";
+        let headline = Headline::new(summary, "Pushes fail.");
+        let mut finding = Finding::new("exit", Verdict::Act, headline, "", NextStep::default());
+        finding.append_consequence("Queries work.");
+        assert_eq!(finding.headline_parts(), (summary, "Pushes fail. Queries work."));
     }
 
     #[test]
-    fn on_every_scale_the_judge_acts_on_the_last_step_alone() {
+    fn only_the_highest_severity_maps_to_act() {
         use Severity::{Act, Look, Note};
         let verdicts = [Note, Look, Act].map(|severity| Verdict::from(Urgency::from(severity)));
         assert_eq!(verdicts, [Verdict::Harmless, Verdict::CantTell, Verdict::Act]);

@@ -1,61 +1,62 @@
-//! Splits sentences of the catalogue and of findings: text between backticks is code, and some of it is a command.
+//! Parses the texts of the catalogue and of findings, in which text between backticks is code, and some of
+//! that code is a command.
 
 use crate::cluster::platform::PROGRAMS;
 
-/// A piece of a sentence.
+/// A run of plain text or of code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Piece<'a> {
+pub enum TextSpan<'a> {
     Words(&'a str),
     /// Code, without its backticks.
     Code(&'a str),
 }
 
-/// The parts of a sentence. A single backtick is normal text.
-pub fn pieces(text: &str) -> Vec<Piece<'_>> {
-    let mut pieces = Vec::new();
+/// Splits a text into plain text and code. An unmatched backtick is plain text.
+pub fn parse_spans(text: &str) -> Vec<TextSpan<'_>> {
+    let mut spans = Vec::new();
     let mut rest = text;
     while let Some((before, after)) = rest.split_once('`') {
-        let Some((code, behind)) = after.split_once('`') else { break };
-        pieces.extend((!before.is_empty()).then_some(Piece::Words(before)));
-        pieces.extend((!code.is_empty()).then_some(Piece::Code(code)));
-        rest = behind;
+        let Some((code, remainder)) = after.split_once('`') else { break };
+        spans.extend((!before.is_empty()).then_some(TextSpan::Words(before)));
+        spans.extend((!code.is_empty()).then_some(TextSpan::Code(code)));
+        rest = remainder;
     }
-    pieces.extend((!rest.is_empty()).then_some(Piece::Words(rest)));
-    pieces
+    spans.extend((!rest.is_empty()).then_some(TextSpan::Words(rest)));
+    spans
 }
 
-/// The complete commands in a sentence.
+/// The commands in a text that can be run as they are, without an ellipsis.
 pub fn commands(text: &str) -> Vec<&str> {
-    let code = pieces(text).into_iter().filter_map(|piece| match piece {
-        Piece::Code(code) => Some(code),
-        Piece::Words(_) => None,
+    let code = parse_spans(text).into_iter().filter_map(|span| match span {
+        TextSpan::Code(code) => Some(code),
+        TextSpan::Words(_) => None,
     });
-    code.filter(|code| !code.contains('\u{2026}') && PROGRAMS.iter().any(|program| code.starts_with(program)))
+    code.filter(|code| !code.contains('\u{2026}') && PROGRAMS.iter().any(|prefix| code.starts_with(prefix)))
         .collect()
 }
 
-/// Words, and the command that follows them.
+/// A stretch of text and the command that follows it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Passage<'a> {
     pub words: String,
     pub command: Option<&'a str>,
 }
 
-/// Cuts a text at its commands, so that each can stand on a line of its own.
+/// Splits a text at its commands, so that each can be shown on its own line.
 pub fn passages(text: &str) -> Vec<Passage<'_>> {
     let mut passages = Vec::new();
     let mut rest = text;
     for command in commands(text) {
         let Some((before, after)) = rest.split_once(&format!("`{command}`")) else { continue };
-        let mut words = before.trim_end_matches([' ', '(']).to_owned();
+        let mut lead_in = before.trim_end_matches([' ', '(']).to_owned();
         let after = after.trim_start_matches(')');
         rest = after.trim_start_matches(['?', '.', ',', ';', ':']).trim_start();
-        match words.ends_with(|last: char| last.is_alphanumeric() || last == '`') {
-            true if after.starts_with('?') => words.push('?'),
-            true => words.push(':'),
+        match lead_in.ends_with(|last: char| last.is_alphanumeric() || last == '`') {
+            true if after.starts_with('?') => lead_in.push('?'),
+            true => lead_in.push(':'),
             false => {}
         }
-        passages.push(Passage { words, command: Some(command) });
+        passages.push(Passage { words: lead_in, command: Some(command) });
     }
     if !rest.is_empty() {
         passages.push(Passage { words: rest.to_owned(), command: None });
@@ -63,13 +64,14 @@ pub fn passages(text: &str) -> Vec<Passage<'_>> {
     passages
 }
 
-/// The links in a source, which may have several, and places in code between them.
-pub fn links(source: &str) -> Vec<Piece<'_>> {
+/// Splits a source reference at its semicolons. URLs become `Code`, and references to source files become
+/// `Words`.
+pub fn parse_sources(source: &str) -> Vec<TextSpan<'_>> {
     let parts = source.split("; ").filter(|part| !part.is_empty());
     parts
         .map(|part| match part.starts_with("https://") && !part.contains(char::is_whitespace) {
-            true => Piece::Code(part),
-            false => Piece::Words(part),
+            true => TextSpan::Code(part),
+            false => TextSpan::Words(part),
         })
         .collect()
 }
@@ -79,14 +81,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_stands_between_backticks_is_code() {
-        use Piece::{Code, Words};
+    fn text_between_backticks_is_code() {
+        use TextSpan::{Code, Words};
         assert_eq!(
-            pieces("look for `a b` in `c`"),
+            parse_spans("look for `a b` in `c`"),
             [Words("look for "), Code("a b"), Words(" in "), Code("c")]
         );
-        assert_eq!(pieces("one ` alone"), [Words("one ` alone")]);
-        assert_eq!(pieces(""), []);
+        assert_eq!(parse_spans("one ` alone"), [Words("one ` alone")]);
+        assert_eq!(parse_spans(""), []);
     }
 
     #[test]
@@ -96,27 +98,30 @@ mod tests {
     }
 
     #[test]
-    fn each_command_is_told_once_and_on_a_line_of_its_own() {
-        let told = |text| {
+    fn each_command_appears_once_and_on_its_own_line() {
+        let split = |text| {
             let parts = passages(text).into_iter();
             parts.map(|part| [&part.words, part.command.unwrap_or("-")].join(" | ")).collect::<Vec<_>>()
         };
-        assert_eq!(told("Is it `up`? `kubectl get pods`"), ["Is it `up`? | kubectl get pods"]);
+        assert_eq!(split("Is it `up`? `kubectl get pods`"), ["Is it `up`? | kubectl get pods"]);
         assert_eq!(
-            told("Does it list pods (`kubectl get ep`)? If so, run `kubectl logs a`, then look."),
+            split("Does it list pods (`kubectl get ep`)? If so, run `kubectl logs a`, then look."),
             ["Does it list pods? | kubectl get ep", "If so, run: | kubectl logs a", "then look. | -"]
         );
-        assert_eq!(told("`oc get pods` shows it."), [" | oc get pods", "shows it. | -"]);
-        assert_eq!(told("Wait."), ["Wait. | -"]);
+        assert_eq!(split("`oc get pods` shows it."), [" | oc get pods", "shows it. | -"]);
+        assert_eq!(split("Wait."), ["Wait. | -"]);
     }
 
     #[test]
-    fn a_source_may_have_a_link_among_places() {
-        let found = links("dskit ring/ring.go:1; https://github.com/grafana/loki/issues/1");
+    fn source_may_mix_urls_and_file_references() {
+        let spans = parse_sources("dskit ring/ring.go:1; https://github.com/grafana/loki/issues/1");
         assert_eq!(
-            found,
-            [Piece::Words("dskit ring/ring.go:1"), Piece::Code("https://github.com/grafana/loki/issues/1")]
+            spans,
+            [
+                TextSpan::Words("dskit ring/ring.go:1"),
+                TextSpan::Code("https://github.com/grafana/loki/issues/1")
+            ]
         );
-        assert_eq!(links("javascript:alert(1)"), [Piece::Words("javascript:alert(1)")]);
+        assert_eq!(parse_sources("javascript:alert(1)"), [TextSpan::Words("javascript:alert(1)")]);
     }
 }

@@ -1,35 +1,36 @@
-//! Which built-in scenario shows what a finding is about. Its test plays each of them and asks the pods.
+//! Maps findings, config rules and log causes to the built-in scenarios that demonstrate them. A test runs
+//! each scenario of a finding and queries its pods.
 
 use std::ops::RangeInclusive;
 
 use super::{Finding, Verdict};
 
-const ANY: RangeInclusive<usize> = 0..=usize::MAX;
-const SEVERAL: RangeInclusive<usize> = 2..=usize::MAX;
+const ANY_COUNT: RangeInclusive<usize> = 0..=usize::MAX;
+const TWO_OR_MORE: RangeInclusive<usize> = 2..=usize::MAX;
 
-/// A finding, by its key, its verdict, and how many instances it names; and its scenario. Others have none: nothing that can be
-/// run shows them. The first one that fits counts.
-pub(crate) const SHOWN: &[(&str, Verdict, RangeInclusive<usize>, &str)] = &[
-    ("service", Verdict::Act, SEVERAL, "second-ghost"),
+/// Each row has a finding's key, its verdict, the number of instances that it names, and the scenario. The
+/// first match wins. Findings that no scenario can demonstrate aren't listed.
+pub(crate) const FINDING_SCENARIOS: &[(&str, Verdict, RangeInclusive<usize>, &str)] = &[
+    ("service", Verdict::Act, TWO_OR_MORE, "second-ghost"),
     ("service", Verdict::NoSpare, 1..=1, "sigkill-one-of-three"),
     ("service", Verdict::Wait, 1..=1, "final-sleep"),
-    ("passing", Verdict::Wait, ANY, "final-sleep"),
-    ("nobody-ready", Verdict::Wait, ANY, "healthy-3"),
-    ("empty-ring", Verdict::Act, ANY, "no-memberlist-service"),
-    ("forget", Verdict::Act, ANY, "second-ghost"),
-    ("held-up", Verdict::Act, ANY, "some-streams-fail"),
-    ("hanging", Verdict::Act, ANY, "cpu-starvation"),
-    ("split", Verdict::Act, ANY, "split-that-stays"),
-    ("split", Verdict::Wait, ANY, "all-at-once-late-dns"),
-    ("clock", Verdict::Act, ANY, "clock-ahead"),
-    ("time-out", Verdict::Act, ANY, "mixed-heartbeat-timeouts"),
-    ("unheard", Verdict::Act, ANY, "consul-outage"),
-    ("absent", Verdict::CantTell, ANY, "graceful-shutdown"),
-    ("duplicate-id", Verdict::Act, ANY, "same-instance-id"),
+    ("passing", Verdict::Wait, ANY_COUNT, "final-sleep"),
+    ("nobody-ready", Verdict::Wait, ANY_COUNT, "healthy-3"),
+    ("empty-ring", Verdict::Act, ANY_COUNT, "no-memberlist-service"),
+    ("forget", Verdict::Act, ANY_COUNT, "second-ghost"),
+    ("held-up", Verdict::Act, ANY_COUNT, "some-streams-fail"),
+    ("hanging", Verdict::Act, ANY_COUNT, "cpu-starvation"),
+    ("split", Verdict::Act, ANY_COUNT, "split-that-stays"),
+    ("split", Verdict::Wait, ANY_COUNT, "all-at-once-late-dns"),
+    ("clock", Verdict::Act, ANY_COUNT, "clock-ahead"),
+    ("time-out", Verdict::Act, ANY_COUNT, "mixed-heartbeat-timeouts"),
+    ("unheard", Verdict::Act, ANY_COUNT, "consul-outage"),
+    ("absent", Verdict::CantTell, ANY_COUNT, "graceful-shutdown"),
+    ("duplicate-id", Verdict::Act, ANY_COUNT, "same-instance-id"),
 ];
 
-/// Rules for configurations, logs and rings, with a scenario that shows what comes of the mistake.
-pub(crate) const OF_RULES: &[(&str, &str)] = &[
+/// For each config or cross-check rule, a scenario that shows the effect of the mistake.
+pub(crate) const RULE_SCENARIOS: &[(&str, &str)] = &[
     ("HEARTBEAT-TIMEOUT", "heartbeat-timeout-too-short"),
     ("FILES-HEARTBEAT", "mixed-heartbeat-timeouts"),
     ("FILES-TIMEOUT", "mixed-heartbeat-timeouts"),
@@ -54,35 +55,35 @@ pub(crate) const OF_RULES: &[(&str, &str)] = &[
     ("AUTOFORGET-THREE", "autoforget-does-nothing"),
 ];
 
-/// Causes that logs show only together, and their cases. Single messages name their scenario in `catalogue.json`.
-const OF_CAUSES: &[(&str, &str)] = &[
+/// Scenarios for causes that are inferred from several log messages. A single message names its scenario in
+/// `catalogue.json`.
+const CAUSE_SCENARIOS: &[(&str, &str)] = &[
     ("lost", "sigkill-one-of-three"),
     (SEVERAL_LOST, "some-streams-fail"),
     ("few", "single-replica-rf3"),
     ("store", "consul-outage"),
 ];
 
-/// The cause `lost`, of several instances without which requests fail.
+/// The variant of the cause `lost` in which several instances are down and requests fail.
 pub(crate) const SEVERAL_LOST: &str = "several lost";
 
-/// The scenario that shows a finding.
-pub(crate) fn of(finding: &Finding) -> Option<String> {
-    let is_it = |(key, verdict, named, _): &&(&str, Verdict, RangeInclusive<usize>, &str)| {
-        (*key, *verdict) == (finding.key, finding.verdict) && named.contains(&finding.about.len())
+pub(crate) fn for_finding(finding: &Finding) -> Option<String> {
+    let is_match = |(key, verdict, counts, _): &&(&str, Verdict, RangeInclusive<usize>, &str)| {
+        (*key, *verdict) == (finding.key, finding.verdict) && counts.contains(&finding.about.len())
     };
-    SHOWN.iter().find(is_it).map(|(.., scenario)| (*scenario).to_owned())
+    FINDING_SCENARIOS.iter().find(is_match).map(|(.., scenario)| (*scenario).to_owned())
 }
 
-/// The scenario that shows what comes of a mistake in a configuration.
-pub(crate) fn of_rule(rule: &str) -> Option<String> {
-    named(OF_RULES, rule)
+/// The scenario that shows the effect of a config mistake.
+pub(crate) fn for_rule(rule: &str) -> Option<String> {
+    lookup(RULE_SCENARIOS, rule)
 }
 
-/// The scenario in whose logs a cause is found.
-pub(crate) fn of_cause(id: &str) -> Option<String> {
-    named(OF_CAUSES, id)
+/// The scenario whose logs contain this cause.
+pub(crate) fn for_cause(id: &str) -> Option<String> {
+    lookup(CAUSE_SCENARIOS, id)
 }
 
-fn named(scenarios: &[(&str, &str)], key: &str) -> Option<String> {
-    scenarios.iter().find(|(known, _)| *known == key).map(|(_, scenario)| (*scenario).to_owned())
+fn lookup(scenarios: &[(&str, &str)], key: &str) -> Option<String> {
+    scenarios.iter().find(|(candidate, _)| *candidate == key).map(|(_, scenario)| (*scenario).to_owned())
 }

@@ -1,5 +1,5 @@
-//! Takes apart what has several files in it, so that they are read like those in a folder: archives, and what
-//! `kubectl cluster-info dump` prints.
+//! Unpacks inputs that contain several files, so that they can be read like a folder: archives, and the
+//! output of `kubectl cluster-info dump`.
 
 use std::borrow::Cow;
 use std::io::{Cursor, Read};
@@ -9,52 +9,51 @@ use rawzip::{CompressionMethod, ZipArchive};
 
 use crate::base::encoding;
 
-/// A file that was in another one.
+/// A file from an archive.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Inner {
-    /// Its path in there.
+pub struct ArchivedFile {
+    /// The path inside the archive.
     pub name: String,
     pub bytes: Vec<u8>,
 }
 
-/// Why nothing was taken out.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum UnpackError {
-    #[error("more than {} MB or {MOST_FILES} files are in it; unpack it, and give what matters", MOST_BYTES >> 20)]
+    #[error("more than {} MB or {MAX_FILES} files are in it; unpack it, and give what matters", MAX_ARCHIVE_BYTES >> 20)]
     TooLarge,
     #[error("the archive is damaged: {0}")]
     Damaged(String),
 }
 
-/// Bytes that are read of an archive, and that may be in it altogether.
-pub const MOST_BYTES: usize = 256 << 20;
-const MOST_FILES: usize = 2_000;
+/// Limits both the size of an archive and the total size of its unpacked files.
+pub const MAX_ARCHIVE_BYTES: usize = 256 << 20;
+const MAX_FILES: usize = 2_000;
 
-const GZIP: &[u8] = &[0x1f, 0x8b];
-const ZIP: &[u8] = b"PK\x03\x04";
-/// Where a tar file says that it is one.
-const TAR: (usize, &[u8]) = (257, b"ustar");
+const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
+const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
+/// The offset and the value of tar's magic number.
+const TAR_MAGIC: (usize, &[u8]) = (257, b"ustar");
 
-/// How the logs of a container begin and end in a dump of kubectl.
-const BEGINS: &str = "==== START logs for container ";
-const ENDS: &str = "==== END logs for container ";
-/// How such a dump begins, near enough.
-const DUMP: &str = "\"kind\": \"NodeList\"";
+/// The markers around a container's log in a kubectl dump.
+const LOG_START_MARKER: &str = "==== START logs for container ";
+const LOG_END_MARKER: &str = "==== END logs for container ";
+/// A kubectl dump has this near its start.
+const DUMP_MARKER: &str = "\"kind\": \"NodeList\"";
 
-/// Whether something that begins like this has other files in it.
-pub fn is_packed(start: &[u8]) -> bool {
-    start.starts_with(ZIP) || is_tar(start) || is_tar(&unzipped(start)) || is_dump(start)
+/// Whether an input that starts with these bytes contains other files.
+pub fn is_archive(start: &[u8]) -> bool {
+    start.starts_with(ZIP_MAGIC) || is_tar(start) || is_tar(&gunzip_first_block(start)) || is_dump(start)
 }
 
 fn is_tar(start: &[u8]) -> bool {
-    start.get(TAR.0..).is_some_and(|mark| mark.starts_with(TAR.1))
+    start.get(TAR_MAGIC.0..).is_some_and(|magic| magic.starts_with(TAR_MAGIC.1))
 }
 
-/// The first block of a compressed file; nothing for another one.
-fn unzipped(start: &[u8]) -> Vec<u8> {
+/// The first decompressed block of a gzip file. Empty for any other file.
+fn gunzip_first_block(start: &[u8]) -> Vec<u8> {
     let mut block = Vec::new();
-    if start.starts_with(GZIP) {
-        // What can't be read is no archive.
+    if start.starts_with(GZIP_MAGIC) {
+        // A file that can't be decompressed isn't an archive.
         let _ = MultiGzDecoder::new(start).take(512).read_to_end(&mut block);
     }
     block
@@ -62,71 +61,72 @@ fn unzipped(start: &[u8]) -> Vec<u8> {
 
 fn is_dump(start: &[u8]) -> bool {
     let head = String::from_utf8_lossy(&start[..start.len().min(200)]);
-    head.trim_start().starts_with(BEGINS) || head.trim_start().starts_with('{') && head.contains(DUMP)
+    head.trim_start().starts_with(LOG_START_MARKER)
+        || head.trim_start().starts_with('{') && head.contains(DUMP_MARKER)
 }
 
-/// The text in a file as it was typed, however it was compressed and encoded: at most `most` bytes of it. What isn't
-/// text stays as it is.
-pub fn plain(bytes: &[u8], most: usize) -> Cow<'_, [u8]> {
-    if !bytes.starts_with(GZIP) {
-        return encoding::text(bytes);
+/// Decompresses at most `max_bytes` of a file, and normalises its text encoding. Binary data is returned
+/// unchanged.
+pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
+    if !bytes.starts_with(GZIP_MAGIC) {
+        return encoding::to_plain_utf8(bytes);
     }
     let mut text = Vec::new();
-    // What was cut off is read as far as it goes.
-    let _ = MultiGzDecoder::new(bytes).take(most as u64).read_to_end(&mut text);
-    encoding::text(&text).into_owned().into()
+    // A truncated file is read as far as it goes.
+    let _ = MultiGzDecoder::new(bytes).take(max_bytes as u64).read_to_end(&mut text);
+    encoding::to_plain_utf8(&text).into_owned().into()
 }
 
-/// A whole file for the reader of logs, as it was typed. A long one stays as it is, to be taken apart piece by piece.
-pub fn short(bytes: &[u8]) -> Cow<'_, [u8]> {
-    let text = plain(bytes, LONGEST_SHORT);
-    if text.len() < LONGEST_SHORT { text } else { bytes.into() }
+/// Decodes a whole file for the log decoder. A large file is returned unchanged, and the decoder handles it
+/// in chunks.
+pub fn decode_if_small(bytes: &[u8]) -> Cow<'_, [u8]> {
+    let text = decode_text(bytes, MAX_SMALL_FILE_BYTES);
+    if text.len() < MAX_SMALL_FILE_BYTES { text } else { bytes.into() }
 }
 
 /// More than people copy from a chat.
-const LONGEST_SHORT: usize = 2 << 20;
+const MAX_SMALL_FILE_BYTES: usize = 2 << 20;
 
-/// The files in it.
-pub fn unpack(bytes: &[u8]) -> Result<Vec<Inner>, UnpackError> {
-    unpack_at_most(bytes, MOST_BYTES)
+/// Extracts the files from a zip or tar archive or from a kubectl dump.
+pub fn unpack(bytes: &[u8]) -> Result<Vec<ArchivedFile>, UnpackError> {
+    unpack_at_most(bytes, MAX_ARCHIVE_BYTES)
 }
 
-fn unpack_at_most(bytes: &[u8], most: usize) -> Result<Vec<Inner>, UnpackError> {
-    let mut files = Files { files: Vec::new(), left: most };
+fn unpack_at_most(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>, UnpackError> {
+    let mut files = FileCollector { files: Vec::new(), remaining_bytes: max_bytes };
     match () {
-        () if bytes.len() > most => return Err(UnpackError::TooLarge),
-        () if bytes.starts_with(ZIP) => zip(bytes, &mut files)?,
-        () if is_tar(bytes) => tar(Cursor::new(bytes), &mut files)?,
-        () if bytes.starts_with(GZIP) => tar(MultiGzDecoder::new(bytes), &mut files)?,
-        () => dump(&String::from_utf8_lossy(bytes), &mut files)?,
+        () if bytes.len() > max_bytes => return Err(UnpackError::TooLarge),
+        () if bytes.starts_with(ZIP_MAGIC) => unpack_zip(bytes, &mut files)?,
+        () if is_tar(bytes) => unpack_tar(Cursor::new(bytes), &mut files)?,
+        () if bytes.starts_with(GZIP_MAGIC) => unpack_tar(MultiGzDecoder::new(bytes), &mut files)?,
+        () => unpack_dump(&String::from_utf8_lossy(bytes), &mut files)?,
     }
     Ok(files.files)
 }
 
-struct Files {
-    files: Vec<Inner>,
-    /// Bytes that may still come.
-    left: usize,
+struct FileCollector {
+    files: Vec<ArchivedFile>,
+    remaining_bytes: usize,
 }
 
-impl Files {
-    /// Reads one to its end, however little room its archive takes.
+impl FileCollector {
+    /// Reads a file to its end. The limit applies to the unpacked size, however small the archive is.
     fn add(&mut self, name: &str, content: impl Read) -> Result<(), UnpackError> {
-        // macOS packs its own notes beside the files.
+        // macOS adds metadata files to archives.
         if name.starts_with("__MACOSX/") || name.rsplit('/').next().is_some_and(|file| file.starts_with("._"))
         {
             return Ok(());
         }
         let mut bytes = Vec::new();
-        content.take(self.left as u64 + 1).read_to_end(&mut bytes).map_err(damaged)?;
-        if bytes.len() > self.left || self.files.len() >= MOST_FILES {
+        content.take(self.remaining_bytes as u64 + 1).read_to_end(&mut bytes).map_err(damaged)?;
+        if bytes.len() > self.remaining_bytes || self.files.len() >= MAX_FILES {
             return Err(UnpackError::TooLarge);
         }
-        self.left -= bytes.len();
-        if is_list(&String::from_utf8_lossy(&bytes[..bytes.len().min(100)])) {
+        self.remaining_bytes -= bytes.len();
+        if is_kubernetes_list(&String::from_utf8_lossy(&bytes[..bytes.len().min(100)])) {
             return Ok(());
         }
-        self.files.push(Inner { name: name.to_owned(), bytes });
+        self.files.push(ArchivedFile { name: name.to_owned(), bytes });
         Ok(())
     }
 }
@@ -135,9 +135,9 @@ fn damaged(error: impl std::fmt::Display) -> UnpackError {
     UnpackError::Damaged(error.to_string())
 }
 
-fn tar(archive: impl Read, files: &mut Files) -> Result<(), UnpackError> {
-    // What is skipped is also read.
-    let mut archive = tar::Archive::new(archive.take(2 * MOST_BYTES as u64));
+fn unpack_tar(archive: impl Read, files: &mut FileCollector) -> Result<(), UnpackError> {
+    // Skipped entries are also read, so limit the whole stream.
+    let mut archive = tar::Archive::new(archive.take(2 * MAX_ARCHIVE_BYTES as u64));
     for entry in archive.entries().map_err(damaged)? {
         let entry = entry.map_err(damaged)?;
         if entry.header().entry_type().is_file() {
@@ -148,7 +148,7 @@ fn tar(archive: impl Read, files: &mut Files) -> Result<(), UnpackError> {
     Ok(())
 }
 
-fn zip(bytes: &[u8], files: &mut Files) -> Result<(), UnpackError> {
+fn unpack_zip(bytes: &[u8], files: &mut FileCollector) -> Result<(), UnpackError> {
     let archive = ZipArchive::from_slice(bytes).map_err(damaged)?;
     let mut entries = archive.entries();
     while let Some(entry) = entries.next_entry().map_err(damaged)? {
@@ -166,27 +166,29 @@ fn zip(bytes: &[u8], files: &mut Files) -> Result<(), UnpackError> {
     Ok(())
 }
 
-/// The logs of all containers. What is around them are lists of what Kubernetes runs.
-fn dump(text: &str, files: &mut Files) -> Result<(), UnpackError> {
-    for part in text.split(BEGINS).skip(1) {
+/// Extracts the logs of all containers, and skips the lists of Kubernetes objects around them.
+fn unpack_dump(text: &str, files: &mut FileCollector) -> Result<(), UnpackError> {
+    for part in text.split(LOG_START_MARKER).skip(1) {
         // `loki of pod logging/loki-0 ====`
         let (title, log) = part.split_once('\n').unwrap_or((part, ""));
         let title = title.trim_end().trim_end_matches(" ====");
         let (container, pod) = title.split_once(" of pod ").unwrap_or((title, "pod"));
-        let log = log.split(ENDS).next().unwrap_or_default();
+        let log = log.split(LOG_END_MARKER).next().unwrap_or_default();
         files.add(&format!("{pod}/{container}.log"), log.as_bytes())?;
     }
     Ok(())
 }
 
-/// Whether a text is a list of what Kubernetes runs. A dump into a folder has them as files of their own.
-pub fn is_list(text: &str) -> bool {
-    const OF: [&str; 8] =
+/// Whether a text is a list of Kubernetes objects. A dump into a folder has these lists as separate files.
+pub fn is_kubernetes_list(text: &str) -> bool {
+    const OBJECT_KINDS: [&str; 8] =
         ["DaemonSet", "Deployment", "Event", "Node", "Pod", "ReplicaSet", "ReplicationController", "Service"];
     let head = text.get(..100).unwrap_or(text);
     let kind = head.split_once("\"kind\": \"").or_else(|| head.split_once("kind: "));
     kind.is_some_and(|(_, kind)| {
-        OF.iter().any(|of| kind.strip_prefix(of).is_some_and(|rest| rest.starts_with("List")))
+        OBJECT_KINDS
+            .iter()
+            .any(|prefix| kind.strip_prefix(prefix).is_some_and(|rest| rest.starts_with("List")))
     })
 }
 
@@ -199,8 +201,8 @@ mod tests {
 
     use super::*;
 
-    fn inner(name: &str, text: &str) -> Inner {
-        Inner { name: name.into(), bytes: text.into() }
+    fn archived(name: &str, text: &str) -> ArchivedFile {
+        ArchivedFile { name: name.into(), bytes: text.into() }
     }
 
     fn tarred(files: &[(&str, &[u8])]) -> Vec<u8> {
@@ -237,14 +239,14 @@ mod tests {
     fn files_come_out_of_every_archive_with_their_names() {
         let long = format!("logs/{}/loki.log", "a".repeat(150));
         let tar = tarred(&[("loki-0/ring.json", b"{}"), (&long, b"level=info"), ("._x", b"")]);
-        let expected = [inner("loki-0/ring.json", "{}"), inner(&long, "level=info")];
+        let expected = [archived("loki-0/ring.json", "{}"), archived(&long, "level=info")];
         for archive in [tar.clone(), gzipped(&tar)] {
-            assert!(is_packed(&archive));
+            assert!(is_archive(&archive));
             assert_eq!(unpack(&archive).unwrap(), expected);
         }
         let zip = zipped("a/b.log", b"level=info");
-        assert!(is_packed(&zip));
-        assert_eq!(unpack(&zip).unwrap(), [inner("a/b.log", "level=info")]);
+        assert!(is_archive(&zip));
+        assert_eq!(unpack(&zip).unwrap(), [archived("a/b.log", "level=info")]);
     }
 
     #[test]
@@ -252,12 +254,12 @@ mod tests {
         for other in
             [gzipped(b"level=info msg=x"), b"level=info".to_vec(), b"{\"shards\":[]}".to_vec(), Vec::new()]
         {
-            assert!(!is_packed(&other));
+            assert!(!is_archive(&other));
         }
     }
 
     #[test]
-    fn a_bomb_and_a_damaged_archive_are_refused() {
+    fn decompression_bomb_and_damaged_archive_are_refused() {
         let bomb = gzipped(&tarred(&[("zeros", &[0; 100_000])]));
         assert!(bomb.len() < 1_000 && unpack_at_most(&bomb, 100_000).is_ok());
         assert_eq!(unpack_at_most(&bomb, 99_999), Err(UnpackError::TooLarge));
@@ -273,10 +275,10 @@ mod tests {
                     ==== END logs for container loki of pod logging/loki-0 ====\n\
                     ==== START logs for container loki of pod logging/loki-1 ====\nlevel=info msg=b\n\
                     ==== END logs for container loki of pod logging/loki-1 ====\n";
-        assert!(is_packed(dump.as_bytes()) && is_list(dump));
+        assert!(is_archive(dump.as_bytes()) && is_kubernetes_list(dump));
         let logs = [
-            inner("logging/loki-0/loki.log", "level=info msg=a\n"),
-            inner("logging/loki-1/loki.log", "level=info msg=b\n"),
+            archived("logging/loki-0/loki.log", "level=info msg=a\n"),
+            archived("logging/loki-1/loki.log", "level=info msg=b\n"),
         ];
         assert_eq!(unpack(dump.as_bytes()).unwrap(), logs);
     }

@@ -1,25 +1,26 @@
-//! Files of any kind, read only as far as needed: what they are, their text, or why they can't be used.
+//! Opens input files of any kind and reads only as much as is needed to get their kind, their text, or an
+//! error.
 
 use std::io::{self, Read, empty};
 
 use super::archive;
-use super::archive::{Inner, UnpackError};
-use super::kind::{self, Kind, LOOKED_AT};
-use super::unsupported::Foreign;
+use super::archive::{ArchivedFile, UnpackError};
+use super::kind::{self, DETECTION_BYTES, InputKind};
+use super::unsupported::UnsupportedInput;
 use crate::cluster::endpoints::ring::PageError;
 use crate::cluster::recording::{MAX_RECORDING_BYTES, RecordingError};
 use crate::doctor::config::ConfigError;
-use crate::doctor::logs::Decoder;
+use crate::doctor::logs::LogDecoder;
 
 /// Why an input can't be used.
 #[derive(Debug, thiserror::Error)]
-pub enum Unusable {
+pub enum UnusableInput {
     #[error(transparent)]
     Read(#[from] io::Error),
     #[error(transparent)]
     Archive(#[from] UnpackError),
     #[error(transparent)]
-    Foreign(#[from] Foreign),
+    Foreign(#[from] UnsupportedInput),
     #[error(transparent)]
     Config(#[from] ConfigError),
     #[error("{0}{help}", help = .0.help().map(|help| format!("; try: {help}")).unwrap_or_default())]
@@ -28,67 +29,66 @@ pub enum Unusable {
     Recording(#[from] RecordingError),
 }
 
-/// A file, or one of those in an archive.
-pub struct Opened<'r> {
+/// An input file, or a file inside an archive.
+pub struct OpenedFile<'r> {
     pub name: String,
-    /// Whether it was in an archive, which may hold anything.
+    /// Whether the file came from an archive, which may also hold unrelated files.
     pub is_packed: bool,
-    /// What was read so far.
-    start: Vec<u8>,
+    /// The bytes that have been read so far.
+    buffer: Vec<u8>,
     rest: Box<dyn Read + 'r>,
 }
 
-/// Opens a file, or those that are in it.
-pub fn open<'r>(name: &str, content: impl Read + 'r) -> Result<Vec<Opened<'r>>, Unusable> {
+/// Opens a file. An archive yields the files inside it.
+pub fn open<'r>(name: &str, content: impl Read + 'r) -> Result<Vec<OpenedFile<'r>>, UnusableInput> {
     let rest = Box::new(content);
-    let mut file = Opened { name: name.to_owned(), is_packed: false, start: Vec::new(), rest };
-    file.read_to(LOOKED_AT)?;
-    if !archive::is_packed(&file.start) {
+    let mut file = OpenedFile { name: name.to_owned(), is_packed: false, buffer: Vec::new(), rest };
+    file.fill_buffer(DETECTION_BYTES)?;
+    if !archive::is_archive(&file.buffer) {
         return Ok(vec![file]);
     }
-    file.read_to(archive::MOST_BYTES + 1)?;
-    let inner = |Inner { name: inner, bytes }| Opened {
-        name: format!("{name}/{inner}"),
+    file.fill_buffer(archive::MAX_ARCHIVE_BYTES + 1)?;
+    let to_file = |ArchivedFile { name: to_file, bytes }| OpenedFile {
+        name: format!("{name}/{to_file}"),
         is_packed: true,
-        start: bytes,
+        buffer: bytes,
         rest: Box::new(empty()),
     };
-    Ok(archive::unpack(&file.start)?.into_iter().map(inner).collect())
+    Ok(archive::unpack(&file.buffer)?.into_iter().map(to_file).collect())
 }
 
-impl Opened<'_> {
-    /// Reads on until `length` bytes are there, or the file ends.
-    fn read_to(&mut self, length: usize) -> io::Result<()> {
-        let more = length.saturating_sub(self.start.len()) as u64;
-        self.rest.by_ref().take(more).read_to_end(&mut self.start).map(drop)
+impl OpenedFile<'_> {
+    /// Reads until the buffer holds `length` bytes or the file ends.
+    fn fill_buffer(&mut self, length: usize) -> io::Result<()> {
+        let missing = length.saturating_sub(self.buffer.len()) as u64;
+        self.rest.by_ref().take(missing).read_to_end(&mut self.buffer).map(drop)
     }
 
-    /// What it is.
-    pub fn kind(&self) -> Result<Kind, Foreign> {
-        let start = &self.start[..self.start.len().min(LOOKED_AT)];
-        kind::identify(start, self.start.len() < LOOKED_AT)
+    pub fn kind(&self) -> Result<InputKind, UnsupportedInput> {
+        let start = &self.buffer[..self.buffer.len().min(DETECTION_BYTES)];
+        kind::identify(start, self.buffer.len() < DETECTION_BYTES)
     }
 
     /// The whole text of a configuration or a page. One byte more than allowed lets the parser report that it is too large.
     pub fn text(&mut self) -> io::Result<String> {
-        self.read_to(MAX_RECORDING_BYTES + 1)?;
-        let text = archive::plain(&self.start, MAX_RECORDING_BYTES + 1);
+        self.fill_buffer(MAX_RECORDING_BYTES + 1)?;
+        let text = archive::decode_text(&self.buffer, MAX_RECORDING_BYTES + 1);
         Ok(String::from_utf8_lossy(&text).into_owned())
     }
 
-    /// Hands a log on, piece by piece.
-    pub fn feed(mut self, log: &mut Decoder<'_>) -> io::Result<()> {
-        const CHUNK: usize = 256 << 10;
+    /// Feeds a log to the decoder in chunks.
+    pub fn feed(mut self, decoder: &mut LogDecoder<'_>) -> io::Result<()> {
+        const CHUNK_BYTES: usize = 256 << 10;
 
-        log.begin_file(&self.name);
-        if self.start.len() < LOOKED_AT {
-            log.feed(&archive::short(&self.start));
+        decoder.begin_file(&self.name);
+        if self.buffer.len() < DETECTION_BYTES {
+            decoder.feed(&archive::decode_if_small(&self.buffer));
             return Ok(());
         }
-        while !self.start.is_empty() {
-            log.feed(&self.start);
-            self.start.clear();
-            self.read_to(CHUNK)?;
+        while !self.buffer.is_empty() {
+            decoder.feed(&self.buffer);
+            self.buffer.clear();
+            self.fill_buffer(CHUNK_BYTES)?;
         }
         Ok(())
     }

@@ -1,17 +1,16 @@
-//! Detects the type of what was pasted or dropped: a log, a configuration or a page. The reader can correct it.
+//! Detects the kind of a pasted or dropped input: a log, a config or a page. The user can correct the result.
 
-use super::unsupported::Foreign;
+use super::unsupported::UnsupportedInput;
 use super::{archive, unsupported};
-use crate::cluster::endpoints::response::Saved;
+use crate::cluster::endpoints::response::SavedResponse;
 use crate::cluster::endpoints::{memberlist, metrics, ready, response};
 use crate::cluster::{pod_list, recording};
 use crate::doctor::config;
 use crate::doctor::config::{ConfigError, MAX_BYTES};
 
-/// What a text is read as.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
-    /// Lines of Loki in any wrapper, and anything that is not one of the others.
+pub enum InputKind {
+    /// Loki's log lines in any wrapper. Also the fallback for unrecognised text.
     Log,
     /// Loki's configuration, or values of its Helm chart.
     Config,
@@ -19,11 +18,11 @@ pub enum Kind {
     Page,
 }
 
-impl Kind {
-    /// All types, in display order.
+impl InputKind {
+    /// All kinds, in display order.
     pub const ALL: [Self; 3] = [Self::Log, Self::Config, Self::Page];
 
-    /// The word used in links and files.
+    /// The identifier used in links and files.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Log => "log",
@@ -32,7 +31,6 @@ impl Kind {
         }
     }
 
-    /// What it is called.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Log => "Log",
@@ -41,22 +39,23 @@ impl Kind {
         }
     }
 
-    /// The type for a word from [`Self::key`].
-    pub fn of_key(key: &str) -> Option<Self> {
+    /// The inverse of [`Self::key`].
+    pub fn from_key(key: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.key() == key)
     }
 }
 
-/// Bytes needed for the detection. A configuration must fit completely, and none is larger.
-pub const LOOKED_AT: usize = MAX_BYTES;
+/// The number of bytes that detection needs. A config must fit completely, and this is the maximum size of
+/// one.
+pub const DETECTION_BYTES: usize = MAX_BYTES;
 
-/// Bytes in which marks of pages and sections are searched.
-const HEAD: usize = 64 << 10;
+/// Markers of pages and config sections are only searched for in this many bytes.
+const HEAD_BYTES: usize = 64 << 10;
 
-/// How many lines are looked at to detect the type.
+/// Detection only inspects this many lines.
 const HEAD_LINES: usize = 400;
 
-/// Text that only pages of a process have.
+/// JSON keys that only appear in a process's pages.
 const PAGE_KEYS: [&str; 6] = [
     "\"shards\"",
     "\"SortedMembers\"",
@@ -66,8 +65,8 @@ const PAGE_KEYS: [&str; 6] = [
     "\"partitions\"",
 ];
 
-/// Sections that only a configuration or the chart's values have, with nothing after the colon.
-const SECTIONS: [&str; 14] = [
+/// Keys that start a section of a config or of the chart's values, with nothing after the colon.
+const CONFIG_SECTIONS: [&str; 14] = [
     "auth_enabled",
     "backend",
     "common",
@@ -84,128 +83,133 @@ const SECTIONS: [&str; 14] = [
     "storage_config",
 ];
 
-/// Detects the type from at most [`LOOKED_AT`] bytes. `is_whole` means that this is the complete file.
-pub fn detect(start: &[u8], is_whole: bool) -> Kind {
-    identify(start, is_whole).unwrap_or(Kind::Log)
+/// Detects the kind from at most [`DETECTION_BYTES`] bytes, and falls back to a log. `is_whole` means that
+/// `start` is the complete file.
+pub fn detect(start: &[u8], is_whole: bool) -> InputKind {
+    identify(start, is_whole).unwrap_or(InputKind::Log)
 }
 
-/// The same, or what a file is instead that says nothing of a cluster.
-pub fn identify(start: &[u8], is_whole: bool) -> Result<Kind, Foreign> {
-    let text = archive::plain(start, LOOKED_AT);
-    of_text(&text, is_whole && text.len() < LOOKED_AT)
+/// Like `detect`, but returns an error for an input that says nothing about a cluster.
+pub fn identify(start: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedInput> {
+    let text = archive::decode_text(start, DETECTION_BYTES);
+    identify_text(&text, is_whole && text.len() < DETECTION_BYTES)
 }
 
-/// Says what opens a text that was given where only `own` is read; `None` if it belongs there, or if nothing opens it.
-pub fn elsewhere(text: &str, own: Result<Kind, Foreign>) -> Option<String> {
-    let head = text[..text.floor_char_boundary(HEAD)].trim_start();
-    let start = &text.as_bytes()[..text.len().min(LOOKED_AT)];
-    let (what, command) = match identify(start, text.len() < LOOKED_AT) {
-        known if known == own => return None,
-        Err(Foreign::Nothing) => return None,
+/// A hint on where to open a text that was given to a command that only reads `expected`. `None` if the text
+/// is of that kind, or if nothing opens it.
+pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput>) -> Option<String> {
+    let head = text[..text.floor_char_boundary(HEAD_BYTES)].trim_start();
+    let start = &text.as_bytes()[..text.len().min(DETECTION_BYTES)];
+    let (description, command) = match identify(start, text.len() < DETECTION_BYTES) {
+        detected if detected == expected => return None,
+        Err(UnsupportedInput::Nothing) => return None,
         Err(foreign) => return Some(foreign.to_string()),
-        Ok(Kind::Config) => ("a configuration", "config"),
-        Ok(Kind::Page) if recording::is_one(head) => ("a recording of a cluster", "check"),
-        Ok(Kind::Page) if is_page(head) => ("a page of a process", "check"),
-        Ok(Kind::Log) if is_logged(head) => ("a log", "decode"),
+        Ok(InputKind::Config) => ("a configuration", "config"),
+        Ok(InputKind::Page) if recording::looks_like_recording(head) => ("a recording of a cluster", "check"),
+        Ok(InputKind::Page) if is_page(head) => ("a page of a process", "check"),
+        Ok(InputKind::Log) if has_log_line(head) => ("a log", "decode"),
         // A text that isn't recognised counts as a log.
         Ok(_) => return None,
     };
-    Some(format!("this is {what}: open it in My cluster, or with `ringside {command}`"))
+    Some(format!("this is {description}: open it in My cluster, or with `ringside {command}`"))
 }
 
-fn of_text(bytes: &[u8], is_whole: bool) -> Result<Kind, Foreign> {
+fn identify_text(bytes: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedInput> {
     use ConfigError::{Named, OldChart, Wrapped};
 
-    if let Some(foreign) = unsupported::of(bytes, is_whole) {
+    if let Some(foreign) = unsupported::detect(bytes, is_whole) {
         return Err(foreign);
     }
-    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEAD)]);
+    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEAD_BYTES)]);
     let head = head.trim_start();
     if is_page(head) {
-        return Ok(Kind::Page);
+        return Ok(InputKind::Page);
     }
-    if is_logged(head) {
-        return Ok(Kind::Log);
+    if has_log_line(head) {
+        return Ok(InputKind::Log);
     }
-    // A configuration with a mistake is still one, and its author wants to know where it is.
-    if has_section(head) {
-        return Ok(Kind::Config);
+    // A config with a mistake is still a config, and its author wants to know where the mistake is.
+    if has_config_section(head) {
+        return Ok(InputKind::Config);
     }
     let whole = std::str::from_utf8(bytes).ok().filter(|_| is_whole && bytes.len() <= MAX_BYTES);
     let is_config = whole.is_some_and(|text| match config::examine(text) {
         Ok(_) | Err(Wrapped { .. } | Named { .. } | OldChart { .. }) => true,
-        // Also one with a mistake, in whatever it is quoted.
+        // This also catches a config with a mistake, however it is quoted or indented.
         Err(_) => config::has_section(text),
     });
     Ok(match () {
-        () if is_config => Kind::Config,
-        // The parser of pages says best what is wrong with JSON.
-        () if is_document(head) => Kind::Page,
-        () => Kind::Log,
+        () if is_config => InputKind::Config,
+        // The page parser gives the best error message for malformed JSON.
+        () if is_non_log_json(head) => InputKind::Page,
+        () => InputKind::Log,
     })
 }
 
-/// Whether a text is JSON without any line of a log in it.
-fn is_document(head: &str) -> bool {
-    const OF_LINES: [&str; 9] =
+/// Whether a text is JSON that contains no log lines.
+fn is_non_log_json(head: &str) -> bool {
+    const LOG_LINE_KEYS: [&str; 9] =
         ["body", "line", "log", "message", "msg", "MESSAGE", "level", "stream", "textPayload"];
-    let has_line = || OF_LINES.iter().any(|key| head.contains(&format!("\"{key}\"")));
+    let has_line = || LOG_LINE_KEYS.iter().any(|key| head.contains(&format!("\"{key}\"")));
     head.starts_with(['{', '['])
         && head[1..].trim_start().starts_with(['"', '{', '}', '[', ']'])
         && !has_line()
 }
 
 fn is_page(head: &str) -> bool {
-    // The command that asked for them may stand before the first one that has a name.
-    is_one_page(head) || head.contains("==> ") && response::each(head).any(is_one_page)
+    // The shell command may precede the first `==> name <==` header.
+    is_single_page(head) || head.contains("==> ") && response::split_responses(head).any(is_single_page)
 }
 
-fn is_one_page(head: &str) -> bool {
-    let begins = |start: &str| head.get(..start.len()).is_some_and(|own| own.eq_ignore_ascii_case(start));
-    if begins("<!doctype") || begins("<html") || begins("# HELP ") || begins("# TYPE ") {
+fn is_single_page(head: &str) -> bool {
+    let has_prefix =
+        |prefix: &str| head.get(..prefix.len()).is_some_and(|actual| actual.eq_ignore_ascii_case(prefix));
+    if has_prefix("<!doctype") || has_prefix("<html") || has_prefix("# HELP ") || has_prefix("# TYPE ") {
         return true;
     }
-    if pod_list::is_one(head) {
+    if pod_list::looks_like_pod_list(head) {
         return true;
     }
-    // Copied from a browser.
-    const TABLES: [&str; 3] = ["Instance ID\t", "Partition ID\t", "Name\tAddress\tState"];
-    let is_table = |line: &str| TABLES.iter().any(|heads| line.starts_with(heads));
+    // A table that was copied from a browser.
+    const TABLE_HEADERS: [&str; 3] = ["Instance ID\t", "Partition ID\t", "Name\tAddress\tState"];
+    let is_table = |line: &str| TABLE_HEADERS.iter().any(|header| line.starts_with(header));
     if head.lines().take(HEAD_LINES).any(is_table) {
         return true;
     }
-    // Saved with response headers, or with the request before them. An error instead of a page also says something.
-    let saved = Saved::read(head);
-    if saved.status.is_none() && ready::names_obstacle(saved.body) {
+    // The page may be saved with its response headers or its request. An HTTP error in place of a page is
+    // also evidence.
+    let saved = SavedResponse::parse(head);
+    if saved.status.is_none() && ready::names_blocking_instance(saved.body) {
         return false;
     }
     if memberlist::is_unused(saved.body) {
         return true;
     }
     if saved.status.is_some() || ready::parse(saved.body).is_some() {
-        // `/config` and the logs of an API also come with a head.
-        let is_other = is_logged(saved.body) || has_section(saved.body);
-        return !saved.is_ok() || !is_other;
+        // `/config` and logs from the API also come with HTTP headers.
+        let is_log_or_config = has_log_line(saved.body) || has_config_section(saved.body);
+        return !saved.is_ok() || !is_log_or_config;
     }
     match saved.body.starts_with('{') {
         // A JSON log has one object per line, and none of them is a page.
-        true => PAGE_KEYS.iter().any(|key| saved.body.contains(key)) && !is_logged(saved.body),
+        true => PAGE_KEYS.iter().any(|key| saved.body.contains(key)) && !has_log_line(saved.body),
         false => metrics::parse(saved.body).is_some(),
     }
 }
 
-/// Whether there is a line of a log. Reports often have a configuration beside it, which says less.
-fn is_logged(head: &str) -> bool {
+/// Whether the text contains a log line. Bug reports often include a config as well, but the log is more
+/// informative.
+fn has_log_line(head: &str) -> bool {
     head.lines().take(HEAD_LINES).any(|line| {
-        let has = |fields: &[&str]| fields.iter().any(|field| line.contains(field));
-        has(&["level=", "\"level\":"]) && has(&["msg=", "caller=", "ts=", "\"msg\":", "\"caller\":"])
+        let has_any = |fields: &[&str]| fields.iter().any(|field| line.contains(field));
+        has_any(&["level=", "\"level\":"]) && has_any(&["msg=", "caller=", "ts=", "\"msg\":", "\"caller\":"])
     })
 }
 
-/// Whether one of the first lines begins a section that only a configuration or the chart's values have.
-fn has_section(head: &str) -> bool {
+/// Whether one of the first lines starts a section that only a config or the chart's values have.
+fn has_config_section(head: &str) -> bool {
     head.lines().take(HEAD_LINES).filter_map(|line| line.split_once(':')).any(|(key, rest)| {
-        SECTIONS.contains(&key) && (rest.trim().is_empty() || rest.trim_start().starts_with('#'))
+        CONFIG_SECTIONS.contains(&key) && (rest.trim().is_empty() || rest.trim_start().starts_with('#'))
     })
 }
 
@@ -213,12 +217,12 @@ fn has_section(head: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn told(text: &str) -> Kind {
+    fn kind_of(text: &str) -> InputKind {
         detect(text.as_bytes(), true)
     }
 
     #[test]
-    fn pages_are_told_by_their_keys_with_and_without_a_head() {
+    fn pages_are_detected_with_and_without_http_headers() {
         for text in [
             r#"{"shards":[{"id":"a"}],"now":"2026-11-22T10:11:36Z"}"#,
             "\u{feff} {\n \"SortedMembers\": []}",
@@ -241,12 +245,12 @@ mod tests {
             "==> a <==\nError from server (NotFound): pods \"a\" not found\n",
             "loki_distributor_replication_factor 3\n",
         ] {
-            assert_eq!(told(text), Kind::Page, "{text}");
+            assert_eq!(kind_of(text), InputKind::Page, "{text}");
         }
     }
 
     #[test]
-    fn lines_are_a_log_in_whatever_they_are_wrapped() {
+    fn log_lines_are_detected_in_any_wrapper() {
         for text in [
             "level=warn ts=2026-11-22T10:15:37Z caller=memberlist_client.go:1 msg=\"joining memberlist cluster\"",
             "{\"level\":\"info\",\"msg\":\"x\",\"shards\":3}\n{\"level\":\"info\",\"msg\":\"\\\"shards\\\"\"}",
@@ -256,13 +260,13 @@ mod tests {
             "just words",
             "",
         ] {
-            assert_eq!(told(text), Kind::Log, "{text}");
+            assert_eq!(kind_of(text), InputKind::Log, "{text}");
         }
-        assert_eq!(detect(&[0x1f, 0x8b, 8, 0], true), Kind::Log);
+        assert_eq!(detect(&[0x1f, 0x8b, 8, 0], true), InputKind::Log);
     }
 
     #[test]
-    fn configurations_are_told_even_with_a_mistake_in_them() {
+    fn configs_are_detected_even_with_syntax_errors() {
         for text in [
             "memberlist:\n  join_members: [a]\n",
             "loki:\n  commonConfig: {replication_factor: 1}\n",
@@ -275,22 +279,22 @@ mod tests {
             "Hi, this is ours:\n\n    common:\n      replication_factor: 3\n\nWhy does it fail?\n",
             "kind: Secret\nstringData:\n  a.yaml: |\n    common:\n      a: 1\n       b: 2\n",
         ] {
-            assert_eq!(told(text), Kind::Config, "{text}");
+            assert_eq!(kind_of(text), InputKind::Config, "{text}");
         }
     }
 
     #[test]
-    fn a_long_text_is_told_from_its_beginning_alone() {
+    fn long_input_is_detected_from_its_start() {
         let start = "memberlist:\n  join_members: [a]\n";
-        assert_eq!(detect(start.as_bytes(), false), Kind::Config);
-        assert_eq!(detect(b"level=info msg=x\n", false), Kind::Log);
+        assert_eq!(detect(start.as_bytes(), false), InputKind::Config);
+        assert_eq!(detect(b"level=info msg=x\n", false), InputKind::Log);
     }
 
     #[test]
-    fn kinds_come_back_from_their_keys() {
-        for kind in Kind::ALL {
-            assert_eq!(Kind::of_key(kind.key()), Some(kind));
+    fn kinds_round_trip_through_their_keys() {
+        for kind in InputKind::ALL {
+            assert_eq!(InputKind::from_key(kind.key()), Some(kind));
         }
-        assert_eq!(Kind::of_key("other"), None);
+        assert_eq!(InputKind::from_key("other"), None);
     }
 }

@@ -1,63 +1,64 @@
-//! The entry point: takes bytes of files in chunks of any size, returns a [`Reading`].
+//! The entry point: takes the bytes of log files in chunks of any size, and returns a `LogReport`.
 
 use std::collections::BTreeMap;
 
-use super::analysis::{Analysis, Observer, Seen};
+use super::analysis::{LineObserver, LogAnalysis, ObservedLine};
 use super::catalogue::Catalogue;
-use super::model::{Reading, Verdict};
-use super::parse::stream::Stream;
+use super::model::{LogReport, Verdict};
+use super::parse::stream::FileStream;
 use super::report::incidents;
-use super::report::incidents::Summarized;
+use super::report::incidents::LogSummary;
 
 /// Reads logs as they arrive. Memory use does not grow with the input.
-pub struct Decoder<'o> {
-    analysis: Analysis<'o>,
-    stream: Option<Stream>,
+pub struct LogDecoder<'o> {
+    analysis: LogAnalysis<'o>,
+    stream: Option<FileStream>,
 }
 
-/// The verdicts on groups, for callers that recorded single lines.
+/// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Verdicts {
-    /// By the number of the group.
-    groups: BTreeMap<u32, Verdict>,
-    /// By entry: that of its latest group, for lines that were given before or forgotten.
-    entries: BTreeMap<u32, Verdict>,
+pub struct LineVerdicts {
+    by_group: BTreeMap<u32, Verdict>,
+    /// The verdict on each entry's latest group. It is used for duplicate lines, and for lines whose group
+    /// was evicted.
+    by_entry: BTreeMap<u32, Verdict>,
 }
 
-impl Verdicts {
-    /// The verdict on a line, considering everything before and after it.
-    pub fn of(&self, seen: Seen) -> Verdict {
-        let own = seen.group.and_then(|group| self.groups.get(&group));
-        own.or_else(|| self.entries.get(&seen.entry?)).copied().unwrap_or_default()
+impl LineVerdicts {
+    /// Returns the verdict on a line, considering everything before and after it.
+    pub fn for_line(&self, line: ObservedLine) -> Verdict {
+        let group_verdict = line.group.and_then(|group| self.by_group.get(&group));
+        group_verdict.or_else(|| self.by_entry.get(&line.entry?)).copied().unwrap_or_default()
     }
 }
 
-impl Default for Decoder<'_> {
+impl Default for LogDecoder<'_> {
     fn default() -> Self {
         Self::new()
     }
 }
 
-impl<'o> Decoder<'o> {
-    /// A decoder with the built-in catalogue.
+impl<'o> LogDecoder<'o> {
+    /// Creates a decoder with the built-in catalogue.
     pub fn new() -> Self {
-        Self { analysis: Analysis::new(Catalogue::embedded(), None), stream: None }
+        Self { analysis: LogAnalysis::new(Catalogue::embedded(), None), stream: None }
     }
 
-    /// A decoder that reports to `observer` every line that is recognised or is at warn or above, in input order.
-    pub fn with_observer(observer: impl FnMut(Seen) + 'o) -> Self {
-        let observer: Observer<'o> = Box::new(observer);
-        Self { analysis: Analysis::new(Catalogue::embedded(), Some(observer)), stream: None }
+    /// Creates a decoder that reports to `observer` every line that is recognised or is at warn or above, in
+    /// input order.
+    pub fn with_observer(observer: impl FnMut(ObservedLine) + 'o) -> Self {
+        let observer: LineObserver<'o> = Box::new(observer);
+        Self { analysis: LogAnalysis::new(Catalogue::embedded(), Some(observer)), stream: None }
     }
 
     /// Starts another file. Without this call, the file is named `pasted text`.
     pub fn begin_file(&mut self, name: &str) {
         self.end_file();
         self.analysis.begin_file(name);
-        self.stream = Some(Stream::default());
+        self.stream = Some(FileStream::default());
     }
 
-    /// The next bytes of the file. Detects gzip by its first bytes.
+    /// Reads the next bytes of the file. A gzip file is detected by its first bytes.
     pub fn feed(&mut self, bytes: &[u8]) {
         if self.stream.is_none() {
             self.begin_file("pasted text");
@@ -69,7 +70,7 @@ impl<'o> Decoder<'o> {
 
     /// Number of lines read so far.
     pub fn lines(&self) -> u64 {
-        self.analysis.totals.lines + self.stream.as_ref().map_or(0, Stream::lines)
+        self.analysis.totals.lines + self.stream.as_ref().map_or(0, FileStream::lines)
     }
 
     fn end_file(&mut self) {
@@ -82,16 +83,16 @@ impl<'o> Decoder<'o> {
     }
 
     /// Ends the input and returns the result.
-    pub fn finish(self) -> Reading {
+    pub fn finish(self) -> LogReport {
         self.finish_with_verdicts().0
     }
 
-    /// The same, with the verdicts for the observed lines.
-    pub fn finish_with_verdicts(mut self) -> (Reading, Verdicts) {
+    /// Like `finish`, but also returns the verdicts for the observed lines.
+    pub fn finish_with_verdicts(mut self) -> (LogReport, LineVerdicts) {
         self.end_file();
-        let Summarized { reading, verdicts } = incidents::summarize(self.analysis);
+        let LogSummary { report: reading, verdicts } = incidents::summarize(self.analysis);
         let groups = verdicts.iter().map(|(group, _, verdict)| (*group, *verdict)).collect();
         let entries = verdicts.iter().map(|(_, entry, verdict)| (*entry, *verdict)).collect();
-        (reading, Verdicts { groups, entries })
+        (reading, LineVerdicts { by_group: groups, by_entry: entries })
     }
 }

@@ -1,10 +1,11 @@
-//! Reads logs of Loki and says which lines are harmless, which need a look or some patience, and which need action.
+//! Reads Loki's logs and reports which lines are harmless, which need a look or some patience, and which need
+//! action.
 //!
-//! Bytes stream through: [`lines`] finds the few lines that may matter with one automaton ([`matcher`]), [`envelope`] and [`fields`] take
-//! them apart, [`recognise`] and [`message`] say what they mean, [`notice`] finds the process that wrote them, and [`groups`]
-//! counts them. Of all other lines [`routine`] only keeps how long each process lives. At the end [`merge`] puts together what
-//! came in pieces or twice, [`judge`] decides by what came before and after, and [`story`] writes the result. Memory does not
-//! grow with the input.
+//! The input is streamed, and memory use does not grow with it. `lines` finds the few lines that may matter
+//! with one automaton (`matcher`). `envelope` and `fields` parse them, `recognise` and `message` classify
+//! them, `record` attributes them to a process, and `groups` counts them. For all other lines, `routine` only
+//! tracks how long each process lives. At the end, `merge` combines logs that came in pieces or twice,
+//! `rating` rates each group by the lines before and after it, and `summary` builds the report.
 
 mod analysis;
 pub mod catalogue;
@@ -15,13 +16,13 @@ mod parse;
 pub mod report;
 mod timestamp;
 
-pub use analysis::Seen;
-pub(super) use analysis::process::without_suffix;
-pub use decoder::{Decoder, Verdicts};
+pub use analysis::ObservedLine;
+pub(super) use analysis::process::strip_random_suffix;
+pub use decoder::{LineVerdicts, LogDecoder};
 pub use model::{
-    Clue, Evidence, Failing, Failure, Incident, LeftOut, Moment, MomentKind, Peer, Reading, Related, Totals,
-    UnknownLine, Verdict,
+    ConfigClue, EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, LogTotals, LoggedFailure,
+    Omissions, PeerCount, RecentFailure, RelatedLines, UnknownLine, Verdict,
 };
 pub(super) use parse::fields::cluster_label;
-pub(super) use report::wording::EARLIER;
-pub use timestamp::Stamp;
+pub(super) use report::wording::EARLIER_PREFIX;
+pub use timestamp::LogTime;

@@ -1,181 +1,182 @@
-//! The result of reading logs, as plain data: the same in the worker's messages, in JSON and in tests.
+//! The result of reading logs, as plain data that is used in worker messages, in JSON output and in tests.
 
 use serde::{Deserialize, Serialize};
 
-use super::timestamp::Stamp;
+use super::timestamp::LogTime;
 use crate::base::text;
-use crate::cluster::platform::Place;
+use crate::cluster::platform::Platform;
 /// The verdict on a log, an incident or a line.
 pub use crate::doctor::finding::Urgency as Verdict;
-use crate::doctor::finding::{Headline, then};
+use crate::doctor::finding::{Headline, format_follow_up};
 
 /// The result for one or more logs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Reading {
+pub struct LogReport {
     /// The verdict of the most urgent incident. If none is worse than harmless, [`Verdict::NothingFound`].
     pub verdict: Verdict,
     /// The result in a sentence.
     pub headline: String,
-    /// Length in bytes of the part that says what is wrong. The rest says what follows from it.
+    /// The length in bytes of the part of `headline` that says what is wrong. The rest describes the
+    /// consequences.
     #[serde(default)]
     pub gist: usize,
-    /// The same in a few words: without who logged it and when, and without a long quote. Empty if there are no fewer.
+    /// A shorter headline, without the pod, the time and any long quote. Empty if the headline can't be
+    /// shortened.
     #[serde(default)]
     pub brief: String,
-    /// That quote.
+    /// The long quote that `brief` leaves out.
     #[serde(default)]
     pub quote: String,
     /// The reason in a sentence or two.
     pub why: String,
-    /// What not to do: a sentence.
+    /// A sentence on what not to do.
     #[serde(default)]
     pub avoid: Option<String>,
     /// Most urgent first.
     pub incidents: Vec<Incident>,
-    /// Events in order of time, without those that have no time.
-    pub timeline: Vec<Moment>,
+    /// Events in chronological order. Events without a timestamp are omitted.
+    pub timeline: Vec<LogEvent>,
     /// Warnings and errors that are not in the catalogue, most frequent first.
     pub unknown: Vec<UnknownLine>,
-    /// Number of such lines that are not shown.
+    /// The number of unknown lines that aren't listed in `unknown`.
     pub unknown_others: u64,
-    /// What fails, newest first.
+    /// Recent failures, newest first.
     #[serde(default)]
-    pub failing: Vec<Failing>,
-    pub totals: Totals,
+    pub failing: Vec<RecentFailure>,
+    pub totals: LogTotals,
 }
 
-impl Reading {
-    /// The headline: what is wrong, and what follows from it.
-    pub(crate) fn parts(&self) -> (&str, &str) {
-        Headline::parts(&self.headline, self.gist)
+impl LogReport {
+    /// Splits the headline into the problem and its consequences.
+    pub(crate) fn headline_parts(&self) -> (&str, &str) {
+        Headline::split(&self.headline, self.gist)
     }
 
-    /// What to do after the first step; empty if nothing has to be done.
+    /// Returns what to do after the first step; empty if nothing has to be done.
     pub fn fix(&self) -> &str {
         self.incidents.first().filter(|_| self.verdict == Verdict::Act).map_or("", |first| &first.fix)
     }
 
-    /// The reason, what to do after the first step, and what not to do.
+    /// Joins the reason, what to do after the first step, and what not to do.
     pub fn reason(&self) -> String {
-        let then = then(self.fix());
-        text::sentences([self.why.as_str(), &then].into_iter().chain(self.avoid.as_deref()))
+        let next_steps = format_follow_up(self.fix());
+        text::join_sentences([self.why.as_str(), &next_steps].into_iter().chain(self.avoid.as_deref()))
     }
 }
 
-/// Something that fails, and the first and last line that say so, if they have a time.
+/// A failure, with the times of the first and the last line that report it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Failing {
-    pub what: Failure,
-    pub first: Option<Stamp>,
-    pub last: Option<Stamp>,
+pub struct RecentFailure {
+    pub what: LoggedFailure,
+    pub first: Option<LogTime>,
+    pub last: Option<LogTime>,
 }
 
-/// A failure that no page of a process shows.
+/// A failure that only logs show, not a process's status endpoints.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Failure {
+pub enum LoggedFailure {
     Pushes,
     Queries,
-    /// Connections to this address, `10.0.0.2:9095`, are refused.
+    /// Connections to this address, such as `10.0.0.2:9095`, are refused.
     Refused(String),
-    /// Connections to this address get no answer.
+    /// Connections to this address time out.
     Unanswered(String),
-    /// Requests fail because a ring calls the instance at this host UNHEALTHY.
+    /// Requests fail because a ring marks the instance at this host as UNHEALTHY.
     Unhealthy(String),
 }
 
 /// Lines with the same meaning and verdict.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Incident {
-    /// The entry of the catalogue.
+    /// The ID of the catalogue entry or of the inferred cause.
     pub id: String,
-    /// How urgent it is.
     pub verdict: Verdict,
-    /// What it means, in a few words. A cause that was put together from several lines has a whole sentence.
+    /// What the lines mean, in a few words. An inferred cause has a whole sentence.
     pub title: String,
-    /// Whether the title is a whole sentence that says who and when.
+    /// Whether the title is a whole sentence that already names the pods and the time.
     #[serde(default)]
     pub told: bool,
-    /// What the title has from a line, word for word: an error, names or addresses.
+    /// The part of the title that is quoted verbatim from a line: an error, names or addresses.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub quote: String,
-    /// Whether the title names the pod that logged it.
+    /// Whether the title names the pod that logged the lines.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub names_pod: bool,
-    /// Which requests fail or failed since it began, in a few words.
+    /// Which requests have failed since the incident began, in a few words.
     #[serde(default)]
     pub consequence: String,
-    /// Which pods logged it, how often, when, and about which peers.
+    /// Describes which pods logged the lines, how often, when, and about which peers.
     pub happened: String,
     pub why: String,
     /// For `wait`: until when, or what to wait for.
     pub until: Option<String>,
-    /// Whether rings show when that is over.
+    /// Whether the rings' state shows when the wait is over.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub waits_for_rings: bool,
     /// What to check.
     pub check: String,
-    /// Whether rings answer that.
+    /// Whether the rings' state answers `check`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub asks_rings: bool,
     pub fix: String,
-    /// What not to do: a sentence.
+    /// A sentence on what not to do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub avoid: Option<String>,
-    /// What a configuration may explain.
+    /// A detail that a configuration may explain.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub clue: Option<Clue>,
-    /// Recognised info lines that need no attention.
+    pub clue: Option<ConfigClue>,
+    /// Whether these are recognised info lines that need no attention.
     pub routine: bool,
-    /// Pods that logged it.
+    /// The pods that logged the lines.
     pub pods: Vec<String>,
-    /// The peers it is about, most frequent first.
-    pub peers: Vec<Peer>,
+    /// The peers that the lines are about, most frequent first.
+    pub peers: Vec<PeerCount>,
     /// Time of the first line.
-    pub first: Option<Stamp>,
+    pub first: Option<LogTime>,
     /// Time of the last line.
-    pub last: Option<Stamp>,
+    pub last: Option<LogTime>,
     /// Number of lines.
     pub count: u64,
-    /// Some of its lines.
-    pub evidence: Vec<Evidence>,
+    /// A sample of the lines.
+    pub evidence: Vec<EvidenceLine>,
     /// Recognised errors in these lines.
-    pub reasons: Vec<Related>,
-    /// Lines of other entries that this caused.
-    pub symptoms: Vec<Related>,
+    pub reasons: Vec<RelatedLines>,
+    /// The lines of other entries that this incident caused.
+    pub symptoms: Vec<RelatedLines>,
     pub links: Vec<String>,
-    /// A built-in scenario that shows it.
+    /// A built-in scenario that demonstrates the incident.
     pub scenario: Option<String>,
-    /// Versions with this wording.
+    /// The Loki versions that use this wording.
     pub versions: Option<String>,
 }
 
 impl Incident {
-    /// Adds to the title what a line says.
+    /// Appends a quote from a line to the title.
     pub(super) fn add_quote(&mut self, quote: String) {
         self.title = format!("{}: {quote}", self.title);
         self.quote = quote;
     }
 
-    /// What to do, and what not to do.
+    /// Joins what to do and what not to do.
     pub fn advice(&self) -> String {
-        text::sentences([self.fix.as_str()].into_iter().chain(self.avoid.as_deref()))
+        text::join_sentences([self.fix.as_str()].into_iter().chain(self.avoid.as_deref()))
     }
 }
 
 /// Something in the lines that a configuration may explain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Clue {
+pub enum ConfigClue {
     /// A process has no ingester in its ring.
     EmptyRing,
-    /// The rate limit of a distributor, in bytes per second. It is a share of a common limit.
+    /// One distributor's share of a global rate limit, in bytes per second.
     SharedLimit(u64),
 }
 
 /// A peer that lines are about.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Peer {
+pub struct PeerCount {
     /// A pod, a memberlist name or an address.
     pub name: String,
     pub count: u64,
@@ -183,18 +184,17 @@ pub struct Peer {
 
 /// A line of a log, shortened.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Evidence {
-    /// The file it is from.
+pub struct EvidenceLine {
     pub file: String,
-    /// Its number, from 1; in a JSON array the number of the element.
+    /// The 1-based line number or, in a JSON array, the number of the element.
     pub line: u64,
-    /// Its text, without wrappers and shortened.
+    /// The text without wrappers, shortened.
     pub text: String,
 }
 
-/// Lines of another entry.
+/// The lines of another catalogue entry that belong to an incident.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Related {
+pub struct RelatedLines {
     pub id: String,
     pub title: String,
     pub count: u64,
@@ -202,34 +202,33 @@ pub struct Related {
 
 /// An event on the log's timeline.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Moment {
-    pub at: Stamp,
-    /// What sort of moment.
-    pub kind: MomentKind,
+pub struct LogEvent {
+    pub at: LogTime,
+    pub kind: LogEventKind,
     pub pod: String,
     /// What happened, in a few words.
     pub text: String,
-    /// The entry, if there is one.
+    /// The ID of the catalogue entry, if there is one.
     pub id: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum MomentKind {
+pub enum LogEventKind {
     Start,
-    /// It joined the cluster.
+    /// The process joined the cluster.
     Joined,
-    /// All its modules are running.
+    /// All of the process's modules are running.
     Up,
     Incident,
-    /// It declared another member dead.
+    /// The process declared another member dead.
     PeerFailed,
-    /// It starts to shut down.
+    /// The process begins to shut down.
     Stopping,
-    /// It has stopped cleanly.
+    /// The process has stopped cleanly.
     Stopped,
     Crashed,
-    /// Its log ends without a shutdown, and a new process starts.
+    /// The process's log ends without a shutdown, and a new process starts.
     Vanished,
 }
 
@@ -238,16 +237,16 @@ pub enum MomentKind {
 pub struct UnknownLine {
     /// `warn` or `error`.
     pub level: String,
-    /// The message of the first one, shortened.
+    /// The message of the first line, shortened.
     pub text: String,
-    /// Number of lines; a minimum if there were very many different ones.
+    /// The number of lines; a lower bound if there were very many different ones.
     pub count: u64,
-    /// The first of them.
-    pub example: Evidence,
+    /// The first line.
+    pub example: EvidenceLine,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Totals {
+pub struct LogTotals {
     /// Lines, including empty ones.
     pub lines: u64,
     pub bytes: u64,
@@ -263,38 +262,38 @@ pub struct Totals {
     /// Pods, or files if no pod is named.
     pub pods: Vec<String>,
     /// The earliest time seen.
-    pub first: Option<Stamp>,
+    pub first: Option<LogTime>,
     /// The latest time seen.
-    pub last: Option<Stamp>,
+    pub last: Option<LogTime>,
     /// Loki versions logged at startup.
     pub versions: Vec<String>,
-    /// Where the processes run, if their lines show it.
+    /// The platform that the processes run on, if their lines show it.
     #[serde(default)]
-    pub place: Place,
-    /// What is not in the result although it was given.
+    pub place: Platform,
+    /// Input that isn't reflected in the result.
     #[serde(default)]
-    pub left_out: LeftOut,
+    pub left_out: Omissions,
 }
 
-/// What a result does not have, because it was given twice or because there was too much of it.
+/// Input that a result omits, because it was duplicated or exceeded a limit.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LeftOut {
-    /// Recognised lines, warnings and errors that were given more than once. Each counts once.
+pub struct Omissions {
+    /// Recognised lines, warnings and errors that appeared more than once. Each counts once.
     pub repeated: u64,
-    /// Older lines that were forgotten to make room for newer ones.
+    /// Older lines that were evicted to make room for newer ones.
     pub older: u64,
-    /// The time of the last forgotten line.
-    pub until: Option<Stamp>,
+    /// The time of the last evicted line.
+    pub until: Option<LogTime>,
     /// Older events that are not on the timeline.
     pub moments: u64,
     /// Whether there were so many pods that some count as one.
     pub pods: bool,
 }
 
-impl LeftOut {
-    /// All of it in sentences.
+impl Omissions {
+    /// Returns a sentence for each kind of omission.
     pub fn notes(&self) -> Vec<String> {
-        let until = self.until.map_or_else(String::new, |at| format!(", the last from {}", at.to_text()));
+        let until = self.until.map_or_else(String::new, |at| format!(", the last from {}", at.to_rfc3339()));
         let notes = [
             (self.repeated > 0).then(|| match self.repeated {
                 1 => "1 line was given more than once and counts once.".to_owned(),
@@ -304,7 +303,7 @@ impl LeftOut {
                 format!(
                     "These logs have more events than fit: {}{until}, {} left out.",
                     text::plain_plural(self.older as usize, "older line"),
-                    text::are(self.older as usize)
+                    text::is_or_are(self.older as usize)
                 )
             }),
             (self.moments > 0).then(|| {

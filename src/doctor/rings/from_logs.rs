@@ -1,185 +1,211 @@
-//! What logs add to pages. They tell the past, unless what they tell went on until a moment ago.
+//! Adds the findings from logs to those from pages. A log describes the past, unless the problem lasted until
+//! a moment ago.
 
-use super::facts::instances::Known;
-use super::facts::names::Names;
-use super::facts::overview::Overview;
-use super::facts::recent_logs::{JUST_NOW, seconds};
+use super::facts::instances::InstanceEvidence;
+use super::facts::names::PodNames;
+use super::facts::overview::ClusterEvidence;
+use super::facts::recent_logs::{MAX_LOG_AGE_SECS, unix_secs};
 use super::facts::view::is_same_host;
-use super::wording::ask_all;
-use super::{Finding, First, Part, Verdict};
-use crate::base::text::sentences;
+use super::wording::fetch_all_rings_step;
+use super::{Finding, IncidentSection, NextStep, Verdict};
+use crate::base::text::join_sentences;
 use crate::base::time::WallTime;
 use crate::doctor::finding::{Headline, Urgency};
-use crate::doctor::logs::catalogue::{Catalogue, Role};
-use crate::doctor::logs::{EARLIER, Incident, Peer, Reading};
+use crate::doctor::logs::catalogue::{Catalogue, EntryRole};
+use crate::doctor::logs::{EARLIER_PREFIX, Incident, LogReport, PeerCount};
 
-/// Causes that a log puts together only from what others say of an instance, which its ring tells as well.
-const TOLD_BY_RINGS: [&str; 2] = ["lost", "few"];
+/// Incidents that a log infers only from what other processes say about an instance. The ring shows the same.
+const VISIBLE_IN_RINGS: [&str; 2] = ["lost", "few"];
 
-/// Causes that rings don't show, and that make living ingesters look dead in them.
-const HIDDEN: [&str; 2] = ["label", "store"];
+/// Incidents that rings don't show, and that make running ingesters look dead.
+const HIDDEN_CAUSES: [&str; 2] = ["label", "store"];
 
-/// Whether a log tells of such a cause.
-pub(super) fn hides_ingesters(reading: &Reading) -> bool {
-    reading.incidents.first().is_some_and(|worst| HIDDEN.contains(&worst.id.as_str()))
+/// Whether the log's most urgent incident makes running ingesters look dead.
+pub(super) fn hides_ingesters(report: &LogReport) -> bool {
+    report.incidents.first().is_some_and(|worst| HIDDEN_CAUSES.contains(&worst.id.as_str()))
 }
 
-/// Adds what logs say to what was found in pages, unless that says it already.
-pub(super) fn add(reading: &Reading, overview: &Overview<'_>, found: &mut Vec<Finding>) {
-    let is_well = found.iter().any(|one| one.key == "service" && one.verdict == Verdict::Healthy);
-    let is_answered = found.iter().any(|one| one.verdict == Verdict::Act);
-    if reading.verdict <= Urgency::NothingFound && !overview.witnesses.is_empty() {
+/// Adds a finding for the log, unless the findings from pages already cover it.
+pub(super) fn add_log_finding(
+    report: &LogReport,
+    overview: &ClusterEvidence<'_>,
+    findings: &mut Vec<Finding>,
+) {
+    let is_healthy =
+        findings.iter().any(|finding| finding.key == "service" && finding.verdict == Verdict::Healthy);
+    let has_urgent_finding = findings.iter().any(|finding| finding.verdict == Verdict::Act);
+    if report.verdict <= Urgency::NothingFound && !overview.processes.is_empty() {
         return;
     }
-    let verdict = match reading.verdict {
-        Urgency::NothingFound if is_harmless(reading) => Verdict::Harmless,
+    let verdict = match report.verdict {
+        Urgency::NothingFound if is_harmless(report) => Verdict::Harmless,
         urgency => Verdict::from(urgency),
     };
-    let worst = reading.incidents.first();
-    if worst.is_some_and(|worst| is_told(worst, overview, found)) {
+    let worst = report.incidents.first();
+    if worst.is_some_and(|worst| merge_if_covered(worst, overview, findings)) {
         return;
     }
-    let asked = worst.filter(|worst| worst.asks_rings || worst.waits_for_rings);
-    // What to change follows from the rings, so they come first.
-    let open = asked.filter(|_| overview.views.is_empty());
-    if asked.is_some() && open.is_none() && is_answered {
+    let needs_rings = worst.filter(|worst| worst.asks_rings || worst.waits_for_rings);
+    // The fix depends on the rings, so ask for them first.
+    let awaiting_rings = needs_rings.filter(|_| overview.views.is_empty());
+    if needs_rings.is_some() && awaiting_rings.is_none() && has_urgent_finding {
         return;
     }
-    let last = worst.and_then(|worst| worst.last).map(seconds);
-    let is_over = overview.heard.asked.zip(last).is_some_and(|(asked, last)| asked - last > JUST_NOW);
+    let last = worst.and_then(|worst| worst.last).map(unix_secs);
+    let is_over = overview
+        .log_failures
+        .newest_page_at
+        .zip(last)
+        .is_some_and(|(page_time, last)| page_time - last > MAX_LOG_AGE_SECS);
     let has_role = |role| worst.is_some_and(|worst| Catalogue::embedded().has_role(&worst.id, role));
-    // Trouble with joining is over once all are in one ring, and so is what was to last until then.
-    let is_about_joining = asked.is_some() || has_role(Role::UntilJoined);
-    // And so are refusals by ingesters that have shown a sign of life since.
-    let lives = |peer: &Peer| called(overview, peer).is_some_and(|known| !known.may_be_missed());
-    let are_back =
-        worst.is_some_and(|one| is_request(one) && !one.peers.is_empty() && one.peers.iter().all(lives));
-    let is_past =
-        is_well && (is_about_joining || are_back) && matches!(verdict, Verdict::CantTell | Verdict::Wait);
-    let past = match (is_past, is_over) {
-        _ if overview.heard.fails() => None,
+    // Problems with joining are over once all ingesters are in one ring, and so are problems that only last
+    // until then.
+    let is_about_joining = needs_rings.is_some() || has_role(EntryRole::UntilJoined);
+    // Refusals are over once the ingesters that refused have shown a sign of life.
+    let is_reachable = |peer: &PeerCount| {
+        find_instance(overview, peer).is_some_and(|instance| !instance.may_be_unreachable())
+    };
+    let have_recovered = worst.is_some_and(|incident| {
+        is_request_failure(incident) && !incident.peers.is_empty() && incident.peers.iter().all(is_reachable)
+    });
+    let is_past = is_healthy
+        && (is_about_joining || have_recovered)
+        && matches!(verdict, Verdict::CantTell | Verdict::Wait);
+    let past_verdict = match (is_past, is_over) {
+        _ if overview.log_failures.do_requests_fail() => None,
         (true, _) => Some(Verdict::Healthy),
         (false, true) => Some(Verdict::Harmless),
         (false, false) => None,
     };
-    let is_for_later = has_role(Role::Later) && !overview.heard.fails();
-    let later = if overview.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
-    let verdict = match past {
-        Some(past) => past,
-        None if is_for_later => verdict.max(later),
+    let is_deferrable = has_role(EntryRole::Later) && !overview.log_failures.do_requests_fail();
+    let deferred_verdict = if overview.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
+    let verdict = match past_verdict {
+        Some(verdict_if_past) => verdict_if_past,
+        None if is_deferrable => verdict.max(deferred_verdict),
         None => verdict,
     };
-    let (why, avoid, mut repeats) = match (past, open) {
-        (Some(Verdict::Healthy), _) if are_back => {
+    let (explanation, warning, mut repeats) = match (past_verdict, awaiting_rings) {
+        (Some(Verdict::Healthy), _) if have_recovered => {
             ("That\u{2019}s over: these ingesters are back.", None, Vec::new())
         }
         (Some(Verdict::Healthy), _) => {
             ("That\u{2019}s over: all ingesters are in one ring now.", None, Vec::new())
         }
-        (_, Some(open)) => (open.why.as_str(), None, vec![Part::Why]),
-        (_, None) => (reading.why.as_str(), reading.avoid.as_ref(), told_by(reading.verdict)),
+        (_, Some(incident)) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
+        (_, None) => (report.why.as_str(), report.avoid.as_ref(), repeated_parts(report.verdict)),
     };
     // A log has addresses where a ring has names.
     let peers = worst.into_iter().flat_map(|worst| &worst.peers).map(|peer| peer.name.as_str());
-    let pods = Names::of(overview).explain(peers);
-    let (gist, follows) = match reading.parts() {
-        // That no problem lasts is what this verdict means.
-        (_, what)
+    let address_note = PodNames::new(overview).explain(peers);
+    let (summary, consequence) = match report.headline_parts() {
+        // The Harmless verdict already says that no problem persists.
+        (_, detail)
             if verdict == Verdict::Harmless
-                && reading.verdict == Urgency::NothingFound
-                && !what.is_empty() =>
+                && report.verdict == Urgency::NothingFound
+                && !detail.is_empty() =>
         {
-            (what, "")
+            (detail, "")
         }
         parts => parts,
     };
-    let earlier = if past.is_some() && !gist.starts_with(EARLIER) { EARLIER } else { "" };
-    // What is over is told in the past.
-    let gist =
-        if past.is_some() { gist.replace(" and runs alone", " and ran alone") } else { gist.to_owned() };
-    let what = Headline::new(format!("{earlier}{gist}"), &sentences([follows, &*pods]));
-    let brief = Some(&reading.brief).filter(|brief| !brief.is_empty());
-    let brief = brief.map_or_else(String::new, |brief| format!("{earlier}{brief}"));
-    let what = Headline { brief, quote: reading.quote.clone(), ..what };
-    let first = match open {
-        Some(_) => ask_all(),
-        // What is over has no first step.
-        None if past.is_some() => First::default(),
-        None => First { what: worst.map(|worst| worst.check.clone()).unwrap_or_default(), command: None },
+    let prefix =
+        if past_verdict.is_some() && !summary.starts_with(EARLIER_PREFIX) { EARLIER_PREFIX } else { "" };
+    // Use the past tense for a problem that is over.
+    let summary = if past_verdict.is_some() {
+        summary.replace(" and runs alone", " and ran alone")
+    } else {
+        summary.to_owned()
     };
-    if open.is_none() && verdict < Verdict::Harmless {
-        repeats.push(Part::Check);
+    let headline =
+        Headline::new(format!("{prefix}{summary}"), &join_sentences([consequence, &*address_note]));
+    let brief = Some(&report.brief).filter(|brief| !brief.is_empty());
+    let brief = brief.map_or_else(String::new, |brief| format!("{prefix}{brief}"));
+    let headline = Headline { brief, quote: report.quote.clone(), ..headline };
+    let next_step = match awaiting_rings {
+        Some(_) => fetch_all_rings_step(),
+        // A problem that is over needs no next step.
+        None if past_verdict.is_some() => NextStep::default(),
+        None => NextStep { what: worst.map(|worst| worst.check.clone()).unwrap_or_default(), command: None },
+    };
+    if awaiting_rings.is_none() && verdict < Verdict::Harmless {
+        repeats.push(IncidentSection::Check);
     }
     let since = worst.and_then(|worst| worst.first);
-    found.push(Finding {
-        avoid: avoid.into_iter().cloned().collect(),
+    findings.push(Finding {
+        avoid: warning.into_iter().cloned().collect(),
         repeats,
-        since: since.map(|first| WallTime::from_unix_secs(seconds(first))),
-        fix: if open.is_some() || past == Some(Verdict::Healthy) {
+        since: since.map(|first_seen| WallTime::from_unix_secs(unix_secs(first_seen))),
+        fix: if awaiting_rings.is_some() || past_verdict == Some(Verdict::Healthy) {
             String::new()
         } else {
-            reading.fix().to_owned()
+            report.fix().to_owned()
         },
         scenario: worst.and_then(|worst| worst.scenario.clone()),
-        ..Finding::new("log", verdict, what, why, first)
+        ..Finding::new("log", verdict, headline, explanation, next_step)
     });
 }
 
-/// Whether a log has only known messages, and one of them looks worse than it is.
-fn is_harmless(reading: &Reading) -> bool {
-    reading.totals.unknown == 0 && reading.incidents.first().is_some_and(|first| !first.routine)
+/// Whether a log has only known messages, and the most urgent one looks worse than it is.
+fn is_harmless(report: &LogReport) -> bool {
+    report.totals.unknown == 0 && report.incidents.first().is_some_and(|first| !first.routine)
 }
 
-/// What the reason for a verdict on a log has of its most urgent incident.
-fn told_by(verdict: Urgency) -> Vec<Part> {
+/// The parts of the most urgent incident that the explanation of a log's verdict already includes.
+fn repeated_parts(verdict: Urgency) -> Vec<IncidentSection> {
     match verdict {
-        Urgency::Act => vec![Part::Why, Part::Fix],
-        Urgency::Wait | Urgency::Look => vec![Part::Why],
+        Urgency::Act => vec![IncidentSection::Why, IncidentSection::Fix],
+        Urgency::Wait | Urgency::Look => vec![IncidentSection::Why],
         Urgency::Unknown | Urgency::NothingFound | Urgency::Harmless => Vec::new(),
     }
 }
 
-/// Whether pages tell the same of the same instances. What only the log knows of a loss is added there.
-fn is_told(worst: &Incident, overview: &Overview<'_>, found: &mut [Finding]) -> bool {
-    if !is_request(worst) && !TOLD_BY_RINGS.contains(&worst.id.as_str()) {
+/// Whether the findings from pages already report this incident for the same instances. If so, details that
+/// only the log has are added to that finding.
+fn merge_if_covered(worst: &Incident, overview: &ClusterEvidence<'_>, findings: &mut [Finding]) -> bool {
+    if !is_request_failure(worst) && !VISIBLE_IN_RINGS.contains(&worst.id.as_str()) {
         return false;
     }
-    // A port of gossip that is closed is the reason for what pages show.
-    let is_split = |one: &Finding| ["split", "unheard"].contains(&one.key);
-    if is_request(worst) && found.iter().any(is_split) && overview.closed_gossip().is_some() {
+    // A closed gossip port is the cause of what the pages show.
+    let is_split = |finding: &Finding| ["split", "unheard"].contains(&finding.key);
+    if is_request_failure(worst) && findings.iter().any(is_split) && overview.blocked_gossip_port().is_some()
+    {
         return true;
     }
-    let are_told = worst.peers.iter().all(|peer| called(overview, peer).is_some_and(Known::may_be_missed));
-    let is_loss = |one: &&mut Finding| {
-        let is_about_ingesters = ["service", "unreached", "zones-or-not"].contains(&one.key);
-        is_about_ingesters && matches!(one.verdict, Verdict::Act | Verdict::NoSpare)
+    let are_peers_covered = worst
+        .peers
+        .iter()
+        .all(|peer| find_instance(overview, peer).is_some_and(InstanceEvidence::may_be_unreachable));
+    let is_loss = |finding: &&mut Finding| {
+        let is_about_ingesters = ["service", "unreached", "zones-or-not"].contains(&finding.key);
+        is_about_ingesters && matches!(finding.verdict, Verdict::Act | Verdict::NoSpare)
     };
-    let Some(loss) = found.iter_mut().find(is_loss).filter(|_| are_told) else { return false };
-    // Requests that fail although only some are lost have another reason.
-    if is_request(worst) && loss.verdict != Verdict::Act && overview.heard.fails() {
+    let Some(loss) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else { return false };
+    // If requests fail although the lost ingesters don't explain it, there is another cause.
+    if is_request_failure(worst) && loss.verdict != Verdict::Act && overview.log_failures.do_requests_fail() {
         return false;
     }
-    // A log that only has their addresses knows no more of them than the ring.
-    let names = Names::of(overview);
+    // A log that only has the ingesters' addresses knows no more about them than the ring does.
+    let names = PodNames::new(overview);
     if worst.id == "lost" && worst.peers.iter().all(|peer| names.pod_at(&peer.name).is_none()) {
         loss.why = format!("{} {}", worst.why, loss.why);
-        loss.repeats.push(Part::Why);
+        loss.repeats.push(IncidentSection::Why);
     }
     true
 }
 
-/// Whether lines only say that requests fail, or connections.
-fn is_request(worst: &Incident) -> bool {
+/// Whether the incident only says that requests or connections fail.
+fn is_request_failure(incident: &Incident) -> bool {
     let catalogue = Catalogue::embedded();
     let has_effect = |entry| catalogue.effect(entry).is_some();
-    catalogue.has_role(&worst.id, Role::Request) || catalogue.index(&worst.id).is_some_and(has_effect)
+    catalogue.has_role(&incident.id, EntryRole::Request)
+        || catalogue.index(&incident.id).is_some_and(has_effect)
 }
 
-/// The instance that a log means, by its name, its address, or both.
-fn called<'c>(overview: &'c Overview<'_>, peer: &Peer) -> Option<&'c Known> {
-    let is_it = |known: &&Known| {
+/// The instance to which a log refers by name, by address or by both.
+fn find_instance<'c>(overview: &'c ClusterEvidence<'_>, peer: &PeerCount) -> Option<&'c InstanceEvidence> {
+    let matches_peer = |instance: &&InstanceEvidence| {
         let mut names = peer.name.split([' ', '(', ')']).filter(|name| !name.is_empty());
-        names.any(|name| *known.id == *name || known.addrs.iter().any(|addr| is_same_host(addr, name)))
+        names.any(|name| *instance.id == *name || instance.addrs.iter().any(|addr| is_same_host(addr, name)))
     };
-    overview.known.iter().find(is_it)
+    overview.instance.iter().find(matches_peer)
 }

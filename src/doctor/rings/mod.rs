@@ -1,13 +1,14 @@
-//! Judges a real cluster by everything that its processes say, and by which of them are silent.
+//! Diagnoses a real cluster from what its processes return, and from which of them don't respond.
 //!
-//! A ring page is one process's copy, read with that process's clock: an ingester that died a moment ago still looks
-//! ACTIVE on it, and one whose clock is off looks dead. So each source is a [`Witness`], what they say of each instance is
-//! put together ([`known`]), clocks are compared ([`clock`]), and only then is counted whether pushes and queries work
-//! ([`outcome`]). The [`Situation`] names the cause before its consequences, and never says more than the witnesses show.
+//! A ring page is one process's copy of the ring, read with that process's clock: an ingester that died a
+//! moment ago still shows as ACTIVE, and one whose clock is off looks dead. So each source becomes a
+//! `ProcessEvidence`, the evidence is combined for each instance (`instances`), and clocks are compared
+//! (`clock`). Only then does `outcome` work out whether pushes and queries succeed. The `ClusterDiagnosis`
+//! names the cause before its consequences, and never claims more than the evidence shows.
 //!
-//! To follow a verdict, read [`gather`] (from saved pages to witnesses), [`overview`] (what they know together), [`cause`] (what is
-//! wrong, in order) and [`Rings::conclude`] (what comes first, and so gives the headline). Each of the other files finds one kind
-//! of trouble.
+//! To follow a verdict, read `gather` (groups saved pages by process), `overview` (the combined evidence),
+//! `ranking` (the findings in order) and `RingDiagnosis::conclude` (picks the headline). Each of the other
+//! files detects one kind of problem.
 
 pub mod facts;
 mod from_logs;
@@ -24,52 +25,53 @@ mod wording;
 
 use std::time::Duration;
 
-use facts::names::Names;
-use facts::overview::Overview;
-pub use facts::overview::processes;
-pub use wording::ask_all;
+use facts::names::PodNames;
+use facts::overview::ClusterEvidence;
+pub use facts::overview::process_states;
+pub use wording::fetch_all_rings_step;
 
-use super::config::{Examined, Severity};
+use super::config::{ConfigReport, Severity};
 use super::finding::scenarios;
-pub use super::finding::{Finding, First, Part, Verdict};
-use super::logs::Reading;
-use crate::base::text::{list, short_list};
+pub use super::finding::{Finding, IncidentSection, NextStep, Verdict};
+use super::logs::LogReport;
+use crate::base::text::{format_list, format_short_list};
 use crate::base::time::WallTime;
 pub use crate::cluster::endpoints::ready::Readiness;
-use crate::cluster::pasted::Pages;
-use crate::cluster::platform::{Place, Tool};
+use crate::cluster::pasted::ProcessPages;
+use crate::cluster::platform::{Platform, PlatformCli};
 use crate::cluster::pod_list::ListedPod;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::RingConfig;
 
-/// A process, and what it answered.
+/// A Loki process and what it returned when it was queried.
 #[derive(Debug, Clone)]
-pub struct Witness {
-    /// What the reader calls it: `loki-1`, or an address.
+pub struct ProcessEvidence {
+    /// The name shown to the user: `loki-1`, or an address.
     pub name: String,
-    /// Whom the request went to, if that is known: `10.0.0.1:3100`.
+    /// The host that the request went to, if known: `10.0.0.1:3100`.
     pub host: Option<String>,
-    /// Its pages, or what Kubernetes says of its pod; or the error that it returned instead, if it was asked just now.
-    pub answer: Result<Pages, String>,
-    /// What `/ready` says, if it was asked.
+    /// The process's pages or its pod's status in Kubernetes, or the error if a request to it has just
+    /// failed.
+    pub answer: Result<ProcessPages, String>,
+    /// The response of `/ready`, if it was queried.
     pub readiness: Option<Readiness>,
-    /// What only its earlier pages tell.
+    /// Findings that only the history of the process's pages reveals.
     pub over_time: Vec<Finding>,
 }
 
-/// Settings that no page shows.
+/// Settings that the diagnosis needs but no ring page shows.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Assumed {
+pub struct RingAssumptions {
     pub ring: RingConfig,
-    /// Whether the replication factor is known, and not only the default.
+    /// Whether the replication factor comes from a config or from metrics, rather than from the default.
     pub is_factor_known: bool,
-    /// The same for zone awareness.
+    /// Whether zone awareness comes from a config, rather than from the default.
     pub is_awareness_known: bool,
     /// How often ingesters write a heartbeat.
     pub heartbeat_period: Duration,
 }
 
-impl Default for Assumed {
+impl Default for RingAssumptions {
     fn default() -> Self {
         Self {
             ring: RingConfig::default(),
@@ -80,254 +82,280 @@ impl Default for Assumed {
     }
 }
 
-/// The verdict on a cluster.
+/// The verdict on a cluster, with the findings behind it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Situation {
+pub struct ClusterDiagnosis {
     pub verdict: Verdict,
-    /// One sentence or two: what is wrong, and whether requests work.
+    /// One or two sentences: what is wrong, and whether requests work.
     pub headline: String,
     pub since: Option<WallTime>,
-    pub first: First,
-    /// What not to do meanwhile: a sentence.
+    pub first: NextStep,
+    /// A sentence that says what not to do in the meantime.
     pub avoid: Option<String>,
-    /// All that was found, causes first. The first one is the headline's.
+    /// All findings, causes first. The first one supplies the headline.
     pub findings: Vec<Finding>,
-    /// Whose pages it rests on.
+    /// A sentence that names the inputs on which the diagnosis is based.
     pub rests_on: String,
 }
 
-impl Situation {
-    /// The headline: what is so, and what follows from it.
-    pub fn parts(&self) -> (&str, &str) {
-        self.findings.first().map_or((self.headline.as_str(), ""), Finding::parts)
+impl ClusterDiagnosis {
+    /// The headline, split into the fact and its consequence.
+    pub fn headline_parts(&self) -> (&str, &str) {
+        self.findings.first().map_or((self.headline.as_str(), ""), Finding::headline_parts)
     }
 
-    /// What to do after the first step, with the word before it.
-    pub fn then(&self) -> Option<(&'static str, &str)> {
+    /// The label and the text of the step that follows the first step.
+    pub fn follow_up(&self) -> Option<(&'static str, &str)> {
         let has_step = |finding: &&Finding| finding.verdict == self.verdict && finding.first == self.first;
-        self.findings.iter().find(has_step)?.then()
+        self.findings.iter().find(has_step)?.follow_up()
     }
 
-    /// Why one of its findings is believed, without [`Self::then`] and the warning in [`Self::avoid`], which are told before.
+    /// The explanation of a finding, without the text of `follow_up` and `avoid`, which are shown before it.
     pub fn reason(&self, finding: &Finding) -> String {
-        finding.reason_after(self.avoid.as_ref())
+        finding.reason_without(self.avoid.as_ref())
     }
 
-    /// Whether nothing is known to be wrong. An ingester that died a moment ago isn't known yet.
-    pub fn is_calm(&self) -> bool {
-        are_calm(&self.findings)
+    /// Whether nothing is known to be wrong. An ingester that died a moment ago may not have been noticed
+    /// yet.
+    pub fn is_all_clear(&self) -> bool {
+        are_all_benign(&self.findings)
     }
 }
 
-fn are_calm(findings: &[Finding]) -> bool {
-    let is_calm = |finding: &Finding| match finding.verdict {
+fn are_all_benign(findings: &[Finding]) -> bool {
+    let is_benign = |finding: &Finding| match finding.verdict {
         Verdict::Harmless | Verdict::Healthy => true,
         verdict => verdict == Verdict::CantTell && finding.key == "unasked",
     };
-    !findings.is_empty() && findings.iter().all(is_calm)
+    !findings.is_empty() && findings.iter().all(is_benign)
 }
 
-/// Whether the clock of a process is off, as far as pages tell.
-pub fn has_wrong_clock(witnesses: &[Witness]) -> bool {
-    !heartbeats::clock::skews(witnesses, &facts::view::views(witnesses)).is_empty()
+/// Whether the pages show that a process's clock is off.
+pub fn has_wrong_clock(processes: &[ProcessEvidence]) -> bool {
+    !heartbeats::clock::find_skews(processes, &facts::view::collect_views(processes)).is_empty()
 }
 
-/// Judges what the witnesses say.
-pub fn judge(witnesses: &[Witness], assumed: &Assumed) -> Situation {
-    judge_all(witnesses, assumed, None, &[])
+/// Diagnoses a cluster from the pages of its processes alone.
+pub fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) -> ClusterDiagnosis {
+    diagnose_all(processes, assumptions, None, &[])
 }
 
-/// The same with what logs and configurations say. [`super::case`] also compares them with each other.
-pub fn judge_all(
-    witnesses: &[Witness],
-    assumed: &Assumed,
-    log: Option<&Reading>,
-    configs: &[&Examined],
-) -> Situation {
-    let configs_say =
-        configs.iter().filter_map(|config| config.findings.first()?.to_judge("config", Severity::Act));
-    Rings::judge(witnesses, assumed, log).conclude(configs.len(), configs_say)
+/// Diagnoses a cluster from pages, logs and configs. The `case` module also cross-checks these inputs against
+/// each other.
+pub fn diagnose_all(
+    processes: &[ProcessEvidence],
+    assumptions: &RingAssumptions,
+    log: Option<&LogReport>,
+    configs: &[&ConfigReport],
+) -> ClusterDiagnosis {
+    let config_findings = configs
+        .iter()
+        .filter_map(|config| config.findings.first()?.to_doctor_finding("config", Severity::Act));
+    RingDiagnosis::new(processes, assumptions, log).conclude(configs.len(), config_findings)
 }
 
-/// What pages say, before anything else is heard.
-pub(super) struct Rings<'w> {
-    overview: Overview<'w>,
-    log: Option<&'w Reading>,
+/// The findings from pages, before those from logs and configs are added.
+pub(super) struct RingDiagnosis<'w> {
+    overview: ClusterEvidence<'w>,
+    log: Option<&'w LogReport>,
     findings: Vec<Finding>,
 }
 
-impl<'w> Rings<'w> {
-    pub(super) fn judge(witnesses: &'w [Witness], assumed: &'w Assumed, log: Option<&'w Reading>) -> Self {
-        let overview = Overview::of(witnesses, assumed, log);
-        Self { findings: of_pages(&overview), overview, log }
+impl<'w> RingDiagnosis<'w> {
+    pub(super) fn new(
+        processes: &'w [ProcessEvidence],
+        assumptions: &'w RingAssumptions,
+        log: Option<&'w LogReport>,
+    ) -> Self {
+        let overview = ClusterEvidence::new(processes, assumptions, log);
+        Self { findings: page_findings(&overview), overview, log }
     }
 
-    /// Whether they show nothing wrong, and no log of just now says that requests fail.
-    pub(super) fn are_calm(&self) -> bool {
-        are_calm(&self.findings) && !self.overview.heard.fails()
+    /// Whether the pages show nothing wrong, and no recent log shows failing requests.
+    pub(super) fn is_all_clear(&self) -> bool {
+        are_all_benign(&self.findings) && !self.overview.log_failures.do_requests_fail()
     }
 
-    /// Puts everything in order, the most urgent first, which gives the headline. `others` is what the configurations say, and
-    /// `configs` how many there are.
-    pub(super) fn conclude(self, configs: usize, others: impl IntoIterator<Item = Finding>) -> Situation {
+    /// Adds the findings from the log and the configs, sorts by urgency, and takes the headline from the most
+    /// urgent finding.
+    pub(super) fn conclude(
+        self,
+        config_count: usize,
+        config_findings: impl IntoIterator<Item = Finding>,
+    ) -> ClusterDiagnosis {
         let Self { overview, log, mut findings } = self;
         if let Some(log) = log {
-            from_logs::add(log, &overview, &mut findings);
+            from_logs::add_log_finding(log, &overview, &mut findings);
         }
-        findings.extend(others);
-        // What makes living ingesters look dead comes before them, and failing requests before anything that is about one ring of
-        // several.
+        findings.extend(config_findings);
+        // A cause that makes running ingesters look dead ranks above the dead ingesters. Failing requests
+        // rank above findings about a single auxiliary ring.
         let is_cause =
             |finding: &Finding| finding.key == "log" && log.is_some_and(from_logs::hides_ingesters);
-        let is_later = |finding: &Finding| overview.heard.fails() && other_rings::is_about_one(finding);
-        findings.sort_by_key(|finding| (finding.verdict, !is_cause(finding), is_later(finding)));
-        // What rings call well is not well if something else says that requests fail.
+        let is_secondary = |finding: &Finding| {
+            overview.log_failures.do_requests_fail() && other_rings::is_about_auxiliary_ring(finding)
+        };
+        findings.sort_by_key(|finding| (finding.verdict, !is_cause(finding), is_secondary(finding)));
+        // Drop the rings' "healthy" finding if other evidence shows an outage.
         let is_outage = findings.first().is_some_and(|worst| worst.verdict == Verdict::Act);
         if is_outage {
             findings.retain(|finding| finding.key != "service" || finding.verdict != Verdict::Healthy);
         }
-        let place = place(overview.witnesses, log);
-        let rests_on = rests_on(&overview, &place, log, configs);
+        let platform = detect_platform(overview.processes, log);
+        let sources_text = describe_sources(&overview, &platform, log, config_count);
         let findings = Vec::from_iter(findings.into_iter().map(|finding| {
-            let scenario = finding.scenario.clone().or_else(|| scenarios::of(&finding));
-            Finding { scenario, ..finding.fit(&place) }
+            let scenario = finding.scenario.clone().or_else(|| scenarios::for_finding(&finding));
+            Finding { scenario, ..finding.localize_commands(&platform) }
         }));
         let Some(Finding { verdict, what, since, .. }) = findings.first() else {
-            return Situation {
+            return ClusterDiagnosis {
                 verdict: Verdict::CantTell,
                 headline: "No ring page yet.".into(),
                 since: None,
-                first: ask_all().fit(&place),
+                first: fetch_all_rings_step().localize_commands(&platform),
                 avoid: None,
                 findings,
-                rests_on,
+                rests_on: sources_text,
             };
         };
-        // What has no first step of its own leaves it to what is as urgent.
+        // If the top finding has no next step, use that of an equally urgent finding.
         let mut steps = findings.iter().filter(|finding| finding.verdict == *verdict);
-        let first = steps.find(|finding| !finding.first.what.is_empty()).map(|finding| &finding.first);
-        Situation {
+        let next_step = steps.find(|finding| !finding.first.what.is_empty()).map(|finding| &finding.first);
+        ClusterDiagnosis {
             verdict: *verdict,
             headline: what.clone(),
             since: *since,
-            first: first.cloned().unwrap_or_default(),
-            avoid: avoid(&findings),
+            first: next_step.cloned().unwrap_or_default(),
+            avoid: top_warning(&findings),
             findings,
-            rests_on,
+            rests_on: sources_text,
         }
     }
 }
 
-/// Where the cluster runs, as far as lists of its pods or its logs tell.
-pub(super) fn place(witnesses: &[Witness], log: Option<&Reading>) -> Place {
-    let places = witnesses.iter().filter_map(Witness::pod).map(ListedPod::place);
-    // Texts are written for that namespace, and fit any pod in it.
-    let place = places.min_by_key(|place| place.namespace.as_deref() != Some("loki"));
-    let log = log.map(|log| log.totals.place.clone()).unwrap_or_default();
-    place.unwrap_or_default().or(&log)
+/// Where the cluster runs, according to its pod lists or its logs.
+pub(super) fn detect_platform(processes: &[ProcessEvidence], log: Option<&LogReport>) -> Platform {
+    let platforms = processes.iter().filter_map(ProcessEvidence::pod).map(ListedPod::platform);
+    // Commands are written for the `loki` namespace, so prefer it: they then work for any pod in it.
+    let platform = platforms.min_by_key(|platform| platform.namespace.as_deref() != Some("loki"));
+    let log_platform = log.map(|log_platform| log_platform.totals.place.clone()).unwrap_or_default();
+    platform.unwrap_or_default().or(&log_platform)
 }
 
-/// The warning that goes with the headline; else that of whether requests work, which concerns every ingester.
-fn avoid(findings: &[Finding]) -> Option<String> {
+/// The warning of the headline's finding, or else that of the service finding, which concerns every ingester.
+fn top_warning(findings: &[Finding]) -> Option<String> {
     let service = findings.iter().skip(1).filter(|finding| finding.key == "service");
     findings.iter().take(1).chain(service).find_map(|finding| finding.avoid.first()).cloned()
 }
 
-/// What pages say: of the ingesters first, then of rings that keep no streams.
-fn of_pages(overview: &Overview<'_>) -> Vec<Finding> {
-    let others = other_rings::rings(overview);
-    if overview.views.is_empty() && !others.is_empty() {
-        return others;
+/// The findings from pages: first for the ingester ring, then for the auxiliary rings.
+fn page_findings(overview: &ClusterEvidence<'_>) -> Vec<Finding> {
+    let auxiliary = other_rings::findings_by_ring(overview);
+    if overview.views.is_empty() && !auxiliary.is_empty() {
+        return auxiliary;
     }
-    if let Some(finding) = membership::structure::instead(&overview.views, overview.assumed) {
-        return std::iter::once(finding).chain(others).collect();
+    if let Some(finding) = membership::structure::empty_or_stale_ring(&overview.views, overview.assumptions) {
+        return std::iter::once(finding).chain(auxiliary).collect();
     }
     let mut findings = Vec::<Finding>::new();
-    for found in overview.witnesses.iter().flat_map(|witness| &witness.over_time) {
-        // Whether two processes share a name is judged together with what pages show now.
-        if found.key != membership::duplicates::ONE_NAME
-            && findings.iter().all(|known| known.key != found.key)
+    for finding in overview.processes.iter().flat_map(|process| &process.over_time) {
+        // Duplicate names are evaluated later, together with the current pages.
+        if finding.key != membership::duplicates::DUPLICATE_ID_KEY
+            && findings.iter().all(|existing| existing.key != finding.key)
         {
-            findings.push(found.clone());
+            findings.push(finding.clone());
         }
     }
-    let lasts = findings.iter().any(heartbeats::history::is_lasting);
-    findings.extend(membership::structure::faults(&overview.views, overview.assumed));
+    let has_stuck_state = findings.iter().any(heartbeats::history::is_stuck_state);
+    findings.extend(membership::structure::find_faults(&overview.views, overview.assumptions));
     let (notes, mut findings) =
-        findings.into_iter().partition::<Vec<_>, _>(|one| one.verdict == Verdict::Healthy);
-    findings.extend(priority::in_order(overview).into_iter().filter(|one| !lasts || one.key != "passing"));
-    // Beside the ingesters, a ring that looks well or is not used is no news; in an outage, nor is what does no harm.
-    let is_outage = findings.iter().any(|one| one.verdict == Verdict::Act);
-    let is_news = |other: &Finding| match other.verdict {
+        findings.into_iter().partition::<Vec<_>, _>(|finding| finding.verdict == Verdict::Healthy);
+    findings.extend(
+        priority::ranked_findings(overview)
+            .into_iter()
+            .filter(|finding| !has_stuck_state || finding.key != "passing"),
+    );
+    // Next to the ingester ring, a healthy or unused auxiliary ring isn't worth reporting. Neither is a
+    // harmless finding during an outage.
+    let is_outage = findings.iter().any(|finding| finding.verdict == Verdict::Act);
+    let is_worth_reporting = |finding: &Finding| match finding.verdict {
         Verdict::Healthy => false,
         Verdict::Harmless if is_outage => false,
-        _ => !["unasked", "unused"].contains(&other.key),
+        _ => !["unasked", "unused"].contains(&finding.key),
     };
-    // An instance that is gone there is mostly gone here as well, and logs come before their patterns.
-    let lesser = |other: Finding| match other.verdict {
-        Verdict::Act if other.key == RingKind::PatternIngester.name() => {
-            Finding { verdict: Verdict::NoSpare, ..other }
+    // A dead pattern ingester is usually also a dead ingester, and logs matter more than their patterns.
+    let downgrade = |finding: Finding| match finding.verdict {
+        Verdict::Act if finding.key == RingKind::PatternIngester.name() => {
+            Finding { verdict: Verdict::NoSpare, ..finding }
         }
-        _ => other,
+        _ => finding,
     };
-    findings.extend(others.into_iter().filter(is_news).map(lesser));
+    findings.extend(auxiliary.into_iter().filter(is_worth_reporting).map(downgrade));
     findings.extend(notes);
-    // Once it is known whose clock is off, this machine's is no news.
+    // Once it is known which process's clock is off, the offset from this machine's clock adds nothing.
     if findings.iter().any(|finding| finding.key == "clock") {
         findings.retain(|finding| finding.key != "clock-here");
     }
-    // A part of a cluster that is split lacks the zones of the other. And while it is open whether pushes work at all, their
-    // spare is no news.
-    let is_open = |finding: &Finding| {
+    // Each side of a split cluster lacks the zones of the other side. And while it is unclear whether pushes
+    // work at all, their redundancy isn't worth reporting.
+    let is_service_unclear = |finding: &Finding| {
         finding.key == "service" && matches!(finding.verdict, Verdict::Wait | Verdict::CantTell)
-            || overview.heard.fails()
+            || overview.log_failures.do_requests_fail()
     };
-    if findings.iter().any(|finding| finding.key == "split" || is_open(finding)) {
+    if findings.iter().any(|finding| finding.key == "split" || is_service_unclear(finding)) {
         findings.retain(|finding| finding.key != "zones");
     }
     findings
 }
 
-fn rests_on(overview: &Overview<'_>, place: &Place, log: Option<&Reading>, configs: usize) -> String {
-    let (witnesses, known) = (overview.witnesses, Names::of(overview));
-    let names = |is_one: &dyn Fn(&Witness) -> bool| {
-        let these = witnesses.iter().filter(|witness| is_one(witness));
-        short_list(&Vec::from_iter(these.map(|witness| known.call(&witness.name))), 5)
+fn describe_sources(
+    overview: &ClusterEvidence<'_>,
+    platform: &Platform,
+    log: Option<&LogReport>,
+    config_count: usize,
+) -> String {
+    let (processes, pod_names) = (overview.processes, PodNames::new(overview));
+    let list_names = |predicate: &dyn Fn(&ProcessEvidence) -> bool| {
+        let matching = processes.iter().filter(|process| predicate(process));
+        format_short_list(&Vec::from_iter(matching.map(|process| pod_names.resolve(&process.name))), 5)
     };
-    let (answered, silent) = (
-        names(&|witness| witness.pages().is_some()),
-        names(&|witness| witness.is_silent() && !witness.is_said_down()),
+    let (responding, unresponsive) = (
+        list_names(&|process| process.pages().is_some()),
+        list_names(&|process| process.is_unresponsive() && !process.is_reported_down()),
     );
-    let mut grounds = Vec::new();
-    if !answered.is_empty() {
-        let these = Vec::from_iter(witnesses.iter().filter_map(Witness::pages));
-        let are_rings = these.iter().all(|pages| pages.ring.is_some() || !pages.others.is_empty());
-        let of_rings = if are_rings { "ring " } else { "" };
-        let page = if these.len() == 1 { "page" } else { "pages" };
-        grounds.push(format!("the {of_rings}{page} of {answered}"));
+    let mut sources = Vec::new();
+    if !responding.is_empty() {
+        let all_pages = Vec::from_iter(processes.iter().filter_map(ProcessEvidence::pages));
+        let are_rings = all_pages.iter().all(|pages| pages.ring.is_some() || !pages.others.is_empty());
+        let ring_prefix = if are_rings { "ring " } else { "" };
+        let page = if all_pages.len() == 1 { "page" } else { "pages" };
+        sources.push(format!("the {ring_prefix}{page} of {responding}"));
     }
-    // That pods run says little beside a page.
-    let is_list = answered.is_empty() && witnesses.iter().any(Witness::is_listed);
-    if is_list || witnesses.iter().any(Witness::is_said_down) {
-        let tool = place.tool.unwrap_or_default();
-        let pods = if matches!(tool, Tool::Docker | Tool::Podman) { "containers" } else { "pods" };
-        grounds.push(format!("the {pods} that {} lists", tool.source()));
+    // A list of running pods adds little if there is also a page.
+    let has_only_pod_list = responding.is_empty() && processes.iter().any(ProcessEvidence::is_only_listed);
+    if has_only_pod_list || processes.iter().any(ProcessEvidence::is_reported_down) {
+        let tool = platform.tool.unwrap_or_default();
+        let pods =
+            if matches!(tool, PlatformCli::Docker | PlatformCli::Podman) { "containers" } else { "pods" };
+        sources.push(format!("the {pods} that {} lists", tool.platform_name()));
     }
-    grounds.extend(log.map(|log| match log.totals.files.len() {
+    sources.extend(log.map(|log| match log.totals.files.len() {
         0 | 1 => "1 log".to_owned(),
         files => format!("{files} logs"),
     }));
-    grounds.extend(match configs {
+    sources.extend(match config_count {
         0 => None,
         1 => Some("the configuration".to_owned()),
         _ => Some("the configurations".to_owned()),
     });
     // Names come last: "1 log and the ring pages of a and b".
-    grounds.reverse();
-    match (grounds.is_empty(), silent.is_empty()) {
+    sources.reverse();
+    match (sources.is_empty(), unresponsive.is_empty()) {
         (true, true) => "This input doesn\u{2019}t show the state of any ingester.".into(),
-        (true, false) => format!("{silent} didn\u{2019}t respond."),
-        (false, true) => format!("Based on {}.", list(&grounds)),
-        (false, false) => format!("Based on {}. {silent} didn\u{2019}t respond.", list(&grounds)),
+        (true, false) => format!("{unresponsive} didn\u{2019}t respond."),
+        (false, true) => format!("Based on {}.", format_list(&sources)),
+        (false, false) => {
+            format!("Based on {}. {unresponsive} didn\u{2019}t respond.", format_list(&sources))
+        }
     }
 }

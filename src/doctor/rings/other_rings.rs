@@ -1,124 +1,131 @@
-//! Rings that keep no streams: compactors, query schedulers, index gateways, rulers and others. Each has its own rules, and its loss
-//! has its own effects.
+//! Diagnoses the rings that hold no streams: compactors, query schedulers, index gateways, rulers and others.
+//! Each has its own rules, and losing its members has its own effects.
 
 use std::sync::LazyLock;
 use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::facts::overview::Overview;
+use super::facts::overview::ClusterEvidence;
 use super::facts::view::instance_of;
 use super::membership::read_only;
-use super::pods::next_step::describe;
-use super::wording::{all_of, died_since, names_of, span};
-use super::{Finding, First, Verdict, Witness};
-use crate::base::text::{are, plain_plural, sentences, short_percent};
-use crate::base::time::{WallTime, age_text};
+use super::pods::next_step::describe_pod_command;
+use super::wording::{all_of, format_names, format_span, staleness_caveat};
+use super::{Finding, NextStep, ProcessEvidence, Verdict};
+use crate::base::text::{format_short_percent, is_or_are, join_sentences, plain_plural};
+use crate::base::time::{WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::ring_kind::OtherRing;
 use crate::doctor::finding::Headline;
 use crate::dskit::lifecycle::{LifecyclerKind, RingKind};
-use crate::dskit::ring::{LookupBuffer, Operation, Ring, RingConfig, ShownState, query_quorum};
-use crate::loki::tally::Tally;
+use crate::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
+use crate::loki::tally::RingStats;
 
-const EMBEDDED: &str = include_str!("rings.json");
+const RINGS_JSON: &str = include_str!("rings.json");
 
-/// What a ring is for, from `rings.json`, which can be changed without Rust.
+/// Describes what a ring is for. The texts are in `rings.json`, so that they can be edited without touching
+/// Rust.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-struct Purpose {
-    /// The names of such rings; `unknown` if a page doesn't say which one it has.
+struct RingPurpose {
+    /// The names of the rings that this describes. `unknown` stands for a page that doesn't say which ring it
+    /// shows.
     rings: Vec<String>,
-    /// One of those in it, and several.
+    /// The singular noun for a member. `many` is the plural.
     one: String,
     many: String,
-    /// What users lose without them.
+    /// What users lose when the members are down.
     loss: String,
-    /// What doesn't need them.
+    /// What keeps working without the members.
     spared: String,
-    /// Why it may be empty although all is well.
+    /// Why the ring may be empty in a healthy cluster.
     empty: Option<String>,
 }
 
-static PURPOSES: LazyLock<Vec<Purpose>> =
-    LazyLock::new(|| serde_json::from_str(EMBEDDED).unwrap_or_default());
+static PURPOSES: LazyLock<Vec<RingPurpose>> =
+    LazyLock::new(|| serde_json::from_str(RINGS_JSON).unwrap_or_default());
 
-fn purpose(kind: Option<RingKind>) -> &'static Purpose {
-    static NONE: LazyLock<Purpose> = LazyLock::new(Purpose::default);
+fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
+    static FALLBACK: LazyLock<RingPurpose> = LazyLock::new(RingPurpose::default);
 
     let name = kind.map_or("unknown", RingKind::name);
-    PURPOSES.iter().find(|purpose| purpose.rings.iter().any(|ring| ring == name)).unwrap_or(&NONE)
+    PURPOSES.iter().find(|purpose| purpose.rings.iter().any(|ring| ring == name)).unwrap_or(&FALLBACK)
 }
 
-/// What the rings show that keep no streams, each once.
-pub(super) fn rings(overview: &Overview<'_>) -> Vec<Finding> {
+/// One finding for each auxiliary ring.
+pub(super) fn findings_by_ring(overview: &ClusterEvidence<'_>) -> Vec<Finding> {
     let mut findings = Vec::<(&str, Finding)>::new();
-    for witness in overview.witnesses {
-        let Ok(pages) = &witness.answer else { continue };
-        // A process whose clock is ahead sees all others as UNHEALTHY, here as well.
-        let ahead = overview.ahead(witness);
+    for process in overview.processes {
+        let Ok(pages) = &process.answer else { continue };
+        // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
+        let skew_secs = overview.skew_secs(process);
         let rings = pages.others.iter().filter_map(|other| {
-            let now = other.page.now.or(pages.at)?.unix_secs() - ahead;
+            let now = other.page.now.or(pages.at)?.unix_secs() - skew_secs;
             let now = WallTime::from_unix_secs(now);
-            let seen = Seen::new(witness, other, now, overview);
-            let read_only = read_only::find(&other.page, other.kind, now).map(|found| (found.key, found));
-            Some(std::iter::once((seen.key(), seen.judge(overview.witnesses))).chain(read_only))
+            let view = AuxiliaryRingView::new(process, other, now, overview);
+            let read_only =
+                read_only::find(&other.page, other.kind, now).map(|finding| (finding.key, finding));
+            Some(std::iter::once((view.key(), view.diagnose(overview.processes))).chain(read_only))
         });
-        for (ring, found) in rings.flatten().chain(overview.partitions(witness)) {
-            // Several processes may show the same ring. The one that sees trouble counts.
-            match findings.iter_mut().find(|(known, _)| *known == ring) {
-                Some((_, known)) if found.verdict < known.verdict => *known = found,
+        for (ring, finding) in rings.flatten().chain(overview.partition_findings(process)) {
+            // If several processes show the same ring, keep the most urgent finding.
+            match findings.iter_mut().find(|(key, _)| *key == ring) {
+                Some((_, existing)) if finding.verdict < existing.verdict => *existing = finding,
                 Some(_) => {}
-                None => findings.push((ring, found)),
+                None => findings.push((ring, finding)),
             }
         }
     }
     findings.into_iter().map(|(_, finding)| finding).collect()
 }
 
-/// Whether a finding is about one ring that keeps no streams.
-pub(super) fn is_about_one(finding: &Finding) -> bool {
+pub(super) fn is_about_auxiliary_ring(finding: &Finding) -> bool {
     let kinds = RingKind::ALL.into_iter().filter(|kind| *kind != RingKind::Ingester);
     finding.key == "other-ring" || kinds.map(RingKind::name).any(|name| name == finding.key)
 }
 
-/// A ring as one process shows it.
-struct Seen<'w> {
-    by: &'w str,
+/// An auxiliary ring as one process shows it.
+struct AuxiliaryRingView<'w> {
+    process_name: &'w str,
     kind: Option<RingKind>,
     page: &'w RingPage,
-    purpose: &'static Purpose,
-    /// Whether requests fail, for whatever reason.
+    purpose: &'static RingPurpose,
+    /// Whether logs show failing requests, for any reason.
     is_failing: bool,
     now: WallTime,
     ring: Ring,
-    tally: Tally,
+    tally: RingStats,
     is_factor_known: bool,
 }
 
-impl<'w> Seen<'w> {
-    fn new(witness: &'w Witness, other: &'w OtherRing, now: WallTime, overview: &Overview<'_>) -> Self {
-        let assumed = overview.assumed;
+impl<'w> AuxiliaryRingView<'w> {
+    fn new(
+        process: &'w ProcessEvidence,
+        other: &'w OtherRing,
+        now: WallTime,
+        overview: &ClusterEvidence<'_>,
+    ) -> Self {
+        let assumptions = overview.assumptions;
         let preset = other.kind.unwrap_or(RingKind::Compactor).preset(false);
         let config = RingConfig {
             replication_factor: match other.kind {
-                // `common.replication_factor` also applies to them.
-                Some(RingKind::IndexGateway) => assumed.ring.replication_factor,
+                // `common.replication_factor` also applies to index gateways.
+                Some(RingKind::IndexGateway) => assumptions.ring.replication_factor,
                 _ => preset.replication_factor,
             },
-            heartbeat_timeout: assumed.ring.heartbeat_timeout,
+            heartbeat_timeout: assumptions.ring.heartbeat_timeout,
             strategy: preset.strategy,
             ..RingConfig::default()
         };
         let ring = Ring::new(&other.page.desc, config);
-        let tally = Tally::of(&ring, now);
-        let is_factor_known = assumed.is_factor_known;
+        let tally = RingStats::new(&ring, now);
+        let is_factor_known = assumptions.is_factor_known;
         Self {
-            by: &witness.name,
+            process_name: &process.name,
             kind: other.kind,
             page: &other.page,
-            purpose: purpose(other.kind),
-            is_failing: overview.heard.fails(),
+            purpose: purpose_of(other.kind),
+            is_failing: overview.log_failures.do_requests_fail(),
             now,
             ring,
             tally,
@@ -130,161 +137,190 @@ impl<'w> Seen<'w> {
         self.kind.map_or("other-ring", RingKind::name)
     }
 
-    fn judge(&self, witnesses: &[Witness]) -> Finding {
-        let Purpose { one, many, loss, spared, empty, .. } = self.purpose;
-        // While requests fail, it doesn't help that this isn't the reason.
-        let loss = sentences([loss.as_str(), if self.is_failing { "" } else { spared.as_str() }]);
-        let (healthy, gone) = (self.ids(true), self.ids(false));
-        let first = match gone.first() {
-            Some(id) => First::look(format!("See why {id} isn\u{2019}t coming back"), describe(id)),
-            None => First::default(),
+    fn diagnose(&self, processes: &[ProcessEvidence]) -> Finding {
+        let RingPurpose { one, many, loss, spared, empty, .. } = self.purpose;
+        // While requests fail, don't reassure the reader about what keeps working.
+        let loss = join_sentences([loss.as_str(), if self.is_failing { "" } else { spared.as_str() }]);
+        let (healthy, unhealthy) = (self.ids(true), self.ids(false));
+        let next_step = match unhealthy.first() {
+            Some(id) => NextStep::with_command(
+                format!("See why {id} isn\u{2019}t coming back"),
+                describe_pod_command(id),
+            ),
+            None => NextStep::default(),
         };
-        let finding = |verdict, what: Headline, why: String| {
-            Finding::new(self.key(), verdict, what, why, first.clone()).about(&gone)
+        let new_finding = |verdict, headline: Headline, explanation: String| {
+            Finding::new(self.key(), verdict, headline, explanation, next_step.clone())
+                .with_instances(&unhealthy)
         };
         if self.tally.instances.is_empty() {
             return match empty {
-                Some(why) => {
-                    let what = format!("No {one} is in the ring.");
-                    Finding::new("unused", Verdict::Harmless, what, why.as_str(), First::default())
+                Some(explanation) => {
+                    let headline = format!("No {one} is in the ring.");
+                    Finding::new(
+                        "unused",
+                        Verdict::Harmless,
+                        headline,
+                        explanation.as_str(),
+                        NextStep::default(),
+                    )
                 }
-                None => finding(
+                None => new_finding(
                     Verdict::Act,
-                    format!("No {one} is in the ring, according to {}.", self.by).into(),
+                    format!("No {one} is in the ring, according to {}.", self.process_name).into(),
                     format!("None has registered, or this process hasn\u{2019}t heard of any. {loss}"),
                 ),
             };
         }
         let mut states = self.tally.instances.iter().map(|share| share.shown_state);
-        let is_unhealthy = states.all(|state| matches!(state, ShownState::ACTIVE | ShownState::Unhealthy));
+        let is_unhealthy =
+            states.all(|state| matches!(state, DisplayedState::ACTIVE | DisplayedState::Unhealthy));
         let state = if is_unhealthy { "UNHEALTHY" } else { "not ACTIVE" };
-        let dead = format!("{} {} {state}", names_of(&gone), are(gone.len()));
+        let unhealthy_text = format!("{} {} {state}", format_names(&unhealthy), is_or_are(unhealthy.len()));
         if healthy.is_empty() {
-            return finding(Verdict::Act, format!("{dead}, so there is no healthy {one}.").into(), loss);
+            return new_finding(
+                Verdict::Act,
+                format!("{unhealthy_text}, so there is no healthy {one}.").into(),
+                loss,
+            );
         }
-        match self.trouble(gone.len()) {
-            Some((verdict, what)) if gone.is_empty() => return finding(verdict, what.into(), loss),
-            Some((verdict, what)) => {
-                let what = Headline::of_sentences([format!("{dead}."), what]);
-                return finding(verdict, what, format!("{loss} {}", self.until()));
+        match self.impact(unhealthy.len()) {
+            Some((verdict, headline)) if unhealthy.is_empty() => {
+                return new_finding(verdict, headline.into(), loss);
             }
-            None if !gone.is_empty() => {
+            Some((verdict, headline)) => {
+                let headline = Headline::from_sentences([format!("{unhealthy_text}."), headline]);
+                return new_finding(verdict, headline, format!("{loss} {}", self.recovery_note()));
+            }
+            None if !unhealthy.is_empty() => {
                 let others = if healthy.len() == 1 { format!("{one} is") } else { format!("{many} are") };
-                let what = format!("{dead}, but the other {others} enough.");
-                return finding(Verdict::Harmless, what.into(), format!("{loss} {}", self.until()));
+                let headline = format!("{unhealthy_text}, but the other {others} enough.");
+                return new_finding(
+                    Verdict::Harmless,
+                    headline.into(),
+                    format!("{loss} {}", self.recovery_note()),
+                );
             }
             None => {}
         }
         let total = self.tally.instances.len();
-        let so_many = all_of(total, one, many);
-        let lives = |id: &&str| {
+        let subject = all_of(total, one, many);
+        let responds = |id: &&str| {
             let entries = self.page.desc.ingesters.iter().map(|(id, desc)| (id, &*desc.addr));
-            let is_it =
-                |witness: &Witness| instance_of(witness, entries.clone()).is_some_and(|own| *own == **id);
-            witnesses.iter().any(|witness| witness.pages().is_some() && is_it(witness))
+            let is_same_instance = |process: &ProcessEvidence| {
+                instance_of(process, entries.clone()).is_some_and(|own| *own == **id)
+            };
+            processes.iter().any(|process| process.pages().is_some() && is_same_instance(process))
         };
-        if healthy.iter().all(lives) {
-            return finding(Verdict::Healthy, format!("{so_many} {} ACTIVE.", are(total)).into(), loss);
+        if healthy.iter().all(responds) {
+            return new_finding(
+                Verdict::Healthy,
+                format!("{subject} {} ACTIVE.", is_or_are(total)).into(),
+                loss,
+            );
         }
         let ages = self.tally.instances.iter().filter_map(|share| share.heartbeat_age);
-        let ago = age_text(ages.max().unwrap_or_default());
+        let ago = format_age(ages.max().unwrap_or_default());
         let was = if total == 1 { "was" } else { "were" };
         Finding::new(
             "unasked",
             Verdict::CantTell,
-            format!("{so_many} {was} alive {ago} ago, according to {}.", self.by),
-            format!("{} {loss}", died_since(total, one)),
-            first.clone(),
+            format!("{subject} {was} alive {ago} ago, according to {}.", self.process_name),
+            format!("{} {loss}", staleness_caveat(total, one)),
+            next_step.clone(),
         )
     }
 
-    /// The IDs of those that are healthy, or of the others.
+    /// The IDs of the ACTIVE members if `healthy` is true, otherwise of all other members.
     fn ids(&self, healthy: bool) -> Vec<&str> {
-        let these = self.tally.instances.iter();
-        let these = these.filter(|share| (share.shown_state == ShownState::ACTIVE) == healthy);
-        these.map(|share| &**self.ring.id(share.index)).collect()
+        let instances = self.tally.instances.iter();
+        let matching = instances.filter(|share| (share.shown_state == DisplayedState::ACTIVE) == healthy);
+        matching.map(|share| &**self.ring.id(share.index)).collect()
     }
 
-    /// What fails, or would fail with one more loss, although some are healthy; so many are gone.
-    fn trouble(&self, gone: usize) -> Option<(Verdict, String)> {
+    /// What fails, or would fail after one more loss, when some members are healthy and `down_count` aren't.
+    fn impact(&self, down_count: usize) -> Option<(Verdict, String)> {
         let health = self.ring.health_at(self.now);
         let mut buffer = LookupBuffer::default();
-        // The owner of key 0 is chosen.
-        let chosen = self.ring.get(0, Operation::WRITE, health, &mut buffer).map(|set| set.instances.len());
+        // The owner of key 0 is the elected instance.
+        let elected = self.ring.get(0, Operation::WRITE, health, &mut buffer).map(|set| set.instances.len());
         let failing = self.tally.writes.failing_percent();
         match self.kind? {
-            RingKind::Compactor => chosen.is_err().then(|| {
-                let it = if gone > 1 { "One of them" } else { "It" };
-                let what = format!("{it} was the active compactor, and no other one has taken over yet.");
-                (Verdict::Wait, what)
+            RingKind::Compactor => elected.is_err().then(|| {
+                let it = if down_count > 1 { "One of them" } else { "It" };
+                let message = format!("{it} was the active compactor, and no other one has taken over yet.");
+                (Verdict::Wait, message)
             }),
-            RingKind::Scheduler => match chosen {
+            RingKind::Scheduler => match elected {
                 Err(_) => Some((
                     Verdict::Act,
                     "That includes both query schedulers in use, so queries fail.".to_owned(),
                 )),
-                Ok(1) if gone > 0 => {
+                Ok(1) if down_count > 0 => {
                     Some((Verdict::NoSpare, "Only 1 of the 2 query schedulers in use is left.".to_owned()))
                 }
                 Ok(_) => None,
             },
             RingKind::IndexGateway => {
-                // A tenant has a ring of its own, of as many as the replication factor, and its queries ask that.
+                // Each tenant gets a subring with as many gateways as the replication factor, and its queries
+                // go there.
                 let factor = self.ring.config().replication_factor;
-                let held = self.tally.instances.len().min(factor);
-                let (left, needed) = (held.saturating_sub(gone), query_quorum(held, factor));
-                let so_many = format!(
+                let subring_size = self.tally.instances.len().min(factor);
+                let (remaining, needed) =
+                    (subring_size.saturating_sub(down_count), query_quorum(subring_size, factor));
+                let requirement = format!(
                     "With replication_factor {factor}, a tenant needs {}",
                     plain_plural(needed, "index gateway")
                 );
-                // A tenant that doesn't use the lost ones has lost nothing.
-                let is_of_some = self.tally.instances.len() > held;
-                let whose = if is_of_some { " for some tenants" } else { "" };
-                let too_few = || format!("{so_many}, but there {} only {left}", are(left));
-                match left.checked_sub(needed) {
-                    None if is_of_some && factor == 1 => {
-                        let what = "Each tenant has only 1 index gateway. For some tenants it\u{2019}s down, so their queries for \
+                // Tenants that don't use the lost gateways aren't affected.
+                let affects_some_tenants = self.tally.instances.len() > subring_size;
+                let scope = if affects_some_tenants { " for some tenants" } else { "" };
+                let too_few =
+                    || format!("{requirement}, but there {} only {remaining}", is_or_are(remaining));
+                match remaining.checked_sub(needed) {
+                    None if affects_some_tenants && factor == 1 => {
+                        let message = "Each tenant has only 1 index gateway. For some tenants it\u{2019}s down, so their queries for \
                                     stored logs fail.";
-                        Some((Verdict::Act, what.to_owned()))
+                        Some((Verdict::Act, message.to_owned()))
                     }
-                    None if is_of_some => {
-                        let what = "Some tenants have fewer, so their queries for stored logs fail.";
-                        Some((Verdict::Act, format!("{so_many}. {what}")))
+                    None if affects_some_tenants => {
+                        let message = "Some tenants have fewer, so their queries for stored logs fail.";
+                        Some((Verdict::Act, format!("{requirement}. {message}")))
                     }
-                    None if self.is_factor_known || gone > 0 => {
+                    None if self.is_factor_known || down_count > 0 => {
                         Some((Verdict::Act, format!("{}, so queries for stored logs fail.", too_few())))
                     }
                     None => Some((Verdict::CantTell, format!("{}.", too_few()))),
                     Some(0) if factor > 1 => Some((
                         Verdict::NoSpare,
-                        format!("{so_many}. One more loss breaks queries for stored logs{whose}."),
+                        format!("{requirement}. One more loss breaks queries for stored logs{scope}."),
                     )),
                     Some(_) => None,
                 }
             }
             RingKind::Ruler if failing > 0.0 => {
-                let share = short_percent(failing);
+                let share = format_short_percent(failing);
                 Some((Verdict::Wait, format!("{share} of the rule groups aren\u{2019}t evaluated.")))
             }
             RingKind::PatternIngester if failing > 0.0 => Some((
                 Verdict::Act,
-                format!("Patterns are missing for {} of the streams.", short_percent(failing)),
+                format!("Patterns are missing for {} of the streams.", format_short_percent(failing)),
             )),
             _ => None,
         }
     }
 
-    /// When others take over from those that are gone.
-    fn until(&self) -> String {
+    /// A sentence that says when the entries of dead members are removed and others take over.
+    fn recovery_note(&self) -> String {
         match self.kind.unwrap_or(RingKind::Compactor).preset(false).lifecycler {
             LifecyclerKind::Basic { forget_periods, .. } => {
                 let after: Duration = self.ring.config().heartbeat_timeout * forget_periods;
-                // Distributors all work at the same time.
-                let then = match self.kind {
+                // All distributors are active at once, so none has to take over.
+                let takeover = match self.kind {
                     Some(RingKind::Distributor) => "",
                     _ => " Then another instance takes over.",
                 };
-                format!("An entry is removed {} after its last heartbeat.{then}", span(after))
+                format!("An entry is removed {} after its last heartbeat.{takeover}", format_span(after))
             }
             LifecyclerKind::Ingester => {
                 "An entry stays until its pod is back or the entry is forgotten.".to_owned()
@@ -297,13 +333,13 @@ impl<'w> Seen<'w> {
 mod tests {
     use super::*;
     use crate::doctor::rings::facts::gather;
-    use crate::doctor::rings::{Assumed, judge};
+    use crate::doctor::rings::{RingAssumptions, diagnose};
 
     const NOW: i64 = 1_000_000;
 
     #[test]
-    fn the_built_in_rings_are_all_there() {
-        let purposes: Vec<Purpose> = serde_json::from_str(EMBEDDED).unwrap();
+    fn every_ring_kind_has_a_purpose() {
+        let purposes: Vec<RingPurpose> = serde_json::from_str(RINGS_JSON).unwrap();
         let is_known =
             |name: &str| purposes.iter().any(|purpose| purpose.rings.iter().any(|ring| ring == name));
         let unknown =
@@ -311,7 +347,8 @@ mod tests {
         assert_eq!(unknown, None);
     }
 
-    /// A ring as a process shows it at a path, of instances with a first token and seconds since their heartbeats by its clock.
+    /// A ring page as `host` serves it at `path`. Each row has an ID, a first token, and the heartbeat's age
+    /// in seconds by the host's clock.
     fn page(host: &str, path: &str, now: i64, rows: &[(&str, u32, i64)]) -> String {
         let shard = |(id, token, age): &(&str, u32, i64)| {
             let state = if *age > 60 { "UNHEALTHY" } else { "ACTIVE" };
@@ -327,26 +364,26 @@ mod tests {
         )
     }
 
-    /// The verdict on a ring at this path, and the key of the first finding.
-    fn judged(path: &str, rows: &[(&str, u32, i64)]) -> (Verdict, &'static str) {
-        let mut witnesses = Vec::new();
-        assert!(gather::add(&mut witnesses, "gateway", &page("gateway", path, NOW, rows)));
-        let judged = judge(&witnesses, &Assumed::default());
-        (judged.verdict, judged.findings[0].key)
+    /// The verdict on the ring at `path`, and the key of the first finding.
+    fn verdict_for(path: &str, rows: &[(&str, u32, i64)]) -> (Verdict, &'static str) {
+        let mut processes = Vec::new();
+        assert!(gather::add_pages(&mut processes, "gateway", &page("gateway", path, NOW, rows)));
+        let diagnosis = diagnose(&processes, &RingAssumptions::default());
+        (diagnosis.verdict, diagnosis.findings[0].key)
     }
 
     #[test]
-    fn a_dead_compactor_only_matters_if_it_was_the_one_that_compacts() {
+    fn dead_compactor_only_matters_if_it_was_elected() {
         let path = "/compactor/ring";
-        assert_eq!(judged(path, &[("c-0", 5, 3), ("c-1", 9, 4)]), (Verdict::CantTell, "unasked"));
-        assert_eq!(judged(path, &[("c-0", 5, 300), ("c-1", 9, 4)]), (Verdict::Wait, "compactor"));
-        assert_eq!(judged(path, &[("c-0", 5, 3), ("c-1", 9, 300)]).0, Verdict::Harmless);
-        assert_eq!(judged(path, &[("c-0", 5, 300)]), (Verdict::Act, "compactor"));
+        assert_eq!(verdict_for(path, &[("c-0", 5, 3), ("c-1", 9, 4)]), (Verdict::CantTell, "unasked"));
+        assert_eq!(verdict_for(path, &[("c-0", 5, 300), ("c-1", 9, 4)]), (Verdict::Wait, "compactor"));
+        assert_eq!(verdict_for(path, &[("c-0", 5, 3), ("c-1", 9, 300)]).0, Verdict::Harmless);
+        assert_eq!(verdict_for(path, &[("c-0", 5, 300)]), (Verdict::Act, "compactor"));
     }
 
     #[test]
-    fn of_a_process_whose_clock_is_ahead_only_the_clock_is_told() {
-        let (mut together, mut apart) = (Vec::new(), Vec::new());
+    fn clock_skew_is_reported_instead_of_unhealthy_members() {
+        let (mut merged, mut separate) = (Vec::new(), Vec::new());
         for (reader, ahead) in [("loki-0", 0), ("loki-1", 0), ("loki-2", 90)] {
             let rows = [
                 ("loki-0", 1, 5 + ahead),
@@ -354,53 +391,53 @@ mod tests {
                 ("loki-2", 1_400_000_000, ahead - 85),
             ];
             let pages = ["/ring", "/pattern/ring"].map(|path| page(reader, path, NOW + ahead, &rows));
-            assert!(gather::add(&mut together, reader, &pages.concat()));
+            assert!(gather::add_pages(&mut merged, reader, &pages.concat()));
             for page in pages {
-                let mut alone = Vec::new();
-                assert!(gather::add(&mut alone, reader, &page));
-                apart.extend(alone);
+                let mut single = Vec::new();
+                assert!(gather::add_pages(&mut single, reader, &page));
+                separate.extend(single);
             }
         }
-        for witnesses in [together, apart] {
-            let judged = judge(&witnesses, &Assumed::default());
-            let first = &judged.findings[0];
-            assert_eq!((first.key, &*first.about), ("clock", &["loki-2".to_owned()][..]), "{judged:#?}");
-            let of_pattern_ingesters = |finding: &&Finding| finding.key == RingKind::PatternIngester.name();
-            assert_eq!(judged.findings.iter().find(of_pattern_ingesters), None, "{judged:#?}");
+        for processes in [merged, separate] {
+            let diagnosis = diagnose(&processes, &RingAssumptions::default());
+            let first = &diagnosis.findings[0];
+            assert_eq!((first.key, &*first.about), ("clock", &["loki-2".to_owned()][..]), "{diagnosis:#?}");
+            let is_pattern_finding = |finding: &&Finding| finding.key == RingKind::PatternIngester.name();
+            assert_eq!(diagnosis.findings.iter().find(is_pattern_finding), None, "{diagnosis:#?}");
         }
     }
 
     #[test]
-    fn of_several_pages_the_one_that_shows_trouble_is_heard() {
+    fn page_that_shows_a_problem_wins() {
         let page =
             |host: &str, age: i64| page(host, "/compactor/ring", NOW, &[("c-0", 5, age), ("c-1", 9, 4)]);
         for ages in [[3, 300], [300, 3]] {
-            let mut witnesses = Vec::new();
-            assert!(gather::add(&mut witnesses, "pasted", &(page("a", ages[0]) + &page("b", ages[1]))));
-            assert_eq!(judge(&witnesses, &Assumed::default()).verdict, Verdict::Wait);
+            let mut processes = Vec::new();
+            assert!(gather::add_pages(&mut processes, "pasted", &(page("a", ages[0]) + &page("b", ages[1]))));
+            assert_eq!(diagnose(&processes, &RingAssumptions::default()).verdict, Verdict::Wait);
         }
     }
 
     #[test]
-    fn of_the_schedulers_two_are_in_charge() {
+    fn only_two_schedulers_are_in_use() {
         let path = "/scheduler/ring";
-        assert_eq!(judged(path, &[("s-0", 5, 300), ("s-1", 9, 4), ("s-2", 20, 4)]).0, Verdict::NoSpare);
-        assert_eq!(judged(path, &[("s-0", 5, 300), ("s-1", 9, 300), ("s-2", 20, 4)]).0, Verdict::Act);
-        assert_eq!(judged(path, &[("s-0", 5, 4), ("s-1", 9, 4), ("s-2", 20, 300)]).0, Verdict::Harmless);
+        assert_eq!(verdict_for(path, &[("s-0", 5, 300), ("s-1", 9, 4), ("s-2", 20, 4)]).0, Verdict::NoSpare);
+        assert_eq!(verdict_for(path, &[("s-0", 5, 300), ("s-1", 9, 300), ("s-2", 20, 4)]).0, Verdict::Act);
+        assert_eq!(verdict_for(path, &[("s-0", 5, 4), ("s-1", 9, 4), ("s-2", 20, 300)]).0, Verdict::Harmless);
     }
 
     #[test]
     fn a_tenant_needs_a_majority_of_its_index_gateways() {
         let path = "/indexgateway/ring";
-        assert_eq!(judged(path, &[]), (Verdict::Harmless, "unused"));
-        assert_eq!(judged(path, &[("g-0", 5, 1)]).0, Verdict::CantTell);
-        assert_eq!(judged(path, &[("g-0", 5, 1), ("g-1", 9, 1), ("g-2", 20, 300)]).0, Verdict::NoSpare);
-        assert_eq!(judged(path, &[("g-0", 5, 1), ("g-1", 9, 300), ("g-2", 20, 300)]).0, Verdict::Act);
+        assert_eq!(verdict_for(path, &[]), (Verdict::Harmless, "unused"));
+        assert_eq!(verdict_for(path, &[("g-0", 5, 1)]).0, Verdict::CantTell);
+        assert_eq!(verdict_for(path, &[("g-0", 5, 1), ("g-1", 9, 1), ("g-2", 20, 300)]).0, Verdict::NoSpare);
+        assert_eq!(verdict_for(path, &[("g-0", 5, 1), ("g-1", 9, 300), ("g-2", 20, 300)]).0, Verdict::Act);
     }
 
     #[test]
     fn rules_of_a_dead_ruler_wait_until_its_entry_is_gone() {
         let rows = [("r-0", 5, 300), ("r-1", 1_000_000_005, 4)];
-        assert_eq!(judged("/ruler/ring", &rows), (Verdict::Wait, "ruler"));
+        assert_eq!(verdict_for("/ruler/ring", &rows), (Verdict::Wait, "ruler"));
     }
 }

@@ -1,220 +1,251 @@
-//! What can't be said yet: it takes pages of processes that were not asked, or settings that no page shows.
+//! Findings that can't be decided yet, because they depend on processes that weren't queried or on settings
+//! that no page shows.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::facts::instances::Known;
-use super::facts::overview::Overview;
+use super::facts::instances::InstanceEvidence;
+use super::facts::overview::ClusterEvidence;
 use super::facts::process_outcome;
-use super::facts::process_outcome::Outcome;
-use super::membership::transient::LEAVES;
-use super::pods::next_step::look_for;
-use super::requests::service::{FORGETTING, are_stopping};
-use super::wording::{all_of, ask_all, died_since, get, names_of, no_answer, requests, span};
-use super::{Finding, First, Verdict, Witness};
-use crate::base::text::{sentences, short_percent};
-use crate::base::time::age_text;
+use super::facts::process_outcome::RequestOutcome;
+use super::membership::transient::LEAVING_EXPLANATION;
+use super::pods::next_step::step_for_lost_instance;
+use super::requests::service::{FORGET_WARNING, are_all_stopping};
+use super::wording::{
+    all_of, describe_requests, fetch_all_rings_step, fetch_page_command, format_names, format_span,
+    not_responding_text, staleness_caveat,
+};
+use super::{Finding, NextStep, ProcessEvidence, Verdict};
+use crate::base::text::{format_short_percent, join_sentences};
+use crate::base::time::format_age;
 use crate::doctor::finding::Headline;
 use crate::dskit::ring::RingConfig;
-use crate::loki::service::Service;
+use crate::loki::service::Availability;
 
-impl Overview<'_> {
-    /// Rings of one ingester.
-    pub(super) fn too_few(&self) -> Option<Finding> {
-        match self.known.as_slice() {
-            [known] if !self.assumed.is_factor_known => {
-                Some(only_one(known, self.views.first().map(|view| view.witness)))
+impl ClusterEvidence<'_> {
+    /// Reports a ring with a single ingester if the replication factor is unknown.
+    pub(super) fn depends_on_factor(&self) -> Option<Finding> {
+        match self.instance.as_slice() {
+            [instance] if !self.assumptions.is_factor_known => {
+                Some(single_ingester_finding(instance, self.views.first().map(|view| view.process)))
             }
             _ => None,
         }
     }
 
-    /// Whether there are zones, and it isn't known whether copies are spread over them.
-    pub(super) fn zones_may_count(&self) -> bool {
+    /// Whether there are several zones, and it isn't known whether zone awareness is on.
+    pub(super) fn zones_may_matter(&self) -> bool {
         let zones = self.views.iter().flat_map(|view| view.page.zones());
-        !self.assumed.is_awareness_known && BTreeSet::from_iter(zones).len() > 1
+        !self.assumptions.is_awareness_known && BTreeSet::from_iter(zones).len() > 1
     }
 
-    /// Losses that matter or not, depending on a setting that isn't known.
-    pub(super) fn zones(&self) -> Option<Finding> {
-        if !self.zones_may_count() {
+    /// Reports losses whose effect depends on zone awareness, if that setting is unknown.
+    pub(super) fn depends_on_zones(&self) -> Option<Finding> {
+        if !self.zones_may_matter() {
             return None;
         }
-        // What comes with zone awareness, and without it, if that is not the same.
-        let differs = |is_lost: fn(&Known) -> bool| {
-            let with = |zone_awareness_enabled: bool| {
-                let config = RingConfig { zone_awareness_enabled, ..self.assumed.ring.clone() };
-                let worst =
-                    self.worst_of(|view| process_outcome::if_gone(view, &config, &self.known, is_lost));
+        // The outcomes with and without zone awareness, if they differ.
+        let differing_outcomes = |is_lost: fn(&InstanceEvidence) -> bool| {
+            let outcome_with = |zone_awareness_enabled: bool| {
+                let config = RingConfig { zone_awareness_enabled, ..self.assumptions.ring.clone() };
+                let worst = self
+                    .worst_outcome(|view| process_outcome::if_down(view, &config, &self.instance, is_lost));
                 worst.map(|worst| worst.outcome)
             };
-            let (aware, unaware) = (with(true)?, with(false)?);
-            // A difference that no percentage shows is none.
+            let (aware, unaware) = (outcome_with(true)?, outcome_with(false)?);
+            // Ignore a difference that is too small to show in a percentage.
             let is_same = (aware.push, aware.query) == (unaware.push, unaware.query)
-                && (aware.refused - unaware.refused).abs() < 0.000_5;
+                && (aware.failing_share - unaware.failing_share).abs() < 0.000_5;
             (!is_same).then_some((aware, unaware))
         };
-        let gone = self.those(Known::is_gone);
-        let Some((aware, unaware)) = differs(Known::is_gone).filter(|_| !gone.is_empty()) else {
-            let (aware, unaware) = differs(Known::may_be_missed)?;
-            return self.zones_in_doubt(&gone, &aware, &unaware);
+        let down = self.instances_where(InstanceEvidence::is_down);
+        let Some((aware, unaware)) =
+            differing_outcomes(InstanceEvidence::is_down).filter(|_| !down.is_empty())
+        else {
+            let (aware, unaware) = differing_outcomes(InstanceEvidence::may_be_unreachable)?;
+            return self.suspected_loss_with_zones(&down, &aware, &unaware);
         };
-        let lost = self.lost(&gone);
-        let (with, without) = (requests(&aware), requests(&unaware));
-        let follows = match aware.worst().max(unaware.worst()) {
-            Service::Fails
+        let loss_text = self.describe_lost(&down);
+        let (aware_text, unaware_text) = (describe_requests(&aware), describe_requests(&unaware));
+        let consequence = match aware.worst().max(unaware.worst()) {
+            Availability::Fails
                 if aware.query == unaware.query
-                    && let Some(share) = streams_of_both(&aware, &unaware) =>
+                    && let Some(share) = failing_share_range(&aware, &unaware) =>
             {
                 match aware.query {
-                    Service::Fails => format!("Queries fail, and pushes fail for {share}."),
-                    Service::NoSpare => {
+                    Availability::Fails => format!("Queries fail, and pushes fail for {share}."),
+                    Availability::NoSpare => {
                         format!("Pushes fail for {share}. Queries work, but one more loss breaks them.")
                     }
-                    Service::Works => format!("Pushes fail for {share}, but queries work."),
+                    Availability::Works => format!("Pushes fail for {share}, but queries work."),
                 }
             }
-            _ => format!("If zone awareness is on, {with}. If it\u{2019}s off, {without}."),
+            _ => format!("If zone awareness is on, {aware_text}. If it\u{2019}s off, {unaware_text}."),
         };
-        let open = Finding::new(
+        let finding = Finding::new(
             "zones-or-not",
             aware.worst().min(unaware.worst()).into(),
-            Headline::of_sentences([lost, follows]),
+            Headline::from_sentences([loss_text, consequence]),
             format!(
                 "{} To see whether zone awareness is on, check zone_awareness_enabled on /config.",
-                self.why(&gone)
+                self.explain_losses(&down)
             ),
-            look_for(gone[0]),
+            step_for_lost_instance(down[0]),
         );
-        Some(open.about(&gone).warn(FORGETTING))
+        Some(finding.with_instances(&down).with_warning(FORGET_WARNING))
     }
 
-    /// The same of ingesters that only may be down.
-    fn zones_in_doubt(&self, gone: &[&Known], aware: &Outcome, unaware: &Outcome) -> Option<Finding> {
-        let maybe = self.those(|known| !known.is_gone() && known.is_doubtful());
-        let fails = aware.worst().min(unaware.worst()) == Service::Fails;
-        let first = maybe.first().filter(|_| fails && !maybe.iter().all(|known| known.starts()))?;
-        let says = match streams_of_both(aware, unaware) {
-            Some(share) if aware.query == Service::Fails && unaware.query == Service::Fails => {
+    /// Like `depends_on_zones`, for ingesters that are only suspected to be down.
+    fn suspected_loss_with_zones(
+        &self,
+        down: &[&InstanceEvidence],
+        aware: &RequestOutcome,
+        unaware: &RequestOutcome,
+    ) -> Option<Finding> {
+        let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
+        let fails = aware.worst().min(unaware.worst()) == Availability::Fails;
+        let first = maybe_down
+            .first()
+            .filter(|_| fails && !maybe_down.iter().all(|instance| instance.is_starting()))?;
+        let request_text = match failing_share_range(aware, unaware) {
+            Some(share) if aware.query == Availability::Fails && unaware.query == Availability::Fails => {
                 format!("queries fail, and pushes fail for {share}")
             }
             _ => format!(
                 "what works depends on zone awareness. If it\u{2019}s on, {}. If it\u{2019}s off, {}",
-                requests(aware),
-                requests(unaware)
+                describe_requests(aware),
+                describe_requests(unaware)
             ),
         };
-        let lost = Vec::from_iter(gone.iter().chain(&maybe).copied());
-        let open = Finding::new(
+        let lost = Vec::from_iter(down.iter().chain(&maybe_down).copied());
+        let finding = Finding::new(
             "zones-or-not",
             Verdict::Act,
-            self.doubt(gone, &maybe, &says),
-            format!("{} To see which applies, check zone_awareness_enabled on /config.", self.why(&lost)),
-            look_for(first),
+            self.uncertain_headline(down, &maybe_down, &request_text),
+            format!(
+                "{} To see which applies, check zone_awareness_enabled on /config.",
+                self.explain_losses(&lost)
+            ),
+            step_for_lost_instance(first),
         );
-        Some(open.about(&lost).warn(FORGETTING))
+        Some(finding.with_instances(&lost).with_warning(FORGET_WARNING))
     }
 
-    /// Says so if ingesters that were not asked may be down, and if that would matter: requests would fail, or one more loss would
-    /// break them.
-    pub(super) fn unasked(&self, service: Service) -> Option<Finding> {
-        let unasked = self.those(Known::is_unasked);
-        if unasked.is_empty() {
+    /// Reports ingesters that weren't queried, if it would matter that they are down: requests would fail, or
+    /// one more loss would break them.
+    pub(super) fn unverified_ingesters(&self, service: Availability) -> Option<Finding> {
+        let unverified = self.instances_where(InstanceEvidence::is_unverified);
+        if unverified.is_empty() {
             return None;
         }
-        let without = self.worst(|known| !known.answers)?.outcome.worst();
-        if without >= service {
+        let worst_case = self.worst_if_down(|instance| !instance.responds)?.outcome.worst();
+        if worst_case >= service {
             return None;
         }
-        let seen = match self.views.as_slice() {
+        let attribution = match self.views.as_slice() {
             [view] => format!("according to {}", view.name),
             views => format!("according to {} ring pages", views.len()),
         };
-        let (missing, others) =
-            self.known.iter().partition::<Vec<_>, _>(|known| known.is_gone() || known.silence().is_some());
-        let oldest = others.iter().filter_map(|known| self.age(known)).max()?;
-        let oldest = age_text(Duration::from_secs(oldest.max(0) as u64));
+        let (missing, others) = self
+            .instance
+            .iter()
+            .partition::<Vec<_>, _>(|instance| instance.is_down() || instance.connection_failure().is_some());
+        let oldest = others.iter().filter_map(|instance| self.heartbeat_age(instance)).max()?;
+        let oldest = format_age(Duration::from_secs(oldest.max(0) as u64));
         let count = others.len();
-        let so_many = match (missing.is_empty(), count) {
+        let subject = match (missing.is_empty(), count) {
             (true, _) => all_of(count, "ingester", "ingesters"),
             (false, 1) => "The other".to_owned(),
             (false, _) => "The others".to_owned(),
         };
         let was = if count == 1 { "was" } else { "were" };
-        let alive = format!("{so_many} {was} alive {oldest} ago, {seen}.");
-        let ids = names_of(&unasked);
-        let they_are = if unasked.len() == 1 { "it is" } else { "they are" };
+        let alive_text = format!("{subject} {was} alive {oldest} ago, {attribution}.");
+        let ids = format_names(&unverified);
+        let they_are = if unverified.len() == 1 { "it is" } else { "they are" };
         let no_page = match ids.rsplit_once(" and ") {
-            Some((first, last)) if unasked.len() > 1 => {
+            Some((first, last)) if unverified.len() > 1 => {
                 format!("There are no ring pages from {first} or {last}")
             }
             _ => format!("There\u{2019}s no ring page from {ids}"),
         };
-        let (gone, silent) = missing.into_iter().partition::<Vec<_>, _>(|known| known.is_gone());
-        let leaves = if silent.is_empty() && are_stopping(&gone) { LEAVES } else { "" };
-        let (verdict, what, first) = match gone.first().or(silent.first()) {
-            None if without != Service::Fails => {
-                let what = Headline::new(
+        let (down, unresponsive) = missing.into_iter().partition::<Vec<_>, _>(|instance| instance.is_down());
+        let leaving_note =
+            if unresponsive.is_empty() && are_all_stopping(&down) { LEAVING_EXPLANATION } else { "" };
+        let (verdict, headline, next_step) = match down.first().or(unresponsive.first()) {
+            None if worst_case != Availability::Fails => {
+                let headline = Headline::new(
                     "Pushes and queries work.",
                     &format!("{no_page}. If {they_are} down, one more loss breaks pushes and queries."),
                 );
-                (Verdict::CantTell, what, ask_all())
+                (Verdict::CantTell, headline, fetch_all_rings_step())
             }
             None => {
-                // If most have shown a page, those without one are the news.
-                let is_news = unasked.len() * 2 < self.known.len();
-                let unseen = is_news.then(|| format!("{no_page}, which may be down."));
-                let then = [alive, died_since(count, "ingester")];
-                (Verdict::CantTell, Headline::of_sentences(unseen.into_iter().chain(then)), ask_all())
+                // If most ingesters returned a page, name those that didn't.
+                let are_few_unverified = unverified.len() * 2 < self.instance.len();
+                let missing_pages = are_few_unverified.then(|| format!("{no_page}, which may be down."));
+                let rest = [alive_text, staleness_caveat(count, "ingester")];
+                (
+                    Verdict::CantTell,
+                    Headline::from_sentences(missing_pages.into_iter().chain(rest)),
+                    fetch_all_rings_step(),
+                )
             }
             Some(first) => {
-                let lost = (!gone.is_empty()).then(|| self.lost(&gone));
-                let silent = (!silent.is_empty()).then(|| self.some(&silent, no_answer(silent.len())));
-                let what = Headline::of_sentences(lost.into_iter().chain(silent).chain([alive]));
-                (if leaves.is_empty() { Verdict::NoSpare } else { Verdict::Wait }, what, look_for(first))
+                let loss_text = (!down.is_empty()).then(|| self.describe_lost(&down));
+                let unresponsive_text = (!unresponsive.is_empty())
+                    .then(|| self.describe_subset(&unresponsive, not_responding_text(unresponsive.len())));
+                let headline = Headline::from_sentences(
+                    loss_text.into_iter().chain(unresponsive_text).chain([alive_text]),
+                );
+                (
+                    if leaving_note.is_empty() { Verdict::NoSpare } else { Verdict::Wait },
+                    headline,
+                    step_for_lost_instance(first),
+                )
             }
         };
-        // Else that is the first step.
-        let ask_too = match verdict {
+        // With `CantTell`, the first step already asks for the pages.
+        let paste_hint = match verdict {
             Verdict::CantTell => String::new(),
             _ => format!(" To be sure, also paste /ring of {ids}."),
         };
         let finding = Finding::new(
             "unasked",
             verdict,
-            what,
-            sentences([
-                leaves,
+            headline,
+            join_sentences([
+                leaving_note,
                 &*format!(
-                    "A ring takes {} to notice that an ingester is down. Pushes and queries may fail before that.{ask_too}",
-                    span(self.assumed.ring.heartbeat_timeout)
+                    "A ring takes {} to notice that an ingester is down. Pushes and queries may fail before that.{paste_hint}",
+                    format_span(self.assumptions.ring.heartbeat_timeout)
                 ),
             ]),
-            first,
+            next_step,
         );
-        Some(finding.about(gone.iter().chain(&silent)))
+        Some(finding.with_instances(down.iter().chain(&unresponsive)))
     }
 }
 
-/// The streams for which pushes fail with zone awareness and without it, if some do in both cases.
-fn streams_of_both(aware: &Outcome, unaware: &Outcome) -> Option<String> {
-    let shares = [aware.refused.min(unaware.refused), aware.refused.max(unaware.refused)];
-    let [least, most] = shares.map(|share| short_percent(share * 100.0));
-    (shares[0] > 0.0).then(|| format!("{least} to {most} of the streams"))
+/// The range of streams for which pushes fail with and without zone awareness, if some fail in both cases.
+fn failing_share_range(aware: &RequestOutcome, unaware: &RequestOutcome) -> Option<String> {
+    let shares =
+        [aware.failing_share.min(unaware.failing_share), aware.failing_share.max(unaware.failing_share)];
+    let [min, max] = shares.map(|share| format_short_percent(share * 100.0));
+    (shares[0] > 0.0).then(|| format!("{min} to {max} of the streams"))
 }
 
-fn only_one(known: &Known, witness: Option<&Witness>) -> Finding {
+fn single_ingester_finding(instance: &InstanceEvidence, process: Option<&ProcessEvidence>) -> Finding {
     Finding::new(
         "only-one",
         Verdict::CantTell,
         Headline::new(
-            format!("{} is the only ingester.", known.id),
+            format!("{} is the only ingester.", instance.id),
             "That\u{2019}s fine with replication_factor 1. With 3, all pushes and queries fail.",
         ),
         "A ring page doesn\u{2019}t show the replication factor.",
-        First::look(
+        NextStep::with_command(
             "See the replication factor",
-            format!("{} | grep replication_factor", get(witness, "config", "")),
+            format!("{} | grep replication_factor", fetch_page_command(process, "config", "")),
         ),
     )
 }

@@ -1,73 +1,74 @@
-//! The colours of half cells, calm or standing out, in one table for shapes and pixels.
+//! The colour table for half cells, shared by shape and pixel painting: muted for correct beliefs,
+//! highlighted for wrong ones.
 
 use crate::draw::palette::{Role, Tint};
 use crate::draw::snapshot::Belief;
-use crate::dskit::memberlist::State;
-use crate::dskit::ring::ShownState;
+use crate::dskit::memberlist::MemberState;
+use crate::dskit::ring::DisplayedState;
 
-/// How many things can be believed of the ring: a state, or that it is not there.
-const RINGS: u8 = ShownState::ALL.len() as u8 + 1;
-const AGES: u8 = 9;
-const MEMBERS: u8 = 5;
-/// The surface, between cells.
-pub(super) const NOTHING: u8 = 0;
+/// One for each state, plus one for an instance that isn't in the ring.
+const RING_STATES: u8 = DisplayedState::ALL.len() as u8 + 1;
+const AGE_STEPS: u8 = 9;
+const MEMBER_STATES: u8 = 5;
+/// The surface colour, visible between cells.
+pub(super) const BACKGROUND: u8 = 0;
 /// The hatching over rows of nodes without a view.
 pub(super) const HATCH: u8 = 1;
-const CALM_RING: u8 = 2;
-const CALM_MEMBER: u8 = CALM_RING + RINGS * AGES;
-const LOUD_RING: u8 = CALM_MEMBER + MEMBERS;
-const LOUD_MEMBER: u8 = LOUD_RING + RINGS;
-pub(super) const TINTS: usize = (LOUD_MEMBER + MEMBERS) as usize;
+const MUTED_RING_BASE: u8 = 2;
+const MUTED_MEMBER_BASE: u8 = MUTED_RING_BASE + RING_STATES * AGE_STEPS;
+const HIGHLIGHT_RING_BASE: u8 = MUTED_MEMBER_BASE + MEMBER_STATES;
+const HIGHLIGHT_MEMBER_BASE: u8 = HIGHLIGHT_RING_BASE + RING_STATES;
+pub(super) const TINT_COUNT: usize = (HIGHLIGHT_MEMBER_BASE + MEMBER_STATES) as usize;
 
-/// Whether a tint stands for a wrong belief. If two tints compete, the larger one is shown.
-pub(super) const fn is_loud(tint: u8) -> bool {
-    tint >= LOUD_RING
+/// Whether a tint marks a wrong belief. If two tints compete for a pixel, the higher index wins.
+pub(super) const fn is_highlighted(tint: u8) -> bool {
+    tint >= HIGHLIGHT_RING_BASE
 }
 
-/// The tints of the two halves of a cell.
-pub(super) fn halves(one: Belief, truth: Belief) -> [u8; 2] {
-    // From the least to the most worth seeing.
-    let place = match one.ring {
+/// The tint indices of a cell's two halves: ring, memberlist.
+pub(super) fn cell_tints(belief: Belief, truth: Belief) -> [u8; 2] {
+    // Ordered from least to most important.
+    let rank = match belief.ring {
         None => 0,
-        Some(ShownState::LEFT) => 1,
-        Some(ShownState::ACTIVE) => 2,
-        Some(ShownState::PENDING) => 3,
-        Some(ShownState::JOINING) => 4,
-        Some(ShownState::LEAVING) => 5,
-        Some(ShownState::Unhealthy) => 6,
+        Some(DisplayedState::LEFT) => 1,
+        Some(DisplayedState::ACTIVE) => 2,
+        Some(DisplayedState::PENDING) => 3,
+        Some(DisplayedState::JOINING) => 4,
+        Some(DisplayedState::LEAVING) => 5,
+        Some(DisplayedState::Unhealthy) => 6,
     };
-    let ring = if one.ring_agrees_with(truth) {
-        CALM_RING + place * AGES + one.age.min(AGES - 1)
+    let ring = if belief.ring_agrees_with(truth) {
+        MUTED_RING_BASE + rank * AGE_STEPS + belief.age.min(AGE_STEPS - 1)
     } else {
-        LOUD_RING + place
+        HIGHLIGHT_RING_BASE + rank
     };
-    let member = match one.member {
+    let member = match belief.member {
         None => 0,
-        Some(State::Left) => 1,
-        Some(State::Alive) => 2,
-        Some(State::Suspect) => 3,
-        Some(State::Dead) => 4,
+        Some(MemberState::Left) => 1,
+        Some(MemberState::Alive) => 2,
+        Some(MemberState::Suspect) => 3,
+        Some(MemberState::Dead) => 4,
     };
-    [ring, member + if one.member_agrees_with(truth) { CALM_MEMBER } else { LOUD_MEMBER }]
+    [ring, member + if belief.member_agrees_with(truth) { MUTED_MEMBER_BASE } else { HIGHLIGHT_MEMBER_BASE }]
 }
 
-/// The colour of a tint.
-pub(super) fn tint(place: u8) -> Tint {
+/// The colour for a tint index.
+pub(super) fn tint(index: u8) -> Tint {
     let plain = |role: Role, opacity: f64| Tint([(role, opacity), (Role::Surface, 0.0)]);
-    match place {
-        NOTHING => plain(Role::Surface, 1.0),
+    match index {
+        BACKGROUND => plain(Role::Surface, 1.0),
         HATCH => plain(Role::LineStrong, 0.55),
-        place if place < CALM_MEMBER => {
-            let (ring, age) = ((place - CALM_RING) / AGES, (place - CALM_RING) % AGES);
-            let (role, opacity) = calm(ring_role(ring));
+        index if index < MUTED_MEMBER_BASE => {
+            let (ring, age) = ((index - MUTED_RING_BASE) / AGE_STEPS, (index - MUTED_RING_BASE) % AGE_STEPS);
+            let (role, opacity) = muted(ring_role(ring));
             Tint([(role, opacity), (Role::LineStrong, f64::from(age) / 8.0 * 0.6)])
         }
-        place if place < LOUD_RING => {
-            let (role, opacity) = calm(member_role(place - CALM_MEMBER));
+        index if index < HIGHLIGHT_RING_BASE => {
+            let (role, opacity) = muted(member_role(index - MUTED_MEMBER_BASE));
             plain(role, opacity)
         }
-        place if place < LOUD_MEMBER => loud(ring_role(place - LOUD_RING)),
-        place => loud(member_role(place - LOUD_MEMBER)),
+        index if index < HIGHLIGHT_MEMBER_BASE => highlighted(ring_role(index - HIGHLIGHT_RING_BASE)),
+        index => highlighted(member_role(index - HIGHLIGHT_MEMBER_BASE)),
     }
 }
 
@@ -82,10 +83,11 @@ fn ring_role(ring: u8) -> Role {
 }
 
 fn member_role(member: u8) -> Role {
-    [Role::Line, Role::LineStrong, Role::Good, Role::Warn, Role::Bad][usize::from(member.min(MEMBERS - 1))]
+    [Role::Line, Role::LineStrong, Role::Good, Role::Warn, Role::Bad]
+        [usize::from(member.min(MEMBER_STATES - 1))]
 }
 
-const fn calm(role: Role) -> (Role, f64) {
+const fn muted(role: Role) -> (Role, f64) {
     match role {
         Role::Line => (Role::Line, 0.45),
         Role::LineStrong => (Role::LineStrong, 0.35),
@@ -94,8 +96,8 @@ const fn calm(role: Role) -> (Role, f64) {
     }
 }
 
-/// Strong, and darkened with ink, so that it also differs in lightness and not only in hue.
-const fn loud(role: Role) -> Tint {
+/// A strong colour, darkened with ink, so that it differs in lightness as well as in hue.
+const fn highlighted(role: Role) -> Tint {
     match role {
         Role::Line => Tint([(Role::Surface, 1.0), (Role::Ink, 0.7)]),
         other => Tint([(other, 1.0), (Role::Ink, 0.15)]),

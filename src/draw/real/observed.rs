@@ -1,155 +1,159 @@
-//! Turns watched sources into a snapshot and a history, so that real clusters use the same pictures as simulated
-//! ones.
+//! Converts watched sources to a snapshot and a history, so that real clusters use the same diagrams as
+//! simulated ones.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::base::time::{Instant, WallTime};
 use crate::cluster::compare;
-use crate::cluster::history::{ChangeKind, Frame};
-use crate::cluster::watch::{Source, extent, frames_at};
+use crate::cluster::history::{ChangeKind, RingFrame};
+use crate::cluster::watch::{Source, frames_at, time_range};
 use crate::draw::snapshot::{Belief, History, Lane, Milestone, Node, Phase, Snapshot};
-use crate::draw::table::natural;
-use crate::dskit::memberlist::State;
-use crate::dskit::ring::ShownState;
+use crate::draw::table::natural_cmp;
+use crate::dskit::memberlist::MemberState;
+use crate::dskit::ring::DisplayedState;
 
-/// More milestones than this are only in the list of changes.
-const MOST_MILESTONES: usize = 2_000;
+/// Older changes beyond this number appear only in the list of changes.
+const MAX_MILESTONES: usize = 2_000;
 
-/// Converts wall-clock time to the time of pictures, which starts with the first page.
-pub fn instant_of(start: WallTime, at: WallTime) -> Instant {
+/// Converts wall-clock time to diagram time, which starts at the first ring page.
+pub fn to_instant(start: WallTime, at: WallTime) -> Instant {
     let nanos = at.since(start).unwrap_or_default().as_nanos();
     Instant::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
 }
 
-/// Converts it back to wall-clock time.
-pub fn wall_of(start: WallTime, at: Instant) -> WallTime {
+/// Converts diagram time to wall-clock time.
+pub fn to_wall_time(start: WallTime, at: Instant) -> WallTime {
     start.offset(i64::try_from(at.nanos()).unwrap_or(i64::MAX))
 }
 
-/// What each source believed about each instance at an instant. The sources come first, in their order, then the
-/// instances without a source.
-pub fn beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Duration, into: &mut Snapshot) {
-    let start = extent(sources).map_or(at, |(start, _)| start);
-    into.now = instant_of(start, at);
-    into.observer = None;
+/// Fills `snapshot` with what each source believed about each instance at time `at`. The sources come first,
+/// in their order, then the instances without a source.
+pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Duration, snapshot: &mut Snapshot) {
+    let start = time_range(sources).map_or(at, |(start, _)| start);
+    snapshot.now = to_instant(start, at);
+    snapshot.observer = None;
     let frames = frames_at(sources, at);
-    let newest = compare::newest(frames.iter().copied().flatten());
+    let newest = compare::newest_entries(frames.iter().copied().flatten());
 
-    let own = |source: usize| {
+    let own_id = |source: usize| {
         let Some(frame) = frames[source] else {
-            // A source that never answered is known by its name.
+            // A source that never responded is matched by its name.
             return newest.iter().map(|newest| &newest.id).find(|id| ***id == *sources[source].name);
         };
-        Some(&frame.roster.entries()[sources[source].own_place(frame)?].id)
+        Some(&frame.roster.entries()[sources[source].own_index(frame)?].id)
     };
     // A second source of the same process stays a separate node.
-    let mut taken: Vec<Option<&Arc<str>>> = Vec::with_capacity(sources.len());
+    let mut source_ids: Vec<Option<&Arc<str>>> = Vec::with_capacity(sources.len());
     for source in 0..sources.len() {
-        let id = own(source).filter(|id| !taken.contains(&Some(*id)));
-        taken.push(id);
+        let id = own_id(source).filter(|id| !source_ids.contains(&Some(*id)));
+        source_ids.push(id);
     }
-    into.nodes.clear();
-    into.zones.clear();
-    into.zones.push("".into());
-    for (source, id) in sources.iter().zip(&taken) {
-        into.nodes.push(Node::heard_of(id.map_or(&source.name, |id| id)));
+    snapshot.nodes.clear();
+    snapshot.zones.clear();
+    snapshot.zones.push("".into());
+    for (source, id) in sources.iter().zip(&source_ids) {
+        snapshot.nodes.push(Node::from_name(id.map_or(&source.name, |id| id)));
     }
-    let others = newest.iter().filter(|newest| !taken.contains(&Some(&newest.id)));
+    let others = newest.iter().filter(|newest| !source_ids.contains(&Some(&newest.id)));
     let mut others = Vec::from_iter(others.map(|newest| &newest.id));
-    others.sort_by(|a, b| natural(a, b));
-    into.nodes.extend(others.into_iter().map(Node::heard_of));
+    others.sort_by(|a, b| natural_cmp(a, b));
+    snapshot.nodes.extend(others.into_iter().map(Node::from_name));
 
-    into.beliefs.only_newest = true;
-    into.beliefs.resize(sources.len(), into.nodes.len());
-    // By ID of the instance, so that each is only looked up once per source.
+    snapshot.beliefs.only_newest = true;
+    snapshot.beliefs.resize(sources.len(), snapshot.nodes.len());
+    // Sorted by instance ID, so that each instance is only looked up once per source.
     let mut subjects: Vec<(&str, usize)> =
-        into.nodes.iter().enumerate().map(|(place, node)| (&*node.name, place)).collect();
-    subjects.retain(|(_, place)| *place >= sources.len() || taken[*place].is_some());
+        snapshot.nodes.iter().enumerate().map(|(index, node)| (&*node.name, index)).collect();
+    subjects.retain(|(_, index)| *index >= sources.len() || source_ids[*index].is_some());
     subjects.sort_unstable();
-    let place_of = |id: &str| {
-        subjects.binary_search_by(|(known, _)| (*known).cmp(id)).ok().map(|place| subjects[place].1)
-    };
+    let index_of =
+        |id: &str| subjects.binary_search_by(|(name, _)| (*name).cmp(id)).ok().map(|index| subjects[index].1);
 
     let known_member = |id: &str, addr: &str| {
         let mut pages = sources.iter().filter_map(|source| source.memberlist.as_ref()).peekable();
         pages.peek()?;
-        pages.any(|page| page.member_of(id, addr).is_some()).then_some(State::Alive)
+        pages.any(|page| page.member_of(id, addr).is_some()).then_some(MemberState::Alive)
     };
-    let mut truth = vec![Belief::default(); into.nodes.len()];
+    let mut truth = vec![Belief::default(); snapshot.nodes.len()];
     for newest in &newest {
         let entry = frames
             .iter()
             .flatten()
-            .find_map(|frame| frame.roster.place(&newest.id).map(|place| &frame.roster.entries()[place]));
-        let Some(place) = place_of(&newest.id) else { continue };
+            .find_map(|frame| frame.roster.index_of(&newest.id).map(|index| &frame.roster.entries()[index]));
+        let Some(index) = index_of(&newest.id) else { continue };
         let age = at.since(WallTime::from_unix_secs(newest.heartbeat));
         let addr = entry.map_or("", |entry| &*entry.addr);
-        truth[place] = belief(newest.state, age, heartbeat_timeout, known_member(&newest.id, addr));
+        truth[index] = to_belief(newest.state, age, heartbeat_timeout, known_member(&newest.id, addr));
     }
     for (observer, (source, frame)) in sources.iter().zip(&frames).enumerate() {
         let Some(frame) = frame else {
-            into.beliefs.silence(observer as u32);
+            snapshot.beliefs.clear_row(observer as u32);
             continue;
         };
-        let row = into.beliefs.row_mut(observer as u32);
+        let row = snapshot.beliefs.row_mut(observer as u32);
         // Sources whose members were not requested cannot differ in them.
         for (cell, truth) in row.iter_mut().zip(&truth) {
             let member = truth.member.filter(|_| source.memberlist.is_none());
             *cell = Belief { member, ..Belief::default() };
         }
-        for (entry_place, entry) in frame.roster.entries().iter().enumerate() {
-            let Some(place) = place_of(&entry.id) else { continue };
-            let age = frame.now().since(WallTime::from_unix_secs(frame.heartbeat(entry_place)));
+        for (entry_index, entry) in frame.roster.entries().iter().enumerate() {
+            let Some(index) = index_of(&entry.id) else { continue };
+            let age = frame.now().since(WallTime::from_unix_secs(frame.heartbeat(entry_index)));
             let member = match &source.memberlist {
-                None => truth[place].member,
-                Some(page) => page.member_of(&entry.id, &entry.addr).map(|_| State::Alive),
+                None => truth[index].member,
+                Some(page) => page.member_of(&entry.id, &entry.addr).map(|_| MemberState::Alive),
             };
-            let (shows, heartbeat) = (frame.state(entry_place), frame.heartbeat(entry_place));
+            let (shown_state, heartbeat) = (frame.state(entry_index), frame.heartbeat(entry_index));
             let newest =
-                newest.binary_search_by(|newest| newest.id.cmp(&entry.id)).map(|place| &newest[place]);
+                newest.binary_search_by(|newest| newest.id.cmp(&entry.id)).map(|index| &newest[index]);
             let state = match newest {
-                Ok(newest) if newest.is_same_news(shows, heartbeat) => newest.state,
-                _ => shows,
+                Ok(newest) if newest.agrees_with(shown_state, heartbeat) => newest.state,
+                _ => shown_state,
             };
-            row[place] = belief(state, age, heartbeat_timeout, member);
+            row[index] = to_belief(state, age, heartbeat_timeout, member);
         }
     }
-    for (node, belief) in into.nodes.iter_mut().zip(&truth) {
+    for (node, belief) in snapshot.nodes.iter_mut().zip(&truth) {
         node.instance = belief.instance();
         node.member = belief.member;
     }
-    into.beliefs.truth_mut().copy_from_slice(&truth);
+    snapshot.beliefs.truth_mut().copy_from_slice(&truth);
 }
 
-fn belief(state: ShownState, age: Option<Duration>, timeout: Duration, member: Option<State>) -> Belief {
+fn to_belief(
+    state: DisplayedState,
+    age: Option<Duration>,
+    timeout: Duration,
+    member: Option<MemberState>,
+) -> Belief {
     let age = age.unwrap_or_default().as_millis() * 8 / timeout.as_millis().max(1);
     Belief { ring: Some(state), age: age.min(8) as u8, member }
 }
 
-fn phase(state: ShownState) -> Phase {
+fn to_phase(state: DisplayedState) -> Phase {
     match state {
-        ShownState::Unhealthy => Phase::Unhealthy,
-        ShownState::ACTIVE => Phase::Active,
-        ShownState::LEAVING => Phase::Leaving,
-        ShownState::PENDING => Phase::Pending,
-        ShownState::JOINING => Phase::Joining,
-        ShownState::LEFT => Phase::Down,
+        DisplayedState::Unhealthy => Phase::Unhealthy,
+        DisplayedState::ACTIVE => Phase::Active,
+        DisplayedState::LEAVING => Phase::Leaving,
+        DisplayedState::PENDING => Phase::Pending,
+        DisplayedState::JOINING => Phase::Joining,
+        DisplayedState::LEFT => Phase::Down,
     }
 }
 
-/// The history of every instance that a source has ever shown, as lanes sorted by name, with a snapshot of them at
-/// `at`. Time starts with the first page of all `sources`.
-pub fn timeline(sources: &[&Source], shown: usize, at: WallTime) -> (Snapshot, History) {
+/// The history of every instance that the source at `source_index` has ever shown, as lanes sorted by name,
+/// with a snapshot of them at `at`. Time starts at the earliest ring page of all `sources`.
+pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snapshot, History) {
     let mut snapshot = Snapshot::default();
     let mut history = History::default();
-    let (Some((start, _)), Some(source)) = (extent(sources), sources.get(shown)) else {
+    let (Some((start, _)), Some(source)) = (time_range(sources), sources.get(source_index)) else {
         return (snapshot, history);
     };
-    snapshot.now = instant_of(start, at);
+    snapshot.now = to_instant(start, at);
     snapshot.zones.push("".into());
     let mut names = std::collections::BTreeSet::<&Arc<str>>::new();
-    let mut last: Option<&Frame> = None;
+    let mut last: Option<&RingFrame> = None;
     for frame in source.history.frames() {
         if last.is_none_or(|last| !Arc::ptr_eq(&last.roster, &frame.roster)) {
             names.extend(frame.roster.entries().iter().map(|entry| &entry.id));
@@ -158,18 +162,18 @@ pub fn timeline(sources: &[&Source], shown: usize, at: WallTime) -> (Snapshot, H
     }
     let names = Vec::from_iter(names);
     history.lanes = vec![Lane::default(); names.len()];
-    let mut present = vec![false; names.len()];
+    let mut has_appeared = vec![false; names.len()];
     for frame in source.history.frames() {
-        let at = instant_of(start, frame.at);
+        let at = to_instant(start, frame.at);
         let mut entries = frame.roster.entries().iter().enumerate().peekable();
-        for (place, name) in names.iter().enumerate() {
-            let here = entries.next_if(|(_, entry)| entry.id == **name).map(|(entry, _)| entry);
-            match here {
-                Some(entry) => history.lanes[place].enter(at, phase(frame.state(entry))),
-                None if present[place] => history.lanes[place].enter(at, Phase::Down),
+        for (index, name) in names.iter().enumerate() {
+            let entry_index = entries.next_if(|(_, entry)| entry.id == **name).map(|(entry, _)| entry);
+            match entry_index {
+                Some(entry) => history.lanes[index].enter(at, to_phase(frame.state(entry))),
+                None if has_appeared[index] => history.lanes[index].enter(at, Phase::Down),
                 None => {}
             }
-            present[place] |= here.is_some();
+            has_appeared[index] |= entry_index.is_some();
         }
         history.explored = at;
     }
@@ -180,19 +184,19 @@ pub fn timeline(sources: &[&Source], shown: usize, at: WallTime) -> (Snapshot, H
         snapshot.now = history.explored;
     }
     for name in &names {
-        snapshot.nodes.push(Node::heard_of(name));
+        snapshot.nodes.push(Node::from_name(name));
     }
     let mut milestones =
-        Vec::from_iter(source.history.changes().rev().take(MOST_MILESTONES).map(|change| Milestone {
-            at: instant_of(start, change.at),
-            node: names.binary_search(&&change.id).ok().map(|place| place as u32),
-            is_fault: change.what.is_bad(),
+        Vec::from_iter(source.history.changes().rev().take(MAX_MILESTONES).map(|change| Milestone {
+            at: to_instant(start, change.at),
+            node: names.binary_search(&&change.id).ok().map(|index| index as u32),
+            is_fault: change.what.is_problem(),
             text: milestone_text(&change.id, &change.what).into(),
             ..Milestone::default()
         }));
     milestones.reverse();
-    milestones.extend(source.history.misses().map(|miss| Milestone {
-        at: instant_of(start, miss.at),
+    milestones.extend(source.history.failures().map(|miss| Milestone {
+        at: to_instant(start, miss.at),
         node: None,
         is_fault: true,
         text: Arc::clone(&miss.why),
@@ -203,12 +207,12 @@ pub fn timeline(sources: &[&Source], shown: usize, at: WallTime) -> (Snapshot, H
     (snapshot, history)
 }
 
-fn milestone_text(id: &str, what: &ChangeKind) -> String {
-    match what {
+fn milestone_text(id: &str, kind: &ChangeKind) -> String {
+    match kind {
         ChangeKind::State { to, .. } => format!("{id} {to}"),
         ChangeKind::Joined(_) => format!("{id} joined"),
         ChangeKind::Left(_) => format!("{id} left"),
-        what => format!("{id} {what}"),
+        kind => format!("{id} {kind}"),
     }
 }
 
@@ -220,10 +224,10 @@ mod tests {
 
     const TIMEOUT: Duration = Duration::from_secs(60);
 
-    /// A page: the server's clock, and ID, state and heartbeat of each instance.
-    type Told<'a> = (i64, &'a [(&'a str, &'a str, i64)]);
+    /// A ring page: the server's clock, and the ID, state and heartbeat of each instance.
+    type TestPage<'a> = (i64, &'a [(&'a str, &'a str, i64)]);
 
-    fn source(name: &str, pages: &[Told<'_>]) -> Source {
+    fn source(name: &str, pages: &[TestPage<'_>]) -> Source {
         let mut source = Source::new(name, "", SourceKind::Given);
         for (now, entries) in pages {
             let shard = |(id, state, heartbeat): &(&str, &str, i64)| {
@@ -237,17 +241,17 @@ mod tests {
     }
 
     #[test]
-    fn two_pods_that_disagree_are_rows_and_the_newest_stands_on_top() {
+    fn each_source_is_a_row_and_the_top_row_is_the_newest_copy() {
         let sources = [
             source("loki-1", &[(100, &[("loki-1", "ACTIVE", 99), ("loki-2", "ACTIVE", 98)])]),
             source("reader", &[(100, &[("loki-1", "ACTIVE", 99)])]),
         ];
         let mut snapshot = Snapshot::default();
-        beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(100), TIMEOUT, &mut snapshot);
+        fill_beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(100), TIMEOUT, &mut snapshot);
         let names: Vec<&str> = snapshot.nodes.iter().map(|node| &*node.name).collect();
         assert_eq!(names, ["loki-1", "reader", "loki-2"]);
         let ring = |row: &[Belief]| row.iter().map(|belief| belief.ring).collect::<Vec<_>>();
-        let active = Some(ShownState::ACTIVE);
+        let active = Some(DisplayedState::ACTIVE);
         assert_eq!(ring(snapshot.beliefs.truth()), [active, None, active]);
         assert_eq!(ring(snapshot.beliefs.row(0).unwrap()), [active, None, active]);
         assert_eq!(ring(snapshot.beliefs.row(1).unwrap()), [active, None, None]);
@@ -259,21 +263,21 @@ mod tests {
         let sources =
             [source("a", &[(100, &[("x", "ACTIVE", 50)])]), source("b", &[(115, &[("x", "UNHEALTHY", 50)])])];
         let mut snapshot = Snapshot::default();
-        beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(115), TIMEOUT, &mut snapshot);
-        assert_eq!(snapshot.beliefs.row(1).unwrap()[2].ring, Some(ShownState::Unhealthy));
+        fill_beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(115), TIMEOUT, &mut snapshot);
+        assert_eq!(snapshot.beliefs.row(1).unwrap()[2].ring, Some(DisplayedState::Unhealthy));
     }
 
     #[test]
-    fn a_source_that_had_not_spoken_believes_nothing() {
+    fn a_source_has_no_row_before_its_first_response() {
         let sources = [source("a", &[(100, &[("x", "ACTIVE", 99)])]), source("b", &[(200, &[])])];
         let mut snapshot = Snapshot::default();
-        beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(150), TIMEOUT, &mut snapshot);
+        fill_beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(150), TIMEOUT, &mut snapshot);
         assert!(snapshot.beliefs.row(0).is_some() && snapshot.beliefs.row(1).is_none());
     }
 
     #[test]
-    fn lanes_show_what_became_of_whom() {
-        let pages: [Told<'_>; 3] = [
+    fn lanes_follow_the_state_of_each_instance() {
+        let pages: [TestPage<'_>; 3] = [
             (100, &[("a", "ACTIVE", 40), ("b", "JOINING", 99)]),
             (105, &[("a", "UNHEALTHY", 40), ("b", "ACTIVE", 104)]),
             (110, &[("b", "ACTIVE", 109), ("c", "PENDING", 109)]),
@@ -281,8 +285,9 @@ mod tests {
         let sources = [source("pod", &pages)];
         let (snapshot, history) = timeline(&Vec::from_iter(&sources), 0, WallTime::from_unix_secs(110));
         assert_eq!(snapshot.nodes.iter().map(|node| &*node.name).collect::<Vec<_>>(), ["a", "b", "c"]);
-        let at =
-            |lane: usize, second: u64| history.lanes[lane].at(Instant::from_nanos(second * 1_000_000_000));
+        let at = |lane: usize, second: u64| {
+            history.lanes[lane].phase_at(Instant::from_nanos(second * 1_000_000_000))
+        };
         assert_eq!([at(0, 0), at(0, 5), at(0, 10)], [Phase::Active, Phase::Unhealthy, Phase::Down]);
         assert_eq!([at(1, 0), at(1, 10)], [Phase::Joining, Phase::Active]);
         assert_eq!([at(2, 5), at(2, 10)], [Phase::Waiting, Phase::Pending]);

@@ -1,201 +1,210 @@
-//! The partitions of a Loki with Kafka as one picture: the band has a piece for each, and the ingesters that read it are next
-//! to that piece, inside the ring.
+//! Diagram of the partition ring of a Loki with Kafka. The band has a segment for each partition, and the
+//! ingesters that read a partition are next to its segment, inside the ring.
 //!
-//! A partition has 512 tokens, so its parts of the hash space would be too thin to be seen. All pieces are equal instead, as
-//! partitions own nearly the same share of the keys.
+//! A partition has 512 tokens, so its real ranges would be too thin to see. All segments have the same size
+//! instead, as partitions own nearly the same share of the keys.
 
 use std::f64::consts::TAU;
 
-use crate::base::text::{list, plural, short_list, short_names};
+use crate::base::text::{format_list, format_short_list, plural, short_names};
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
-use crate::draw::ring::{COLOURED, arc_around, polar};
+use crate::draw::ring::{MAX_COLOURED, draw_arc, polar};
 use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::{SMALLEST, size_in_disc, text_width};
+use crate::draw::text_width::{MIN_FONT_SIZE, font_size_in_disc, text_width};
 use crate::dskit::ring::{Partition, PartitionState};
-use crate::loki::partitions::{Ingesters, Reader, is_queried, readers};
+use crate::loki::partitions::{IngesterRingAt, PartitionReader, is_queried, readers};
 
-/// Between two pieces of the band.
-const GAP: f64 = 3.0;
-/// How far the end of a stream sticks out of the band.
-const STUB: f64 = 18.0;
-/// The width of a disc's rim.
-const RIM: f64 = 4.0;
+/// Pixels between two segments of the band.
+const SEGMENT_GAP: f64 = 3.0;
+/// How far the marker of a traced stream extends beyond the band.
+const STREAM_MARKER_LENGTH: f64 = 18.0;
+const RIM_WIDTH: f64 = 4.0;
 
-/// A partition in the picture.
+/// One partition's segment of the band.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Piece {
+struct Segment {
     id: i32,
     state: PartitionState,
-    readers: Vec<Reader>,
-    /// Whether queries ask for it and none of its owners can answer.
-    is_unread: bool,
+    readers: Vec<PartitionReader>,
+    /// Whether queries need this partition and none of its owners can answer.
+    is_unreadable: bool,
 }
 
-/// The data of the picture.
+/// The data shown in the partition diagram.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct PartitionsView {
-    pieces: Vec<Piece>,
+    segments: Vec<Segment>,
     /// The labels of a stream, and its partition.
     stream: Option<(String, i32)>,
 }
 
 impl PartitionsView {
-    /// Shows the partitions of a page. Without a ring of the ingesters, it is unknown whether their owners are healthy.
-    pub fn new(partitions: &[Partition], ingesters: Option<Ingesters<'_>>) -> Self {
-        let piece = |partition: &Partition| {
+    /// Builds the view from a partition ring's partitions. Without the ingester ring, the health of their
+    /// owners is unknown.
+    pub fn new(partitions: &[Partition], ingesters: Option<IngesterRingAt<'_>>) -> Self {
+        let to_segment = |partition: &Partition| {
             let readers = readers(partition, ingesters);
-            let is_asked = ingesters.map_or(partition.is_active(), |(_, now)| is_queried(partition, now));
-            let is_unread = is_asked && !readers.iter().any(Reader::may_answer);
-            Piece { id: partition.id, state: partition.state, readers, is_unread }
+            let is_needed = ingesters.map_or(partition.is_active(), |(_, now)| is_queried(partition, now));
+            let is_unreadable = is_needed && !readers.iter().any(PartitionReader::may_respond);
+            Segment { id: partition.id, state: partition.state, readers, is_unreadable }
         };
-        Self { pieces: partitions.iter().map(piece).collect(), stream: None }
+        Self { segments: partitions.iter().map(to_segment).collect(), stream: None }
     }
 
-    /// Shows a stream on its way to a partition.
+    /// Marks a stream and the partition that it is written to.
     pub fn trace(&mut self, labels: &str, partition: i32) {
         self.stream = Some((labels.to_owned(), partition));
     }
 
-    /// The picture in one sentence.
-    pub fn sentence(&self) -> String {
-        let unread = self.pieces.iter().filter(|piece| piece.is_unread).map(|piece| piece.id.to_string());
-        let unread = Vec::from_iter(unread);
-        let count = plural(self.pieces.len() as u64, "partition");
-        let mut readers = self.pieces.iter().flat_map(|piece| &piece.readers);
-        match unread.len() {
-            0 if self.pieces.is_empty() => "There are no partitions.".to_owned(),
+    /// Describes the diagram in one sentence.
+    pub fn summary(&self) -> String {
+        let unreadable = self
+            .segments
+            .iter()
+            .filter(|segment| segment.is_unreadable)
+            .map(|segment| segment.id.to_string());
+        let unreadable = Vec::from_iter(unreadable);
+        let count = plural(self.segments.len() as u64, "partition");
+        let mut readers = self.segments.iter().flat_map(|segment| &segment.readers);
+        match unreadable.len() {
+            0 if self.segments.is_empty() => "There are no partitions.".to_owned(),
             0 if readers.any(|reader| reader.health.is_none()) => {
                 format!("{count}. Each Active one has an owner.")
             }
             0 => format!("{count}. Each one that queries ask for has a healthy owner."),
-            1 => format!("{count}. Queries fail: no healthy ingester reads partition {}.", unread[0]),
+            1 => format!("{count}. Queries fail: no healthy ingester reads partition {}.", unreadable[0]),
             _ => format!(
                 "{count}. Queries fail: no healthy ingester reads partitions {}.",
-                short_list(&unread, 5)
+                format_short_list(&unreadable, 5)
             ),
         }
     }
 
-    /// The picture in words, with a sentence for each partition.
-    pub fn facts(&self) -> Vec<String> {
-        let fact = |piece: &Piece| {
-            let names = Vec::from_iter(piece.readers.iter().map(Reader::to_string));
+    /// A text alternative for the diagram, with a sentence for each partition.
+    pub fn descriptions(&self) -> Vec<String> {
+        let describe = |segment: &Segment| {
+            let names = Vec::from_iter(segment.readers.iter().map(PartitionReader::to_string));
             let owners = match names.len() {
                 0 => "it has no owner".to_owned(),
                 1 => format!("its owner is {}", names[0]),
-                _ => format!("its owners are {}", list(&names)),
+                _ => format!("its owners are {}", format_list(&names)),
             };
-            format!("Partition {} is {}; {owners}.", piece.id, piece.state)
+            format!("Partition {} is {}; {owners}.", segment.id, segment.state)
         };
         let stream = self.stream.as_ref();
         let stream = stream.map(|(labels, partition)| format!("{labels} goes to partition {partition}."));
-        self.pieces.iter().map(fact).chain(stream).collect()
+        self.segments.iter().map(describe).chain(stream).collect()
     }
 
-    /// Clears the scene and draws the picture.
+    /// Clears the scene and draws the diagram.
     pub fn paint(&self, size: Size, scene: &mut Scene) {
         scene.clear();
         scene.ground = Role::Ground;
-        let layout = Layout::new(self.pieces.len(), size);
-        for (place, piece) in self.pieces.iter().enumerate() {
-            self.band(place, piece, &layout, scene);
+        let layout = Layout::new(self.segments.len(), size);
+        for (index, segment) in self.segments.iter().enumerate() {
+            self.paint_segment(index, segment, &layout, scene);
         }
-        self.owners(&layout, scene);
-        self.words(&layout, scene);
+        self.paint_owners(&layout, scene);
+        self.paint_center_text(&layout, scene);
     }
 
-    /// The colour of a partition; where there are too many for one each, all are grey.
-    fn role(&self, place: usize) -> Role {
-        if self.pieces.len() <= COLOURED { Role::owner(place as u32) } else { Role::Mute }
+    /// A partition's colour. If there are more partitions than colours, all are grey.
+    fn role(&self, index: usize) -> Role {
+        if self.segments.len() <= MAX_COLOURED { Role::owner(index as u32) } else { Role::Mute }
     }
 
-    fn band(&self, place: usize, piece: &Piece, layout: &Layout, scene: &mut Scene) {
-        let (from, to) = layout.piece(place);
-        let middle = layout.radius - layout.band / 2.0;
-        let role = self.role(place);
-        let (role, style, opacity) = match piece.state {
-            PartitionState::Active => (role, Style::Stroke(layout.band), 1.0),
-            PartitionState::Pending => (role, Style::Dashed(layout.band), 0.6),
-            PartitionState::Inactive | PartitionState::Deleted => (role, Style::Stroke(layout.band), 0.28),
-            PartitionState::Unknown => (Role::Bad, Style::Dashed(layout.band), 0.28),
+    fn paint_segment(&self, index: usize, segment: &Segment, layout: &Layout, scene: &mut Scene) {
+        let (from, to) = layout.segment_angles(index);
+        let band_radius = layout.radius - layout.band_width / 2.0;
+        let role = self.role(index);
+        let (role, style, opacity) = match segment.state {
+            PartitionState::Active => (role, Style::Stroke(layout.band_width), 1.0),
+            PartitionState::Pending => (role, Style::Dashed(layout.band_width), 0.6),
+            PartitionState::Inactive | PartitionState::Deleted => {
+                (role, Style::Stroke(layout.band_width), 0.28)
+            }
+            PartitionState::Unknown => (Role::Bad, Style::Dashed(layout.band_width), 0.28),
         };
-        arc_around(scene.layer(role, style).faint(opacity), layout.center, middle, from, to);
-        if piece.is_unread {
-            for radius in [layout.radius + 1.0, layout.radius - layout.band - 1.0] {
-                arc_around(scene.layer(Role::Bad, Style::Stroke(3.0)), layout.center, radius, from, to);
+        draw_arc(scene.layer(role, style).with_opacity(opacity), layout.center, band_radius, from, to);
+        if segment.is_unreadable {
+            for radius in [layout.radius + 1.0, layout.radius - layout.band_width - 1.0] {
+                draw_arc(scene.layer(Role::Bad, Style::Stroke(3.0)), layout.center, radius, from, to);
             }
         }
-        if self.stream.as_ref().is_some_and(|(_, partition)| *partition == piece.id) {
-            let at = |distance| polar(layout.center, layout.middle(place), distance);
-            scene.layer(Role::Ink, Style::Stroke(2.6)).line(at(layout.radius + STUB), at(layout.radius));
-            scene.layer(Role::Ink, Style::Fill).disc(at(layout.radius + STUB), 5.0);
+        if self.stream.as_ref().is_some_and(|(_, partition)| *partition == segment.id) {
+            let at = |distance| polar(layout.center, layout.mid_angle(index), distance);
+            scene
+                .layer(Role::Ink, Style::Stroke(2.6))
+                .line(at(layout.radius + STREAM_MARKER_LENGTH), at(layout.radius));
+            scene.layer(Role::Ink, Style::Fill).disc(at(layout.radius + STREAM_MARKER_LENGTH), 5.0);
         }
-        let (text, size) = (piece.id.to_string(), (layout.band * 0.6).min(16.0).round());
-        if size >= SMALLEST && text_width(&text, size, true) < (to - from) * middle {
-            let role = if piece.state == PartitionState::Active { role.of_letters() } else { Role::Ink };
-            let at = polar(layout.center, layout.middle(place), middle);
+        let (text, size) = (segment.id.to_string(), (layout.band_width * 0.6).min(16.0).round());
+        if size >= MIN_FONT_SIZE && text_width(&text, size, true) < (to - from) * band_radius {
+            let role = if segment.state == PartitionState::Active { role.text_role() } else { Role::Ink };
+            let at = polar(layout.center, layout.mid_angle(index), band_radius);
             let label = scene.label(at, role, Anchor::Middle, format_args!("{text}"));
             (label.size, label.strong) = (size, true);
         }
     }
 
-    /// Draws owners that can answer as full discs, and those that can't as empty ones with a red rim.
-    fn owners(&self, layout: &Layout, scene: &mut Scene) {
-        let names = Vec::from_iter(self.pieces.iter().flat_map(|piece| &piece.readers).map(|one| &*one.id));
+    /// Draws owners that can answer as filled discs, and the others as empty discs with a red rim.
+    fn paint_owners(&self, layout: &Layout, scene: &mut Scene) {
+        let names = Vec::from_iter(
+            self.segments.iter().flat_map(|segment| &segment.readers).map(|reader| &*reader.id),
+        );
         let mut names = short_names(&names).into_iter();
-        for (place, piece) in self.pieces.iter().enumerate() {
-            let role = self.role(place);
-            for (number, reader) in piece.readers.iter().enumerate() {
-                let at = layout.owner(place, number, piece.readers.len());
-                let line = Style::Stroke((layout.disc * 0.12).clamp(1.0, 2.5));
-                let inside = match reader.health {
+        for (index, segment) in self.segments.iter().enumerate() {
+            let role = self.role(index);
+            for (owner_index, reader) in segment.readers.iter().enumerate() {
+                let at = layout.owner_position(index, owner_index, segment.readers.len());
+                let stroke = Style::Stroke((layout.disc_radius * 0.12).clamp(1.0, 2.5));
+                let text_role = match reader.health {
                     Some(Ok(())) => {
-                        scene.layer(role, Style::Fill).disc(at, layout.disc);
-                        role.of_letters()
+                        scene.layer(role, Style::Fill).disc(at, layout.disc_radius);
+                        role.text_role()
                     }
                     None => {
-                        scene.layer(role, line).disc(at, layout.disc - 1.0);
+                        scene.layer(role, stroke).disc(at, layout.disc_radius - 1.0);
                         Role::Ink
                     }
                     Some(Err(_)) => {
-                        scene.layer(Role::Bad, line).disc(at, layout.disc + RIM / 2.0);
+                        scene.layer(Role::Bad, stroke).disc(at, layout.disc_radius + RIM_WIDTH / 2.0);
                         Role::Bad
                     }
                 };
                 let name = names.next().unwrap_or_default();
-                if let Some(size) = size_in_disc(name, layout.disc) {
-                    let label = scene.label(at, inside, Anchor::Middle, format_args!("{name}"));
+                if let Some(size) = font_size_in_disc(name, layout.disc_radius) {
+                    let label = scene.label(at, text_role, Anchor::Middle, format_args!("{name}"));
                     (label.size, label.strong) = (size, true);
                 }
             }
         }
     }
 
-    /// The text in the middle of the picture.
-    fn words(&self, layout: &Layout, scene: &mut Scene) {
+    fn paint_center_text(&self, layout: &Layout, scene: &mut Scene) {
         const LEADING: f64 = 1.5;
 
-        let unread = self.pieces.iter().filter(|piece| piece.is_unread).count();
-        let mut lines = vec![(plural(self.pieces.len() as u64, "partition"), Role::Ink, false)];
-        if unread > 0 {
-            lines.push((format!("{unread} without a healthy reader"), Role::Bad, false));
+        let unreadable = self.segments.iter().filter(|segment| segment.is_unreadable).count();
+        let mut lines = vec![(plural(self.segments.len() as u64, "partition"), Role::Ink, false)];
+        if unreadable > 0 {
+            lines.push((format!("{unreadable} without a healthy reader"), Role::Bad, false));
         }
         if let Some((labels, partition)) = &self.stream {
             lines.push((labels.clone(), Role::Ink, true));
             lines.push((format!("goes to partition {partition}"), Role::InkSoft, false));
         }
         let widest = lines.iter().map(|(text, ..)| text_width(text, 1.0, false)).fold(1.0, f64::max);
-        let most = self.pieces.iter().map(|piece| piece.readers.len()).max().unwrap_or(0);
-        let size = (layout.room(most) * 1.8 / widest).min(15.0).floor();
-        if size < SMALLEST {
+        let max_owners = self.segments.iter().map(|segment| segment.readers.len()).max().unwrap_or(0);
+        let size = (layout.free_radius(max_owners) * 1.8 / widest).min(15.0).floor();
+        if size < MIN_FONT_SIZE {
             return;
         }
         let top = layout.center.y - (lines.len() - 1) as f64 * size * LEADING / 2.0;
-        for (number, (text, role, is_mono)) in lines.iter().enumerate() {
-            let at = Point::new(layout.center.x, top + number as f64 * size * LEADING);
+        for (index, (text, role, is_mono)) in lines.iter().enumerate() {
+            let at = Point::new(layout.center.x, top + index as f64 * size * LEADING);
             let label = scene.label(at, *role, Anchor::Middle, format_args!("{text}"));
-            (label.size, label.mono, label.strong) = (size, *is_mono, number == 0);
+            (label.size, label.mono, label.strong) = (size, *is_mono, index == 0);
         }
     }
 }
@@ -205,57 +214,60 @@ struct Layout {
     center: Point,
     /// The outer edge of the band.
     radius: f64,
-    /// How thick it is.
-    band: f64,
-    /// The angle that a partition has.
-    slot: f64,
-    /// The radius of an ingester's disc.
-    disc: f64,
+    band_width: f64,
+    /// The angle that each partition occupies.
+    slot_angle: f64,
+    /// Radius of the disc that represents an ingester.
+    disc_radius: f64,
 }
 
 impl Layout {
     fn new(partitions: usize, size: Size) -> Self {
-        let radius = (size.width.min(size.height) / 2.0 - STUB - 8.0).max(20.0);
-        let (band, slot) = (radius * 0.13, TAU / partitions.max(1) as f64);
-        let disc = (radius * 0.11).min(slot * radius * 0.27).max(1.5);
-        Self { center: size.middle(), radius, band, slot, disc }
+        let radius = (size.width.min(size.height) / 2.0 - STREAM_MARKER_LENGTH - 8.0).max(20.0);
+        let (band_width, slot_angle) = (radius * 0.13, TAU / partitions.max(1) as f64);
+        let disc_radius = (radius * 0.11).min(slot_angle * radius * 0.27).max(1.5);
+        Self { center: size.center(), radius, band_width, slot_angle, disc_radius }
     }
 
-    fn middle(&self, place: usize) -> f64 {
-        (place as f64 + 0.5) * self.slot
+    fn mid_angle(&self, index: usize) -> f64 {
+        (index as f64 + 0.5) * self.slot_angle
     }
 
-    /// Where the piece of a partition begins and ends.
-    fn piece(&self, place: usize) -> (f64, f64) {
-        let gap = (GAP / self.radius).min(self.slot * 0.3) / 2.0;
-        (place as f64 * self.slot + gap, (place + 1) as f64 * self.slot - gap)
+    /// The start and end angle of a partition's segment.
+    fn segment_angles(&self, index: usize) -> (f64, f64) {
+        let gap = (SEGMENT_GAP / self.radius).min(self.slot_angle * 0.3) / 2.0;
+        (index as f64 * self.slot_angle + gap, (index + 1) as f64 * self.slot_angle - gap)
     }
 
-    /// The distance of the first row of ingesters from the middle, and how far two of them are apart.
-    fn rows(&self) -> (f64, f64) {
-        (self.radius - self.band - self.disc - RIM * 2.0, 2.0 * (self.disc + RIM))
+    /// The distance of the outermost row of ingesters from the centre, and the spacing between two ingesters.
+    fn orbit_and_pitch(&self) -> (f64, f64) {
+        (
+            self.radius - self.band_width - self.disc_radius - RIM_WIDTH * 2.0,
+            2.0 * (self.disc_radius + RIM_WIDTH),
+        )
     }
 
-    /// The position of an owner's disc. Owners of one partition are side by side if there is room, else one behind the other.
-    fn owner(&self, place: usize, number: usize, count: usize) -> Point {
-        let (orbit, pitch) = self.rows();
-        if self.is_wide(count) {
-            let aside = (number as f64 - (count - 1) as f64 / 2.0) * pitch / orbit;
-            return polar(self.center, self.middle(place) + aside, orbit);
+    /// The position of an owner's disc. A partition's owners are side by side if they fit, and stacked
+    /// towards the centre otherwise.
+    fn owner_position(&self, index: usize, owner_index: usize, owner_count: usize) -> Point {
+        let (orbit, pitch) = self.orbit_and_pitch();
+        if self.fits_side_by_side(owner_count) {
+            let angle_offset = (owner_index as f64 - (owner_count - 1) as f64 / 2.0) * pitch / orbit;
+            return polar(self.center, self.mid_angle(index) + angle_offset, orbit);
         }
-        polar(self.center, self.middle(place), (orbit - number as f64 * pitch).max(0.0))
+        polar(self.center, self.mid_angle(index), (orbit - owner_index as f64 * pitch).max(0.0))
     }
 
-    fn is_wide(&self, owners: usize) -> bool {
-        let (orbit, pitch) = self.rows();
-        owners as f64 * pitch <= self.slot * orbit
+    fn fits_side_by_side(&self, owners: usize) -> bool {
+        let (orbit, pitch) = self.orbit_and_pitch();
+        owners as f64 * pitch <= self.slot_angle * orbit
     }
 
-    /// The radius of the free space in the middle, if no partition has more owners than that.
-    fn room(&self, owners: usize) -> f64 {
-        let (orbit, pitch) = self.rows();
-        let rows = if self.is_wide(owners) { 1 } else { owners.max(1) };
-        orbit - (rows - 1) as f64 * pitch - self.disc - RIM
+    /// The radius of the free space in the centre, if no partition has more than `max_owners` owners.
+    fn free_radius(&self, max_owners: usize) -> f64 {
+        let (orbit, pitch) = self.orbit_and_pitch();
+        let rows = if self.fits_side_by_side(max_owners) { 1 } else { max_owners.max(1) };
+        orbit - (rows - 1) as f64 * pitch - self.disc_radius - RIM_WIDTH
     }
 }
 
@@ -268,8 +280,8 @@ mod tests {
 
     const SIZE: Size = Size { width: 560.0, height: 520.0 };
 
-    /// So many partitions with an owner in each of two zones. The owners of one partition are dead, one of another is, and the
-    /// last two partitions are Inactive and Pending if there are many.
+    /// `count` partitions with an owner in each of two zones. Both owners of partition 1 and one of partition
+    /// 2 are dead. With more than six partitions, the last two are Inactive and Pending.
     fn view(count: i32) -> PartitionsView {
         let now = WallTime::from_unix_secs(1_000_000);
         let names = |id: i32| ["a", "b"].map(|zone| format!("ingester-zone-{zone}-{id}"));
@@ -292,25 +304,25 @@ mod tests {
         PartitionsView::new(&Vec::from_iter((0..count).map(partition)), Some((&ring, now)))
     }
 
-    fn drawn(view: &PartitionsView) -> Scene {
+    fn render(view: &PartitionsView) -> Scene {
         let mut scene = Scene::default();
         view.paint(SIZE, &mut scene);
         scene
     }
 
     #[test]
-    fn three_partitions_and_thirty_have_the_same_picture() {
+    fn scenes_for_three_and_thirty_partitions() {
         let mut three = view(3);
         three.trace("{app=\"api\"}", 2);
-        assert_scene(&drawn(&three), "partitions-3");
-        assert_scene(&drawn(&view(30)), "partitions-30");
+        assert_scene(&render(&three), "partitions-3");
+        assert_scene(&render(&view(30)), "partitions-30");
     }
 
     #[test]
     fn screen_readers_say_which_ingesters_read_a_partition() {
         let view = view(3);
-        assert_eq!(view.sentence(), "3 partitions. Queries fail: no healthy ingester reads partition 1.");
-        let facts = view.facts();
+        assert_eq!(view.summary(), "3 partitions. Queries fail: no healthy ingester reads partition 1.");
+        let facts = view.descriptions();
         assert_eq!(
             facts[0],
             "Partition 0 is Active; its owners are ingester-zone-a-0 and ingester-zone-b-0."
@@ -324,9 +336,13 @@ mod tests {
             for (width, height) in [(560.0, 520.0), (300.0, 900.0), (80.0, 80.0)] {
                 let size = Size { width, height };
                 let layout = Layout::new(count, size);
-                let discs = (0..count).flat_map(|place| (0..3).map(move |number| (place, number)));
-                let mut discs = discs.map(|(place, number)| layout.owner(place, number, 3));
-                assert!(discs.all(|disc| size.holds(disc, -layout.disc)), "{count} in {width} x {height}");
+                let discs = (0..count).flat_map(|index| (0..3).map(move |owner_index| (index, owner_index)));
+                let mut discs =
+                    discs.map(|(index, owner_index)| layout.owner_position(index, owner_index, 3));
+                assert!(
+                    discs.all(|disc| size.contains(disc, -layout.disc_radius)),
+                    "{count} in {width} x {height}"
+                );
             }
         }
     }

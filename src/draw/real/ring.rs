@@ -1,4 +1,4 @@
-//! The picture of a real ring, down to single tokens. It also finds the thing under a point.
+//! Diagram of a real cluster's ring, zoomable down to single tokens, with hit testing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -8,30 +8,31 @@ use crate::draw::camera::Camera;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring;
-use crate::draw::ring::{Area, Attention, Flight, Ingester, Layout, RingEntry, RingView, Stream};
+use crate::draw::ring::{
+    Area, FlightTiming, IngesterView, RingEntry, RingInteraction, RingLayout, RingView, TracedStream,
+};
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;
-use crate::draw::table::natural;
+use crate::draw::table::natural_cmp;
 use crate::dskit::ring::{Ring, Topology, token_distance};
 
-/// A token's part of the ring: the keys from the previous token up to one less than itself.
+/// The keys that a token owns: from the previous token up to, but excluding, the token itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct TokenArc {
-    /// The token's position in the ring's tokens.
+    /// The token's index in the ring's sorted tokens.
     pub position: usize,
-    /// The token itself.
     pub token: u32,
-    /// Its first key, which is the token before it.
+    /// The first key, which equals the previous token.
     pub from: u32,
     /// Number of keys; 2³² in a ring with one token.
     pub keys: u64,
-    /// The instance that owns it.
+    /// The index of the instance that owns the token.
     pub owner: u32,
 }
 
-/// What can be under the pointer.
+/// An element of the diagram that can be under the pointer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Target {
+pub enum RealRingTarget {
     /// An instance, by its index in the ring.
     Instance(u32),
     /// A token's arc, by the token's position.
@@ -40,9 +41,9 @@ pub enum Target {
 
 /// The selection and what is under the pointer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Focus {
+pub struct RealRingFocus {
     /// What is under the pointer.
-    pub hover: Option<Target>,
+    pub hover: Option<RealRingTarget>,
     /// The selected instance's index.
     pub instance: Option<u32>,
     /// The selected token's position.
@@ -51,67 +52,71 @@ pub struct Focus {
 
 /// A ring, prepared for painting.
 #[derive(Debug)]
-pub struct Picture {
+pub struct RealRingDiagram {
     ring: Ring,
     view: RingView,
-    /// The instance at each place around the ring.
-    order: Vec<u32>,
-    /// The number of each instance's colour, which it keeps when others come and go.
+    /// Instance indices in display order around the ring.
+    display_order: Vec<u32>,
+    /// Each instance's colour index, which stays stable when other instances join or leave.
     colours: BTreeMap<Arc<str>, u32>,
 }
 
-impl Picture {
-    /// Prepares the ring of an instant.
+impl RealRingDiagram {
+    /// Prepares `ring` for painting, with heartbeats evaluated at `now`.
     pub fn new(ring: Ring, now: WallTime) -> Self {
-        let mut picture =
-            Self { ring, view: RingView::default(), order: Vec::new(), colours: BTreeMap::new() };
-        picture.place_tokens();
-        picture.look_again(now);
-        picture
+        let mut diagram =
+            Self { ring, view: RingView::default(), display_order: Vec::new(), colours: BTreeMap::new() };
+        diagram.update_tokens();
+        diagram.update_ingesters(now);
+        diagram
     }
 
-    /// Takes a newer ring. Data that only depends on the tokens is only computed again if they have changed.
-    pub fn renewed(mut self, ring: Ring, now: WallTime) -> Self {
+    /// Replaces the ring with a newer one. Data that depends only on the tokens is recomputed only if they
+    /// changed.
+    pub fn with_ring(mut self, ring: Ring, now: WallTime) -> Self {
         let has_same_tokens = Arc::ptr_eq(self.ring.topology(), ring.topology());
         self.ring = ring;
         if !has_same_tokens {
-            self.place_tokens();
+            self.update_tokens();
         }
-        self.look_again(now);
+        self.update_ingesters(now);
         self
     }
 
-    fn place_tokens(&mut self) {
+    fn update_tokens(&mut self) {
         let (instances, topology) = (self.ring.instances(), self.ring.topology());
         let mut order = Vec::from_iter(0..instances.len() as u32);
-        let stands = |instance: &u32| (topology.zone_of(*instance), &*instances[*instance as usize].0);
-        order.sort_by(|one, other| RingView::order(stands(one), stands(other)));
-        let mut places = vec![0; order.len()];
-        order.iter().zip(0..).for_each(|(instance, place)| places[*instance as usize] = place);
-        self.view.place_tokens(topology, &places);
-        self.view.places = places.into_iter().map(Some).collect();
+        let sort_key = |instance: &u32| (topology.zone_of(*instance), &*instances[*instance as usize].0);
+        order.sort_by(|a, b| RingView::cmp_display_order(sort_key(a), sort_key(b)));
+        let mut display_indices = vec![0; order.len()];
+        order
+            .iter()
+            .zip(0..)
+            .for_each(|(instance, display_index)| display_indices[*instance as usize] = display_index);
+        self.view.set_tokens(topology, &display_indices);
+        self.view.places = display_indices.into_iter().map(Some).collect();
         self.view.zones = topology.zones().iter().map(Arc::clone).collect();
         self.view.stream = None;
-        self.order = order;
-        self.give_colours();
+        self.display_order = order;
+        self.assign_colours();
     }
 
-    /// Those that are new take the colours that are free.
-    fn give_colours(&mut self) {
+    /// Gives new instances the lowest unused colour indices.
+    fn assign_colours(&mut self) {
         let instances = self.ring.instances();
         self.colours.retain(|id, _| self.ring.index_of(id).is_some());
-        let taken = BTreeSet::from_iter(self.colours.values().copied());
-        let mut new = Vec::from_iter(instances.iter().map(|(id, _)| id));
-        new.retain(|id| !self.colours.contains_key(*id));
-        new.sort_by(|one, other| natural(one, other));
-        let free = (0..).filter(|number| !taken.contains(number));
-        self.colours.extend(new.into_iter().cloned().zip(free));
+        let used = BTreeSet::from_iter(self.colours.values().copied());
+        let mut new_ids = Vec::from_iter(instances.iter().map(|(id, _)| id));
+        new_ids.retain(|id| !self.colours.contains_key(*id));
+        new_ids.sort_by(|a, b| natural_cmp(a, b));
+        let free = (0..).filter(|index| !used.contains(index));
+        self.colours.extend(new_ids.into_iter().cloned().zip(free));
         let colour = |instance: &u32| self.colours.get(&instances[*instance as usize].0).copied();
-        self.view.colours = self.order.iter().filter_map(colour).collect();
+        self.view.colours = self.display_order.iter().filter_map(colour).collect();
     }
 
-    /// Shows the known state of the processes behind the entries.
-    pub fn tell(&mut self, processes: &BTreeMap<Arc<str>, ProcessState>) {
+    /// Overrides the process state of each instance that is listed in `processes`.
+    pub fn set_process_states(&mut self, processes: &BTreeMap<Arc<str>, ProcessState>) {
         for ingester in &mut self.view.ingesters {
             if let Some(process) = processes.get(&ingester.name) {
                 ingester.process = *process;
@@ -119,35 +124,36 @@ impl Picture {
         }
     }
 
-    /// The picture in words, with a sentence for each instance.
-    pub fn facts(&self) -> Vec<String> {
-        self.view.facts()
+    /// A text alternative for the diagram, with a sentence for each instance.
+    pub fn descriptions(&self) -> Vec<String> {
+        self.view.descriptions()
     }
 
-    fn look_again(&mut self, now: WallTime) {
+    fn update_ingesters(&mut self, now: WallTime) {
         let ring = &self.ring;
         let ingester = |&instance: &u32| {
             let entry = RingEntry::new(ring, instance, now);
-            Ingester {
+            IngesterView {
                 name: Arc::clone(ring.id(instance)),
                 zone: ring.topology().zone_of(instance) as u16,
-                // A ring page knows of a process only by its heartbeats.
+                // A ring page reveals the state of a process only through its heartbeats.
                 process: if entry.is_unhealthy() { ProcessState::Unknown } else { ProcessState::Up },
                 entry: Some(entry),
             }
         };
-        self.view.ingesters = self.order.iter().map(ingester).collect();
+        self.view.ingesters = self.display_order.iter().map(ingester).collect();
     }
 
-    /// Shows the place of a stream and the instances that have its copies, and whether each of them can serve it.
-    pub fn trace(&mut self, labels: &str, key: u32, copies: impl Iterator<Item = (u32, bool)>) {
-        let place = |instance: u32| self.view.places[instance as usize].unwrap_or_default();
-        let copies = copies.map(|(instance, takes)| (place(instance), takes)).collect();
-        self.view.stream = Some(Stream { labels: labels.into(), key, copies });
+    /// Marks a stream's key and its replicas. Each replica is an instance index and whether that instance can
+    /// serve the stream.
+    pub fn trace(&mut self, labels: &str, key: u32, replicas: impl Iterator<Item = (u32, bool)>) {
+        let display_index = |instance: u32| self.view.places[instance as usize].unwrap_or_default();
+        let copies =
+            replicas.map(|(instance, is_available)| (display_index(instance), is_available)).collect();
+        self.view.stream = Some(TracedStream { labels: labels.into(), key, copies });
     }
 
-    /// Shows no stream any more.
-    pub fn untrace(&mut self) {
+    pub fn clear_trace(&mut self) {
         self.view.stream = None;
     }
 
@@ -156,26 +162,25 @@ impl Picture {
         self.view.stream.as_ref().map(|stream| stream.key)
     }
 
-    /// The whole ring on a canvas.
-    pub fn home(&self, size: Size) -> Camera {
-        let layout = Layout::new(&self.view, whole(size));
+    /// A camera that shows the whole ring on a canvas of this size.
+    pub fn home_camera(&self, size: Size) -> Camera {
+        let layout = RingLayout::new(&self.view, full_area(size));
         Camera::home(size, layout.center, layout.radius)
     }
 
-    /// The ring itself.
     pub fn ring(&self) -> &Ring {
         &self.ring
     }
 
-    /// The colour of an instance; `None` where there are too many for one each.
+    /// An instance's colour; `None` if there are more instances than colours.
     pub fn colour(&self, instance: u32) -> Option<Role> {
-        let place = self.view.place_of(instance)?;
-        (self.order.len() <= ring::COLOURED).then(|| self.view.colour(place))
+        let display_index = self.view.ingester_index(instance)?;
+        (self.display_order.len() <= ring::MAX_COLOURED).then(|| self.view.colour(display_index))
     }
 
     /// The arc of the token at a position.
     pub fn arc(&self, position: usize) -> Option<TokenArc> {
-        arc(self.ring.topology(), position)
+        token_arc(self.ring.topology(), position)
     }
 
     /// Position of an instance's token; `None` if another instance owns it.
@@ -187,38 +192,42 @@ impl Picture {
         found.then_some(position)
     }
 
-    /// What is under a point. `slack` makes it larger for fingers.
-    pub fn hit(&self, camera: &Camera, point: Point, slack: f64) -> Option<Target> {
-        let layout = Layout::new(&self.view, whole(camera.size())).through(camera);
-        match layout.hit(&self.view, point, slack)? {
-            ring::Target::Ingester(place) => Some(Target::Instance(self.order[place as usize])),
-            ring::Target::Key(key) if !self.view.tokens.is_empty() => {
-                Some(Target::Token(self.ring.topology().search(key)))
+    /// The element under `point`. `tolerance` enlarges the targets for touch input.
+    pub fn hit_test(&self, camera: &Camera, point: Point, tolerance: f64) -> Option<RealRingTarget> {
+        let layout = RingLayout::new(&self.view, full_area(camera.size())).with_camera(camera);
+        match layout.hit_test(&self.view, point, tolerance)? {
+            ring::RingTarget::Ingester(display_index) => {
+                Some(RealRingTarget::Instance(self.display_order[display_index as usize]))
+            }
+            ring::RingTarget::Key(key) if !self.view.tokens.is_empty() => {
+                Some(RealRingTarget::Token(self.ring.topology().search(key)))
             }
             _ => None,
         }
     }
 
-    /// The next token from `position`, clockwise if `by` is positive; among the instance's own tokens if one is
-    /// given.
-    pub fn step(&self, position: Option<usize>, instance: Option<u32>, by: isize) -> Option<usize> {
+    /// Moves `delta` tokens from `position`, clockwise if positive. With an `instance`, only that instance's
+    /// tokens count.
+    pub fn step_token(&self, position: Option<usize>, instance: Option<u32>, delta: isize) -> Option<usize> {
         let topology = self.ring.topology();
         let total = topology.tokens().len();
         let Some(instance) = instance else {
-            let from = position.map_or(if by > 0 { -1 } else { 0 }, |position| position as isize);
-            return (total > 0).then(|| (from + by).rem_euclid(total as isize) as usize);
+            let from = position.map_or(if delta > 0 { -1 } else { 0 }, |position| position as isize);
+            return (total > 0).then(|| (from + delta).rem_euclid(total as isize) as usize);
         };
-        let own = self.ring.instance(instance).tokens.as_slice();
-        let at = position.map(|position| topology.tokens()[position]);
-        let from = match at {
-            Some(token) => own.partition_point(|&other| other < token) as isize,
-            None if by > 0 => -1,
+        let own_tokens = self.ring.instance(instance).tokens.as_slice();
+        let current_token = position.map(|position| topology.tokens()[position]);
+        let from = match current_token {
+            Some(token) => own_tokens.partition_point(|&other| other < token) as isize,
+            None if delta > 0 => -1,
             None => 0,
         };
-        // Between two of its tokens, the next one is at `from`.
-        let between = at.is_some_and(|token| own.get(from as usize) != Some(&token)) && by > 0;
-        let next = from + by - isize::from(between);
-        let next = (!own.is_empty()).then(|| own[next.rem_euclid(own.len() as isize) as usize])?;
+        // If the current token isn't the instance's, `from` already points at its next one.
+        let is_between =
+            current_token.is_some_and(|token| own_tokens.get(from as usize) != Some(&token)) && delta > 0;
+        let next = from + delta - isize::from(is_between);
+        let next = (!own_tokens.is_empty())
+            .then(|| own_tokens[next.rem_euclid(own_tokens.len() as isize) as usize])?;
         self.position_of(instance, next)
     }
 
@@ -230,34 +239,36 @@ impl Picture {
         self.position_of(instance, nearest)
     }
 
-    /// Draws what `camera` sees.
-    pub fn paint(&self, camera: &Camera, focus: Focus, scene: &mut Scene) {
-        let place = |instance: u32| self.view.place_of(instance);
-        // Any key of a token's arc stands for it, and its last one always is there.
+    /// Draws the part of the ring that `camera` shows.
+    pub fn paint(&self, camera: &Camera, focus: RealRingFocus, scene: &mut Scene) {
+        let display_index = |instance: u32| self.view.ingester_index(instance);
+        // Any key of a token's arc identifies the arc, and its last key always exists.
         let key = |position: usize| Some(self.arc(position)?.token.wrapping_sub(1));
-        let pointed = match focus.hover {
-            Some(Target::Instance(instance)) => place(instance).map(ring::Target::Ingester),
-            Some(Target::Token(position)) => key(position).map(ring::Target::Key),
+        let hovered = match focus.hover {
+            Some(RealRingTarget::Instance(instance)) => {
+                display_index(instance).map(ring::RingTarget::Ingester)
+            }
+            Some(RealRingTarget::Token(position)) => key(position).map(ring::RingTarget::Key),
             None => None,
         };
-        let attention = Attention {
-            pointed,
-            selected: focus.instance.and_then(place),
+        let interaction = RingInteraction {
+            pointed: hovered,
+            selected: focus.instance.and_then(display_index),
             key: focus.token.and_then(key),
-            ..Attention::default()
+            ..RingInteraction::default()
         };
         scene.clear();
-        let frame = whole(camera.size());
-        ring::paint(&self.view, (&[], Flight::default()), attention, frame, Some(camera), scene);
+        let frame = full_area(camera.size());
+        ring::paint(&self.view, (&[], FlightTiming::default()), interaction, frame, Some(camera), scene);
     }
 }
 
-const fn whole(size: Size) -> Area {
+const fn full_area(size: Size) -> Area {
     Area::new(Point::new(0.0, 0.0), size.width, size.height)
 }
 
 /// The arc of the token at `position`.
-fn arc(topology: &Topology, position: usize) -> Option<TokenArc> {
+fn token_arc(topology: &Topology, position: usize) -> Option<TokenArc> {
     let tokens = topology.tokens();
     let &token = tokens.get(position)?;
     let from = tokens[(position + tokens.len() - 1) % tokens.len()];
@@ -278,7 +289,7 @@ mod tests {
     const SIZE: Size = Size { width: 800.0, height: 700.0 };
 
     /// A ring of `count` instances in `zones` zones, with tokens spread by a multiplicative hash. All are healthy.
-    fn picture(count: u32, tokens: u32, zones: u32) -> Picture {
+    fn test_diagram(count: u32, tokens: u32, zones: u32) -> RealRingDiagram {
         let instance = |index: u32| {
             let tokens = (0..tokens).map(|i| (index * tokens + i).wrapping_mul(2_654_435_761));
             let desc = InstanceDesc {
@@ -292,39 +303,42 @@ mod tests {
             (format!("ingester-{index}"), desc)
         };
         let desc: Desc = (0..count).map(instance).collect();
-        Picture::new(Ring::new(&desc, RingConfig::default()), WallTime::from_unix_secs(1_002))
+        RealRingDiagram::new(Ring::new(&desc, RingConfig::default()), WallTime::from_unix_secs(1_002))
     }
 
-    fn labels(picture: &Picture, camera: &Camera, focus: Focus) -> Vec<String> {
+    fn labels(diagram: &RealRingDiagram, camera: &Camera, focus: RealRingFocus) -> Vec<String> {
         let mut scene = Scene::default();
-        picture.paint(camera, focus, &mut scene);
+        diagram.paint(camera, focus, &mut scene);
         scene.labels().map(|(_, text)| text.to_owned()).collect()
     }
 
     #[test]
     fn a_point_on_the_band_is_the_first_token_above_its_key() {
-        let picture = picture(3, 128, 1);
-        let camera = picture.home(SIZE);
+        let diagram = test_diagram(3, 128, 1);
+        let camera = diagram.home_camera(SIZE);
         for position in [0, 1, 200, 383] {
-            let arc = picture.arc(position).unwrap();
+            let arc = diagram.arc(position).unwrap();
             let middle = f64::from(arc.from) + arc.keys as f64 / 2.0;
-            assert_eq!(picture.hit(&camera, camera.at(middle, -8.0), 0.0), Some(Target::Token(position)));
+            assert_eq!(
+                diagram.hit_test(&camera, camera.point_at(middle, -8.0), 0.0),
+                Some(RealRingTarget::Token(position))
+            );
         }
-        assert_eq!(picture.hit(&camera, camera.center(), 0.0), None);
+        assert_eq!(diagram.hit_test(&camera, camera.center(), 0.0), None);
     }
 
     #[test]
-    fn every_instance_is_found_where_it_stands_whatever_the_order_of_names_and_zones() {
+    fn hit_test_finds_every_instance_in_display_order() {
         for zones in [1, 3] {
-            let picture = picture(12, 8, zones);
-            let camera = picture.home(SIZE);
-            let layout = Layout::new(&picture.view, whole(SIZE));
+            let diagram = test_diagram(12, 8, zones);
+            let camera = diagram.home_camera(SIZE);
+            let layout = RingLayout::new(&diagram.view, full_area(SIZE));
             let mut found = Vec::new();
             for disc in &layout.discs {
-                let Some(Target::Instance(one)) = picture.hit(&camera, *disc, 0.0) else {
+                let Some(RealRingTarget::Instance(instance)) = diagram.hit_test(&camera, *disc, 0.0) else {
                     panic!("no instance is hit")
                 };
-                found.push(picture.ring().id(one).to_string());
+                found.push(diagram.ring().id(instance).to_string());
             }
             let first = found[..4].join(" ");
             let expected = if zones == 1 {
@@ -338,12 +352,12 @@ mod tests {
 
     #[test]
     fn an_instance_keeps_its_colour_when_another_joins_before_it() {
-        let of = |names: &[&str]| {
-            let instance = |(number, name): (u32, &&str)| {
+        let ring_of = |names: &[&str]| {
+            let instance = |(index, name): (u32, &&str)| {
                 let desc = InstanceDesc {
                     state: InstanceState::Active,
                     timestamp: 1_000,
-                    tokens: vec![number * 1_000 + 1].into(),
+                    tokens: vec![index * 1_000 + 1].into(),
                     ..Default::default()
                 };
                 ((*name).to_owned(), desc)
@@ -352,80 +366,84 @@ mod tests {
             Ring::new(&desc, RingConfig::default())
         };
         let now = WallTime::from_unix_secs(1_002);
-        let colour = |picture: &Picture, name: &str| picture.colour(picture.ring().index_of(name).unwrap());
-        let picture = Picture::new(of(&["b", "c"]), now);
-        let before = [colour(&picture, "b"), colour(&picture, "c")];
-        let picture = picture.renewed(of(&["a", "b", "c"]), now);
-        assert_eq!([colour(&picture, "b"), colour(&picture, "c")], before);
-        assert!(!before.contains(&colour(&picture, "a")));
-        let picture = picture.renewed(of(&["a", "c", "d"]), now);
-        assert_eq!(colour(&picture, "d"), before[0], "b's colour is free again");
+        let colour =
+            |diagram: &RealRingDiagram, name: &str| diagram.colour(diagram.ring().index_of(name).unwrap());
+        let diagram = RealRingDiagram::new(ring_of(&["b", "c"]), now);
+        let before = [colour(&diagram, "b"), colour(&diagram, "c")];
+        let diagram = diagram.with_ring(ring_of(&["a", "b", "c"]), now);
+        assert_eq!([colour(&diagram, "b"), colour(&diagram, "c")], before);
+        assert!(!before.contains(&colour(&diagram, "a")));
+        let diagram = diagram.with_ring(ring_of(&["a", "c", "d"]), now);
+        assert_eq!(colour(&diagram, "d"), before[0], "b's colour is free again");
     }
 
     #[test]
     fn arcs_follow_each_other_and_cover_the_ring() {
-        let picture = picture(3, 128, 1);
-        let total: u64 = (0..384).map(|position| picture.arc(position).unwrap().keys).sum();
+        let diagram = test_diagram(3, 128, 1);
+        let total: u64 = (0..384).map(|position| diagram.arc(position).unwrap().keys).sum();
         assert_eq!(total, 1 << 32);
-        assert_eq!(picture.arc(384), None);
+        assert_eq!(diagram.arc(384), None);
     }
 
     #[test]
-    fn steps_go_round_the_ring_and_round_an_instance() {
-        let picture = picture(3, 4, 1);
-        assert_eq!(picture.step(None, None, 1), Some(0));
-        assert_eq!(picture.step(Some(11), None, 1), Some(0));
-        assert_eq!(picture.step(Some(0), None, -1), Some(11));
+    fn stepping_wraps_around_the_ring_and_an_instances_tokens() {
+        let diagram = test_diagram(3, 4, 1);
+        assert_eq!(diagram.step_token(None, None, 1), Some(0));
+        assert_eq!(diagram.step_token(Some(11), None, 1), Some(0));
+        assert_eq!(diagram.step_token(Some(0), None, -1), Some(11));
         let mut position = None;
         for _ in 0..4 {
-            position = picture.step(position, Some(1), 1);
-            assert_eq!(picture.arc(position.unwrap()).unwrap().owner, 1);
+            position = diagram.step_token(position, Some(1), 1);
+            assert_eq!(diagram.arc(position.unwrap()).unwrap().owner, 1);
         }
-        let first = picture.step(None, Some(1), 1);
-        assert_eq!(picture.step(position, Some(1), 1), first, "four steps are once round");
+        let first = diagram.step_token(None, Some(1), 1);
+        assert_eq!(diagram.step_token(position, Some(1), 1), first, "four steps are once round");
     }
 
     #[test]
-    fn the_nearest_token_is_found_across_the_top() {
-        let picture = picture(3, 4, 1);
-        let token = |position: Option<usize>| picture.arc(position.unwrap()).unwrap().token;
-        let own: Vec<u32> = picture.ring().instance(1).tokens.as_slice().to_vec();
+    fn the_nearest_token_is_found_across_key_zero() {
+        let diagram = test_diagram(3, 4, 1);
+        let token = |position: Option<usize>| diagram.arc(position.unwrap()).unwrap().token;
+        let own: Vec<u32> = diagram.ring().instance(1).tokens.as_slice().to_vec();
         for &wanted in &own {
-            assert_eq!(token(picture.nearest_token(1, wanted.wrapping_add(3))), wanted);
+            assert_eq!(token(diagram.nearest_token(1, wanted.wrapping_add(3))), wanted);
         }
-        let away = |token: u32| token.min(token.wrapping_neg());
-        let nearest = own.iter().copied().min_by_key(|&token| away(token)).unwrap();
-        assert_eq!(token(picture.nearest_token(1, 0)), nearest);
-        assert_eq!(picture.nearest_token(9, 0), None);
+        let distance_to_zero = |token: u32| token.min(token.wrapping_neg());
+        let nearest = own.iter().copied().min_by_key(|&token| distance_to_zero(token)).unwrap();
+        assert_eq!(token(diagram.nearest_token(1, 0)), nearest);
+        assert_eq!(diagram.nearest_token(9, 0), None);
     }
 
     #[test]
-    fn close_up_every_wide_slice_says_whose_it_is_and_up_to_which_token() {
-        let mut picture = picture(1000, 512, 1);
-        picture.trace("{app=\"api\"}", 1_000_000_000, [(3, true), (4, false)].into_iter());
-        let mut camera = picture.home(SIZE);
+    fn zoomed_in_slices_are_labelled_with_owner_and_token() {
+        let mut diagram = test_diagram(1000, 512, 1);
+        diagram.trace("{app=\"api\"}", 1_000_000_000, [(3, true), (4, false)].into_iter());
+        let mut camera = diagram.home_camera(SIZE);
         camera.look_at(1e9, 50_000.0);
-        let arc = picture.arc(picture.ring().topology().search(1_000_000_000)).unwrap();
-        let texts = labels(&picture, &camera, Focus::default());
-        assert!(texts.contains(&picture.ring().id(arc.owner).to_string()), "{texts:?}");
+        let arc = diagram.arc(diagram.ring().topology().search(1_000_000_000)).unwrap();
+        let texts = labels(&diagram, &camera, RealRingFocus::default());
+        assert!(texts.contains(&diagram.ring().id(arc.owner).to_string()), "{texts:?}");
         assert!(texts.contains(&arc.token.to_string()), "{texts:?}");
     }
 
     #[test]
-    fn a_stream_shows_its_labels_and_goes_with_its_ring() {
-        let mut picture = picture(3, 16, 1);
-        picture.trace("{app=\"api\"}", 7, [(0, true), (1, true), (2, false)].into_iter());
-        assert_eq!(picture.traced_key(), Some(7));
-        assert!(labels(&picture, &picture.home(SIZE), Focus::default()).contains(&"{app=\"api\"}".into()));
-        picture.untrace();
-        assert_eq!(picture.traced_key(), None);
+    fn a_traced_stream_shows_its_labels_until_cleared() {
+        let mut diagram = test_diagram(3, 16, 1);
+        diagram.trace("{app=\"api\"}", 7, [(0, true), (1, true), (2, false)].into_iter());
+        assert_eq!(diagram.traced_key(), Some(7));
+        assert!(
+            labels(&diagram, &diagram.home_camera(SIZE), RealRingFocus::default())
+                .contains(&"{app=\"api\"}".into())
+        );
+        diagram.clear_trace();
+        assert_eq!(diagram.traced_key(), None);
     }
 
     #[test]
-    fn an_empty_ring_can_be_drawn_and_pointed_at() {
-        let picture = picture(0, 0, 1);
-        let camera = picture.home(SIZE);
-        assert!(labels(&picture, &camera, Focus::default()).is_empty());
-        assert_eq!(picture.hit(&camera, camera.at(5.0, -8.0), 4.0), None);
+    fn an_empty_ring_can_be_drawn_and_hit_tested() {
+        let diagram = test_diagram(0, 0, 1);
+        let camera = diagram.home_camera(SIZE);
+        assert!(labels(&diagram, &camera, RealRingFocus::default()).is_empty());
+        assert_eq!(diagram.hit_test(&camera, camera.point_at(5.0, -8.0), 4.0), None);
     }
 }

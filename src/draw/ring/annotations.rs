@@ -1,21 +1,22 @@
-//! Texts of the picture, but for the names of ingesters. Each has a few places where it may stand, and takes the first that
-//! is free; one without a free place is left out, since every picture has its facts as a list beside it.
+//! Places all text in the ring diagram except the ingesters' labels. Each text has a few candidate positions
+//! and takes the first free one. A text without a free position is omitted, since every diagram also has a
+//! text list with the same facts.
 
 use super::area::Area;
 use super::band;
-use super::layout::{Layout, polar};
-use super::occupancy::Space;
-use super::view::{Followed, Outsider, RingView, Stream};
+use super::layout::{RingLayout, polar};
+use super::occupancy::Occupancy;
+use super::view::{FollowedHeartbeat, OtherProcess, RingView, TracedStream};
 use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene};
 use crate::draw::text_width::text_width;
 
-/// From one line of a text to the next, in heights of its letters.
-pub(super) const LEADING: f64 = 1.3;
+/// Line height, as a multiple of the font size.
+pub(super) const LINE_HEIGHT: f64 = 1.3;
 
-/// A line of text, before it has a place.
-pub(super) struct Line<'t> {
+/// A styled line of text that has no position yet.
+pub(super) struct TextLine<'t> {
     pub text: &'t str,
     pub size: f64,
     pub strong: bool,
@@ -23,35 +24,41 @@ pub(super) struct Line<'t> {
     pub role: Role,
 }
 
-impl Line<'_> {
+impl TextLine<'_> {
     pub(super) fn width(&self) -> f64 {
-        // Every letter of the usual monospaced faces has this width, heavy or not.
-        const LETTER: f64 = 0.61;
+        // In common monospaced fonts every character has this width, bold or not.
+        const MONO_CHAR_WIDTH: f64 = 0.61;
         match self.mono {
-            true => self.text.chars().count() as f64 * self.size * LETTER,
+            true => self.text.chars().count() as f64 * self.size * MONO_CHAR_WIDTH,
             false => text_width(self.text, self.size, self.strong),
         }
     }
 
-    fn put(&self, at: Point, anchor: Anchor, scene: &mut Scene) {
+    fn draw(&self, at: Point, anchor: Anchor, scene: &mut Scene) {
         let label = scene.label(at, self.role, anchor, format_args!("{}", self.text));
         (label.size, label.strong, label.mono, label.halo) = (self.size, self.strong, self.mono, true);
     }
 }
 
-/// Writes lines below each other around a point, if there is room for all of them.
-fn write(lines: &[Line<'_>], at: Point, anchor: Anchor, space: &mut Space, scene: &mut Scene) -> bool {
-    let has_room = take_room(lines, at, anchor, space);
+/// Draws `lines` stacked and vertically centred on `at`, if there is room for all of them.
+fn try_draw_lines(
+    lines: &[TextLine<'_>],
+    at: Point,
+    anchor: Anchor,
+    space: &mut Occupancy,
+    scene: &mut Scene,
+) -> bool {
+    let has_room = try_reserve(lines, at, anchor, space);
     if has_room {
-        lay(lines, at, anchor, scene);
+        draw_lines(lines, at, anchor, scene);
     }
     has_room
 }
 
-/// Keeps the room of lines below each other around a point, if all of it is free.
-fn take_room(lines: &[Line<'_>], at: Point, anchor: Anchor, space: &mut Space) -> bool {
-    let areas = below_each_other(lines, at);
-    let areas = areas.map(|(line, middle)| Area::of_text(middle, anchor, line.width(), line.size));
+/// Reserves the space for `lines`, stacked around `at`, if all of it is free.
+fn try_reserve(lines: &[TextLine<'_>], at: Point, anchor: Anchor, space: &mut Occupancy) -> bool {
+    let areas = stack_lines(lines, at);
+    let areas = areas.map(|(line, middle)| Area::from_text(middle, anchor, line.width(), line.size));
     let areas = Vec::from_iter(areas);
     let is_free = areas.iter().all(|area| space.is_free(area));
     if is_free {
@@ -60,197 +67,231 @@ fn take_room(lines: &[Line<'_>], at: Point, anchor: Anchor, space: &mut Space) -
     is_free
 }
 
-/// Writes lines below each other around a point, whatever is there.
-pub(super) fn lay(lines: &[Line<'_>], at: Point, anchor: Anchor, scene: &mut Scene) {
-    below_each_other(lines, at).for_each(|(line, middle)| line.put(middle, anchor, scene));
+/// Draws `lines` stacked and vertically centred on `at`, without checking for overlaps.
+pub(super) fn draw_lines(lines: &[TextLine<'_>], at: Point, anchor: Anchor, scene: &mut Scene) {
+    stack_lines(lines, at).for_each(|(line, middle)| line.draw(middle, anchor, scene));
 }
 
-/// Lines with their middles, around a point.
-fn below_each_other<'l, 't>(lines: &'l [Line<'t>], at: Point) -> impl Iterator<Item = (&'l Line<'t>, Point)> {
-    let mut top = at.y - lines.iter().map(|line| line.size * LEADING).sum::<f64>() / 2.0;
+/// Pairs each line with its position when the lines are stacked around `at`.
+fn stack_lines<'l, 't>(
+    lines: &'l [TextLine<'t>],
+    at: Point,
+) -> impl Iterator<Item = (&'l TextLine<'t>, Point)> {
+    let mut top = at.y - lines.iter().map(|line| line.size * LINE_HEIGHT).sum::<f64>() / 2.0;
     lines.iter().map(move |line| {
-        let height = line.size * LEADING;
+        let height = line.size * LINE_HEIGHT;
         top += height;
         (line, Point::new(at.x, top - height / 2.0))
     })
 }
 
-/// Whose the slices are, and up to which token, where they are wide enough to say it.
-pub(super) fn slices(view: &RingView, layout: &Layout, space: &mut Space, scene: &mut Scene) {
-    /// In pixels, for each of those on the canvas.
-    const WIDE: f64 = 24.0;
-    /// Nearer than that the discs are far apart, and the band has room.
-    const CLOSE: f64 = 1.8;
+/// Labels each slice that is wide enough with its owner and its token.
+pub(super) fn label_slices(view: &RingView, layout: &RingLayout, space: &mut Occupancy, scene: &mut Scene) {
+    /// In pixels. The visible slices must also be this wide on average.
+    const MIN_SLICE_WIDTH: f64 = 24.0;
+    /// From this zoom on, the discs are far enough apart to leave room around the band.
+    const MIN_ZOOM: f64 = 1.8;
 
-    let (_, count) = band::seen(view, layout);
-    let pixels = layout.pixels_per_key();
-    if layout.zoom < CLOSE || count as f64 * WIDE > layout.seen.len * pixels {
+    let (_, count) = band::visible_tokens(view, layout);
+    let pixels_per_key = layout.pixels_per_key();
+    if layout.zoom < MIN_ZOOM || count as f64 * MIN_SLICE_WIDTH > layout.seen.len * pixels_per_key {
         return;
     }
-    for slice in band::slices(view, layout) {
-        let mut parts = layout.seen.parts(slice.from, slice.keys);
-        let Some((from, to)) = parts.find(|(from, to)| (to - from) * pixels >= WIDE) else {
+    for slice in band::visible_slices(view, layout) {
+        let mut parts = layout.seen.clip(slice.from, slice.key_count);
+        let Some((from, to)) = parts.find(|(from, to)| (to - from) * pixels_per_key >= MIN_SLICE_WIDTH)
+        else {
             continue;
         };
-        let token = view.tokens[slice.number].0.to_string();
+        let token = view.tokens[slice.token_index].0.to_string();
         let name = &view.ingesters[slice.owner as usize].name;
         let lines = [
-            Line { text: name, size: 13.0, strong: true, mono: false, role: Role::Ink },
-            Line { text: &token, size: 12.0, strong: false, mono: true, role: Role::InkSoft },
+            TextLine { text: name, size: 13.0, strong: true, mono: false, role: Role::Ink },
+            TextLine { text: &token, size: 12.0, strong: false, mono: true, role: Role::InkSoft },
         ];
         let angle = angle_of((from + to) / 2.0);
         // A wide text needs more room where the band is to its side.
-        let away = 20.0 + lines[0].width().max(lines[1].width()) / 2.0 * angle.sin().abs();
-        let spots = [away, away + 24.0, -layout.band - away, -layout.band - away - 24.0];
-        let _ = spots.into_iter().any(|away| {
-            write(&lines, polar(layout.center, angle, layout.radius + away), Anchor::Middle, space, scene)
+        let offset = 20.0 + lines[0].width().max(lines[1].width()) / 2.0 * angle.sin().abs();
+        let candidates = [offset, offset + 24.0, -layout.band - offset, -layout.band - offset - 24.0];
+        let _ = candidates.into_iter().any(|offset| {
+            try_draw_lines(
+                &lines,
+                polar(layout.center, angle, layout.radius + offset),
+                Anchor::Middle,
+                space,
+                scene,
+            )
         });
     }
 }
 
-/// The stream's labels beside its end, which is outside of the ring around `center`.
-pub(super) fn stream(stream: &Stream, end: Point, center: Point, space: &mut Space, scene: &mut Scene) {
-    let line = [Line { text: &stream.labels, size: 14.0, strong: true, mono: true, role: Role::Ink }];
+/// Draws the stream's labels beside its marker at `end`, which is outside the ring around `center`.
+pub(super) fn label_stream(
+    label_stream: &TracedStream,
+    end: Point,
+    center: Point,
+    space: &mut Occupancy,
+    scene: &mut Scene,
+) {
+    let line =
+        [TextLine { text: &label_stream.labels, size: 14.0, strong: true, mono: true, role: Role::Ink }];
     let width = line[0].width();
     let (top, bottom) = (space.frame.from.y + 11.0, space.frame.to.y - 11.0);
     let y = end.y.clamp(top.min(bottom), bottom);
     let beside = [(Point::new(end.x + 11.0, y), Anchor::Start), (Point::new(end.x - 11.0, y), Anchor::End)];
-    // Where the ring leaves no room beside it: above or below, as near as it goes.
-    let (least, most) = (space.frame.from.x + 4.0 + width / 2.0, space.frame.to.x - 4.0 - width / 2.0);
-    let x = end.x.clamp(least.min(most), most);
-    let away = [18.0, 26.0, 36.0, 48.0, 62.0, 78.0].into_iter().flat_map(|away| [away, -away]);
-    // The ring curves away from the side of the picture.
-    let aside = if end.x < center.x { least } else { most };
-    let away = away.flat_map(|away| [x, aside].map(|x| (Point::new(x, end.y + away), Anchor::Middle)));
-    let spots = Vec::from_iter(beside.into_iter().chain(away));
-    let _ = spots.into_iter().any(|(at, anchor)| write(&line, at, anchor, space, scene));
+    // If the ring leaves no room beside the marker, try above and below it, nearest first.
+    let (min_x, max_x) = (space.frame.from.x + 4.0 + width / 2.0, space.frame.to.x - 4.0 - width / 2.0);
+    let x = end.x.clamp(min_x.min(max_x), max_x);
+    let offset = [18.0, 26.0, 36.0, 48.0, 62.0, 78.0].into_iter().flat_map(|offset| [offset, -offset]);
+    // There is more room near the side of the diagram, because the ring curves away from it.
+    let edge_x = if end.x < center.x { min_x } else { max_x };
+    let offset =
+        offset.flat_map(|offset| [x, edge_x].map(|x| (Point::new(x, end.y + offset), Anchor::Middle)));
+    let candidates = Vec::from_iter(beside.into_iter().chain(offset));
+    let _ = candidates.into_iter().any(|(at, anchor)| try_draw_lines(&line, at, anchor, space, scene));
 }
 
-/// The names of zones, inside of their ingesters; where they stand, with their numbers.
-pub(super) fn zones(
+/// Draws each zone's name between its ingesters and the centre. Returns the bounding boxes with their zone
+/// indices.
+pub(super) fn label_zones(
     view: &RingView,
-    layout: &Layout,
-    space: &mut Space,
+    layout: &RingLayout,
+    space: &mut Occupancy,
     scene: &mut Scene,
 ) -> Vec<(Area, u16)> {
-    /// Nearer to the middle, a name could be that of any zone.
-    const APART: f64 = 14.0;
+    /// Nearer to the centre, a name could belong to any zone.
+    const MIN_CENTER_DISTANCE: f64 = 14.0;
 
-    let mut named = Vec::new();
+    let mut placed = Vec::new();
     for sector in &layout.sectors {
         let name = view.zones.get(sector.zone as usize).map_or("", |name| &**name);
         let text = if name.is_empty() { "no zone" } else { name };
-        let line = [Line { text, size: 13.0, strong: false, mono: false, role: Role::InkSoft }];
-        let middle = (sector.from + sector.to) / 2.0;
-        let part = (sector.to - sector.from) / 8.0;
-        let reach = line[0].width() / 2.0;
-        let spots = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].into_iter().flat_map(|step| {
-            let angle = middle + step * part;
+        let line = [TextLine { text, size: 13.0, strong: false, mono: false, role: Role::InkSoft }];
+        let mid_angle = (sector.from + sector.to) / 2.0;
+        let angle_step = (sector.to - sector.from) / 8.0;
+        let half_width = line[0].width() / 2.0;
+        let candidates = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].into_iter().flat_map(|step| {
+            let angle = mid_angle + step * angle_step;
             // A wide text needs more room where the ring is to its side.
-            let away = 12.0 + reach * angle.sin().abs();
-            let distances = [away, away + 14.0, away + 30.0].map(|away| sector.inner - away).into_iter();
-            distances.filter(|far| *far >= APART).map(move |far| polar(layout.center, angle, far))
+            let offset = 12.0 + half_width * angle.sin().abs();
+            let distances =
+                [offset, offset + 14.0, offset + 30.0].map(|offset| sector.inner - offset).into_iter();
+            distances
+                .filter(|distance| *distance >= MIN_CENTER_DISTANCE)
+                .map(move |distance| polar(layout.center, angle, distance))
         });
-        let is_written =
-            Vec::from_iter(spots).into_iter().any(|at| write(&line, at, Anchor::Middle, space, scene));
-        named.extend(space.texts.last().filter(|_| is_written).map(|area| (*area, sector.zone)));
+        let is_drawn = Vec::from_iter(candidates)
+            .into_iter()
+            .any(|at| try_draw_lines(&line, at, Anchor::Middle, space, scene));
+        placed.extend(space.texts.last().filter(|_| is_drawn).map(|area| (*area, sector.zone)));
     }
-    named
+    placed
 }
 
-/// Other processes, one line a kind, in the middle.
-pub(super) fn others(view: &RingView, layout: &Layout, space: &mut Space, scene: &mut Scene) {
+/// Lists the counts of non-ingester processes in the centre, one line for each kind.
+pub(super) fn label_process_counts(
+    view: &RingView,
+    layout: &RingLayout,
+    space: &mut Occupancy,
+    scene: &mut Scene,
+) {
     let texts = view.others.iter().map(|(kind, count)| match count {
         1 => format!("1 {kind}"),
         count => format!("{count} {kind}s"),
     });
     let texts = Vec::from_iter(texts);
-    let line = |text| Line { text, size: 13.0, strong: false, mono: false, role: Role::InkSoft };
+    let line = |text| TextLine { text, size: 13.0, strong: false, mono: false, role: Role::InkSoft };
     let lines = Vec::from_iter(texts.iter().map(|text| line(text.as_str())));
-    let reach = layout.radius * 0.3;
-    let spots =
+    let spread = layout.radius * 0.3;
+    let candidates =
         [(0.0, 0.0), (0.0, -0.5), (0.0, 0.5), (-0.6, 0.0), (0.6, 0.0), (0.0, -1.0), (0.0, 1.0), (-1.0, 0.4)];
     if !lines.is_empty() {
-        let at = |(x, y): (f64, f64)| Point::new(layout.center.x + x * reach, layout.center.y + y * reach);
-        let _ = spots.into_iter().any(|spot| write(&lines, at(spot), Anchor::Middle, space, scene));
+        let at = |(x, y): (f64, f64)| Point::new(layout.center.x + x * spread, layout.center.y + y * spread);
+        let _ = candidates
+            .into_iter()
+            .any(|candidate| try_draw_lines(&lines, at(candidate), Anchor::Middle, space, scene));
     }
 }
 
-/// How many have heard the heartbeat that is followed.
-pub(super) fn count(
+/// Shows how many ingesters have received the followed heartbeat.
+pub(super) fn label_heartbeat_progress(
     view: &RingView,
-    followed: &Followed,
-    layout: &Layout,
-    space: &mut Space,
+    followed: &FollowedHeartbeat,
+    layout: &RingLayout,
+    space: &mut Occupancy,
     scene: &mut Scene,
 ) {
     let name = &view.ingesters[followed.of as usize].name;
-    let (heard, all) = (followed.count(), followed.heard.len());
-    // As one line, as two, and in short: what fits first.
-    let below = match followed.took() {
+    let (received, total) = (followed.received_count(), followed.heard.len());
+    // Captions of one line, of two lines, and abbreviated. The first that fits is used.
+    let captions = match followed.format_elapsed() {
         None => [
             vec![format!("{name} is about to send its heartbeat")],
             vec![format!("{name} is about"), "to send its heartbeat".to_owned()],
             vec!["waiting".to_owned()],
         ],
-        Some(_) if heard < 2 => [
+        Some(_) if received < 2 => [
             vec![format!("{name} has sent its heartbeat")],
             vec![format!("{name} has"), "sent its heartbeat".to_owned()],
             vec!["sent".to_owned()],
         ],
-        Some(took) => [
-            vec![format!("have heard it, {took} after {name} sent it")],
-            vec!["have heard it,".to_owned(), format!("{took} after {name} sent it")],
-            vec![format!("after {took}")],
+        Some(elapsed) => [
+            vec![format!("have heard it, {elapsed} after {name} sent it")],
+            vec!["have heard it,".to_owned(), format!("{elapsed} after {name} sent it")],
+            vec![format!("after {elapsed}")],
         ],
     };
-    let line = |text, size, strong, role| Line { text, size, strong, mono: false, role };
+    let line = |text, size, strong, role| TextLine { text, size, strong, mono: false, role };
     let size = (layout.radius * 0.16).clamp(22.0, 44.0);
-    // With room for the largest number, so that nothing moves while it grows.
-    let whole = format!("{all} of {all}");
-    for below in &below {
-        let mut lines = vec![line(&whole, size, true, Role::Ink)];
-        lines.extend(below.iter().map(|text| line(text, 14.0, false, Role::InkSoft)));
-        if !take_room(&lines, layout.center, Anchor::Middle, space) {
+    // Reserve room for the largest count, so that nothing moves while it grows.
+    let widest_text = format!("{total} of {total}");
+    for caption in &captions {
+        let mut lines = vec![line(&widest_text, size, true, Role::Ink)];
+        lines.extend(caption.iter().map(|text| line(text, 14.0, false, Role::InkSoft)));
+        if !try_reserve(&lines, layout.center, Anchor::Middle, space) {
             continue;
         }
-        let mut lines = below_each_other(&lines, layout.center);
-        if let Some((whole, Point { x, y })) = lines.next() {
+        let mut lines = stack_lines(&lines, layout.center);
+        if let Some((headline, Point { x, y })) = lines.next() {
             let gap = size * 0.8;
             for (text, x, anchor) in [
-                (&*heard.to_string(), x - gap, Anchor::End),
+                (&*received.to_string(), x - gap, Anchor::End),
                 ("of", x, Anchor::Middle),
-                (&*all.to_string(), x + gap, Anchor::Start),
+                (&*total.to_string(), x + gap, Anchor::Start),
             ] {
-                Line { text, ..*whole }.put(Point::new(x, y), anchor, scene);
+                TextLine { text, ..*headline }.draw(Point::new(x, y), anchor, scene);
             }
         }
-        lines.for_each(|(line, at)| line.put(at, Anchor::Middle, scene));
+        lines.for_each(|(line, at)| line.draw(at, Anchor::Middle, scene));
         return;
     }
 }
 
-/// The names of processes that are no ingesters, each beside its mark.
-pub(super) fn outsiders(shown: &[(&Outsider, Point)], space: &mut Space, scene: &mut Scene) {
-    const AWAY: f64 = 16.0;
+/// Draws the name of each non-ingester process beside its marker.
+pub(super) fn label_other_processes(
+    placed: &[(&OtherProcess, Point)],
+    space: &mut Occupancy,
+    scene: &mut Scene,
+) {
+    const OFFSET: f64 = 16.0;
 
-    for (outsider, at) in shown {
-        let line = [Line { text: &outsider.name, size: 13.0, strong: true, mono: false, role: Role::Ink }];
-        let aside = AWAY * 0.7;
-        let spots = [
-            (0.0, AWAY, Anchor::Middle),
-            (0.0, -AWAY, Anchor::Middle),
-            (aside, 0.0, Anchor::Start),
-            (-aside, 0.0, Anchor::End),
-            (aside, AWAY, Anchor::Start),
-            (-aside, AWAY, Anchor::End),
-            (aside, -AWAY, Anchor::Start),
-            (-aside, -AWAY, Anchor::End),
-            (0.0, AWAY * 2.0, Anchor::Middle),
-            (0.0, -AWAY * 2.0, Anchor::Middle),
+    for (process, at) in placed {
+        let line = [TextLine { text: &process.name, size: 13.0, strong: true, mono: false, role: Role::Ink }];
+        let side_offset = OFFSET * 0.7;
+        let candidates = [
+            (0.0, OFFSET, Anchor::Middle),
+            (0.0, -OFFSET, Anchor::Middle),
+            (side_offset, 0.0, Anchor::Start),
+            (-side_offset, 0.0, Anchor::End),
+            (side_offset, OFFSET, Anchor::Start),
+            (-side_offset, OFFSET, Anchor::End),
+            (side_offset, -OFFSET, Anchor::Start),
+            (-side_offset, -OFFSET, Anchor::End),
+            (0.0, OFFSET * 2.0, Anchor::Middle),
+            (0.0, -OFFSET * 2.0, Anchor::Middle),
         ];
-        let _ = spots
-            .into_iter()
-            .any(|(x, y, anchor)| write(&line, Point::new(at.x + x, at.y + y), anchor, space, scene));
+        let _ = candidates.into_iter().any(|(x, y, anchor)| {
+            try_draw_lines(&line, Point::new(at.x + x, at.y + y), anchor, space, scene)
+        });
     }
 }

@@ -1,54 +1,52 @@
 use crate::draw::geometry::Point;
 use crate::draw::scene::Anchor;
 
-/// An upright rectangle.
+/// An axis-aligned rectangle.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Area {
-    /// Its upper left corner.
+    /// The upper left corner.
     pub from: Point,
-    /// Its lower right corner.
+    /// The lower right corner.
     pub to: Point,
 }
 
 impl Area {
-    /// One of this size at a point; where there is less than no room, it is empty.
+    /// A negative width or height is treated as 0.
     pub const fn new(from: Point, width: f64, height: f64) -> Self {
         Self { from, to: Point::new(from.x + width.max(0.0), from.y + height.max(0.0)) }
     }
 
-    /// Across.
     pub fn width(&self) -> f64 {
         self.to.x - self.from.x
     }
 
-    /// Down.
     pub fn height(&self) -> f64 {
         self.to.y - self.from.y
     }
 
-    pub fn middle(&self) -> Point {
+    pub fn center(&self) -> Point {
         Point::new((self.from.x + self.to.x) / 2.0, (self.from.y + self.to.y) / 2.0)
     }
 
-    /// That of a line of text of this width and height.
-    pub fn of_text(at: Point, anchor: Anchor, width: f64, size: f64) -> Self {
+    /// The bounding box of a line of text with this width and font size.
+    pub fn from_text(at: Point, anchor: Anchor, width: f64, font_size: f64) -> Self {
         let left = match anchor {
             Anchor::Start => 0.0,
             Anchor::Middle => width / 2.0,
             Anchor::End => width,
         };
-        let from = Point::new(at.x - left, at.y - size * 0.62);
-        Self { from, to: Point::new(from.x + width, at.y + size * 0.62) }
+        let from = Point::new(at.x - left, at.y - font_size * 0.62);
+        Self { from, to: Point::new(from.x + width, at.y + font_size * 0.62) }
     }
 
-    /// How far a point lies outside.
+    /// The distance from `point` to the rectangle; 0 if the point is inside.
     pub fn distance(&self, point: Point) -> f64 {
-        let inside = Point::new(point.x.clamp(self.from.x, self.to.x), point.y.clamp(self.from.y, self.to.y));
-        inside.distance(point)
+        let nearest =
+            Point::new(point.x.clamp(self.from.x, self.to.x), point.y.clamp(self.from.y, self.to.y));
+        nearest.distance(point)
     }
 
-    /// Whether two have a point in common.
-    pub fn meets(&self, other: &Self) -> bool {
+    pub fn overlaps(&self, other: &Self) -> bool {
         self.from.x < other.to.x
             && other.from.x < self.to.x
             && self.from.y < other.to.y

@@ -1,217 +1,247 @@
-//! The band: who owns which part of the hash space.
+//! Draws the ring's band, which shows the owner of each part of the hash space.
 
 use std::f64::consts::TAU;
 use std::time::Duration;
 
-use super::Attention;
-use super::layout::{Layout, Scale, polar};
-use super::traffic::Flight;
+use super::RingInteraction;
+use super::layout::{DetailLevel, RingLayout, polar};
+use super::traffic::FlightTiming;
 use super::view::RingView;
 use crate::draw::geometry::{KEYS, Point, angle_of};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Layer, Scene, Style};
 
-/// How far the corners of an arc may lie from the circle.
-const FINENESS: f64 = 0.12;
+/// How far the polyline that approximates an arc may deviate from the circle, in pixels.
+const ARC_TOLERANCE: f64 = 0.12;
 
-/// What lies before a token belongs to the token's owner.
+/// The range of keys that ends at a token and belongs to the token's owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct Slice {
-    /// Its first key.
+    /// The first key.
     pub from: f64,
-    /// How many keys it has.
-    pub keys: f64,
-    /// Its owner's place.
+    pub key_count: f64,
+    /// The owner's index in the view's ingesters.
     pub owner: u32,
-    /// Its token's place among all.
-    pub number: usize,
+    /// The token's index in the view's tokens.
+    pub token_index: usize,
 }
 
-/// Draws the band. Only the slices of a selected ingester keep their colour, and among many only those of the stream's
-/// copies; a token under the pointer or selected is outlined. What has just changed hands stands out.
+/// Draws the band. If an ingester is selected, only its slices are coloured; in a large cluster, only those
+/// of the traced stream's replicas are. A hovered or selected token is outlined, and slices that just changed
+/// owner are raised.
 pub(super) fn paint(
     view: &RingView,
-    layout: &Layout,
-    attention: &Attention,
-    flight: Flight,
+    layout: &RingLayout,
+    interaction: &RingInteraction,
+    flight: FlightTiming,
     scene: &mut Scene,
 ) {
-    let middle = layout.radius - layout.band / 2.0;
-    // The whole ring in grey first: it also shows without tokens, and there is no gap between two slices.
-    let ground = scene.layer(Role::Line, Style::Stroke(layout.band));
-    arc(ground, layout, middle, layout.seen.from, layout.seen.len);
-    if layout.scale == Scale::Few && attention.selected.is_none() && view.followed.is_none() {
-        colourful(view, layout, middle, scene);
+    let band_radius = layout.radius - layout.band / 2.0;
+    // Paint the whole ring grey first, so that it is visible without tokens and there are no gaps between
+    // slices.
+    let background = scene.layer(Role::Line, Style::Stroke(layout.band));
+    draw_key_range(background, layout, band_radius, layout.seen.from, layout.seen.len);
+    if layout.scale == DetailLevel::Few && interaction.selected.is_none() && view.followed.is_none() {
+        paint_all_coloured(view, layout, band_radius, scene);
     } else {
-        plain(view, layout, middle, attention.selected, scene);
+        paint_grey_with_highlights(view, layout, band_radius, interaction.selected, scene);
     }
-    taken(view, layout, attention.selected, flight, scene);
-    for (key, role, width) in [(attention.pointed_key(), Role::Ink, 1.6), (attention.key, Role::Accent, 2.4)]
+    paint_newcomer_slices(view, layout, interaction.selected, flight, scene);
+    for (key, role, width) in
+        [(interaction.hovered_key(), Role::Ink, 1.6), (interaction.key, Role::Accent, 2.4)]
     {
-        if let Some(slice) = key.and_then(|key| slice_of(view, key)) {
-            outline(scene.layer(role, Style::Stroke(width)), layout, slice);
+        if let Some(slice) = key.and_then(|key| slice_containing(view, key)) {
+            outline_slice(scene.layer(role, Style::Stroke(width)), layout, slice);
         }
     }
 }
 
-/// Every owner in its colour; slices of those who are UNHEALTHY are pale, with a red edge.
-fn colourful(view: &RingView, layout: &Layout, middle: f64, scene: &mut Scene) {
+/// Paints each owner's slices in its colour. Slices of UNHEALTHY owners are pale, with a red edge.
+fn paint_all_coloured(view: &RingView, layout: &RingLayout, band_radius: f64, scene: &mut Scene) {
     let is_pale = |owner: u32| view.ingesters[owner as usize].entry.is_none_or(|entry| entry.is_unhealthy());
-    let slices = joined(view, layout);
+    let slices = merged_slices(view, layout);
     for owner in 0..view.ingesters.len() as u32 {
-        // Half a pixel over the next one, so that no seam shows.
+        // Overlap the next slice by half a pixel to hide the seam.
         let (opacity, overlap) =
             if is_pale(owner) { (0.28, 0.0) } else { (1.0, 0.5 / layout.pixels_per_key()) };
-        let layer = scene.layer(view.colour(owner), Style::Stroke(layout.band)).faint(opacity);
+        let layer = scene.layer(view.colour(owner), Style::Stroke(layout.band)).with_opacity(opacity);
         for slice in slices.iter().filter(|slice| slice.owner == owner) {
-            arc(layer, layout, middle, slice.from, slice.keys + overlap);
+            draw_key_range(layer, layout, band_radius, slice.from, slice.key_count + overlap);
         }
     }
-    let lost = scene.layer(Role::Bad, Style::Stroke(1.6));
+    let unhealthy_edge = scene.layer(Role::Bad, Style::Stroke(1.6));
     for slice in slices.iter().filter(|slice| is_pale(slice.owner)) {
-        arc(lost, layout, layout.radius - 0.8, slice.from, slice.keys);
+        draw_key_range(unhealthy_edge, layout, layout.radius - 0.8, slice.from, slice.key_count);
     }
 }
 
-/// The slices of newcomers stand out of the band. They pulse while time passes, and without motion they stand still.
-fn taken(view: &RingView, layout: &Layout, selected: Option<u32>, flight: Flight, scene: &mut Scene) {
-    /// Of how far they can stand out.
-    const LEAST: f64 = 0.4;
+/// Raises the slices of newly joined ingesters above the band. They pulse while time passes, except with
+/// reduced motion.
+fn paint_newcomer_slices(
+    view: &RingView,
+    layout: &RingLayout,
+    selected: Option<u32>,
+    flight: FlightTiming,
+    scene: &mut Scene,
+) {
+    /// The lowest point of the pulse, as a fraction of the full height.
+    const MIN_STRENGTH: f64 = 0.4;
 
-    let strength = LEAST + (1.0 - LEAST) * beat(flight);
-    let coloured = Vec::from_iter(view.coloured(selected));
-    let least = 1.0 / layout.pixels_per_key();
+    let strength = MIN_STRENGTH + (1.0 - MIN_STRENGTH) * pulse(flight);
+    let coloured = Vec::from_iter(view.highlighted(selected));
+    let min_keys = 1.0 / layout.pixels_per_key();
     for newcomer in &view.newcomers {
         let width = layout.rise * strength * newcomer.stands_out;
-        let role = match coloured.iter().find(|(place, _)| *place == newcomer.place) {
+        let role = match coloured.iter().find(|(index, _)| *index == newcomer.place) {
             Some((_, role)) => *role,
-            None if layout.scale == Scale::Few && selected.is_none() => view.colour(newcomer.place),
+            None if layout.scale == DetailLevel::Few && selected.is_none() => view.colour(newcomer.place),
             None => Role::InkSoft,
         };
-        // A little of it lies below the edge of the band, so that no seam shows.
+        // Overlap the edge of the band slightly to hide the seam.
         let layer = scene.layer(role, Style::Stroke(width + 0.5));
-        for slice in slices(view, layout).filter(|slice| slice.owner == newcomer.place) {
-            let keys = slice.keys.max(least);
-            arc(layer, layout, layout.radius + width / 2.0 - 0.25, slice.from + slice.keys - keys, keys);
+        for slice in visible_slices(view, layout).filter(|slice| slice.owner == newcomer.place) {
+            let keys = slice.key_count.max(min_keys);
+            draw_key_range(
+                layer,
+                layout,
+                layout.radius + width / 2.0 - 0.25,
+                slice.from + slice.key_count - keys,
+                keys,
+            );
         }
     }
 }
 
-/// From 0 to 1 and back within about a second of the reader's time, whatever the speed; 1 where nothing moves.
-fn beat(Flight { now, least }: Flight) -> f64 {
-    /// In flights of a message.
-    const LENGTH: u32 = 4;
+/// Goes from 0 to 1 and back in about a second of real time, at any simulation speed; 1 if motion is off.
+fn pulse(FlightTiming { now, least }: FlightTiming) -> f64 {
+    /// The period of the pulse, in message flight times.
+    const PERIOD_IN_FLIGHTS: u32 = 4;
 
-    match least * LENGTH {
+    match least * PERIOD_IN_FLIGHTS {
         Duration::ZERO => 1.0,
-        length => {
-            let share = (now.nanos() as u128 % length.as_nanos()) as f64 / length.as_nanos() as f64;
-            0.5 - 0.5 * (share * TAU).cos()
+        period => {
+            let phase = (now.nanos() as u128 % period.as_nanos()) as f64 / period.as_nanos() as f64;
+            0.5 - 0.5 * (phase * TAU).cos()
         }
     }
 }
 
-/// Neighbours differ a little, so that tokens can be seen where they are wide enough.
-fn plain(view: &RingView, layout: &Layout, middle: f64, selected: Option<u32>, scene: &mut Scene) {
-    let (pixels, least) = (layout.pixels_per_key(), 0.8 / layout.pixels_per_key());
-    let opacity = if view.coloured(selected).next().is_some() { 0.18 } else { 0.45 };
-    let shade = scene.layer(Role::Mute, Style::Stroke(layout.band)).faint(opacity);
-    let (start, count) = seen(view, layout);
-    // Of more tokens than that hardly one would be wide enough.
-    if (count as f64) < layout.seen.len * pixels * 8.0 {
-        for slice in slices(view, layout).filter(|slice| slice.number % 2 == 0 && slice.keys > least) {
-            arc(shade, layout, middle, slice.from, slice.keys);
+/// Paints a grey band in which only the highlighted owners are coloured. Alternate slices are shaded, so that
+/// tokens can be told apart where they are wide enough.
+fn paint_grey_with_highlights(
+    view: &RingView,
+    layout: &RingLayout,
+    band_radius: f64,
+    selected: Option<u32>,
+    scene: &mut Scene,
+) {
+    let (pixels_per_key, min_keys) = (layout.pixels_per_key(), 0.8 / layout.pixels_per_key());
+    let opacity = if view.highlighted(selected).next().is_some() { 0.18 } else { 0.45 };
+    let shade = scene.layer(Role::Mute, Style::Stroke(layout.band)).with_opacity(opacity);
+    let (start, count) = visible_tokens(view, layout);
+    // With more than 8 tokens per pixel, hardly any slice would be wide enough.
+    if (count as f64) < layout.seen.len * pixels_per_key * 8.0 {
+        for slice in visible_slices(view, layout)
+            .filter(|slice| slice.token_index % 2 == 0 && slice.key_count > min_keys)
+        {
+            draw_key_range(shade, layout, band_radius, slice.from, slice.key_count);
         }
     }
-    for (owner, role) in view.coloured(selected) {
+    for (owner, role) in view.highlighted(selected) {
         let layer = scene.layer(role, Style::Stroke(layout.band));
         // There may be half a million tokens, so this loop does as little as it can.
-        let (tokens, mut number) = (&*view.tokens, start);
+        let (tokens, mut index) = (&*view.tokens, start);
         for _ in 0..count {
-            let own = if tokens[number].1 == owner { slice(view, number) } else { None };
-            number = if number + 1 < tokens.len() { number + 1 } else { 0 };
-            let Some(slice) = own else { continue };
-            let keys = slice.keys.max(least);
-            arc(layer, layout, middle, slice.from + slice.keys - keys, keys);
+            let own_slice = if tokens[index].1 == owner { slice_at(view, index) } else { None };
+            index = if index + 1 < tokens.len() { index + 1 } else { 0 };
+            let Some(slice) = own_slice else { continue };
+            let keys = slice.key_count.max(min_keys);
+            draw_key_range(layer, layout, band_radius, slice.from + slice.key_count - keys, keys);
         }
     }
 }
 
-/// A line around a slice, which is there even if the slice is thinner than a line.
-fn outline(layer: &mut Layer, layout: &Layout, slice: Slice) {
-    let keys = slice.keys.max(2.0 / layout.pixels_per_key());
-    let from = slice.from + slice.keys - keys;
-    for radius in [layout.inner() - 1.5, layout.radius + 1.5] {
-        arc(layer, layout, radius, from, keys);
+/// Outlines a slice, widening it if it would be too thin to see.
+fn outline_slice(layer: &mut Layer, layout: &RingLayout, slice: Slice) {
+    let keys = slice.key_count.max(2.0 / layout.pixels_per_key());
+    let from = slice.from + slice.key_count - keys;
+    for radius in [layout.inner_radius() - 1.5, layout.radius + 1.5] {
+        draw_key_range(layer, layout, radius, from, keys);
     }
     for end in [from, from + keys] {
         let at = |radius| polar(layout.center, angle_of(end), radius);
-        layer.line(at(layout.inner() - 2.5), at(layout.radius + 2.5));
+        layer.line(at(layout.inner_radius() - 2.5), at(layout.radius + 2.5));
     }
 }
 
-/// The slice of a token by its place; places go on after the last one.
-fn slice(view: &RingView, number: usize) -> Option<Slice> {
+/// The slice of the token at `index`, which wraps around after the last token.
+fn slice_at(view: &RingView, index: usize) -> Option<Slice> {
     let total = view.tokens.len();
-    let number = number.checked_rem(total)?;
-    let (before, _) = view.tokens[(number + total - 1) % total];
-    let (token, owner) = view.tokens[number];
-    let keys = if total == 1 { KEYS } else { f64::from(token.wrapping_sub(before)) };
-    Some(Slice { from: f64::from(before), keys, owner, number })
+    let index = index.checked_rem(total)?;
+    let (previous_token, _) = view.tokens[(index + total - 1) % total];
+    let (token, owner) = view.tokens[index];
+    let keys = if total == 1 { KEYS } else { f64::from(token.wrapping_sub(previous_token)) };
+    Some(Slice { from: f64::from(previous_token), key_count: keys, owner, token_index: index })
 }
 
-/// The slice that a key lies in.
-fn slice_of(view: &RingView, key: u32) -> Option<Slice> {
-    slice(view, view.tokens.partition_point(|(token, _)| *token <= key))
+fn slice_containing(view: &RingView, key: u32) -> Option<Slice> {
+    slice_at(view, view.tokens.partition_point(|(token, _)| *token <= key))
 }
 
-/// The tokens whose slices can be seen: the place of the first, and how many.
-pub(super) fn seen(view: &RingView, layout: &Layout) -> (usize, usize) {
+/// The first index and the number of the tokens whose slices are visible.
+pub(super) fn visible_tokens(view: &RingView, layout: &RingLayout) -> (usize, usize) {
     let total = view.tokens.len();
     if total == 0 || layout.seen.is_all() {
         return (0, total);
     }
-    let place = |key: f64| slice_of(view, key.rem_euclid(KEYS) as u32).map_or(0, |slice| slice.number);
-    let (first, last) = (place(layout.seen.from), place(layout.seen.to()));
+    let index_at =
+        |key: f64| slice_containing(view, key.rem_euclid(KEYS) as u32).map_or(0, |slice| slice.token_index);
+    let (first, last) = (index_at(layout.seen.from), index_at(layout.seen.end()));
     match (last + total - first) % total + 1 {
-        // Begins just after a token, and ends just before it.
+        // The visible span starts and ends in the same slice, and covers the rest of the ring.
         1 if layout.seen.len > KEYS / 2.0 => (first, total),
         count => (first, count),
     }
 }
 
-/// The slices that can be seen, one for each token.
-pub(super) fn slices<'v>(view: &'v RingView, layout: &Layout) -> impl Iterator<Item = Slice> + use<'v> {
-    let (start, count) = seen(view, layout);
-    (start..start + count).filter_map(move |number| slice(view, number))
+/// The visible slices, one for each token.
+pub(super) fn visible_slices<'v>(
+    view: &'v RingView,
+    layout: &RingLayout,
+) -> impl Iterator<Item = Slice> + use<'v> {
+    let (start, count) = visible_tokens(view, layout);
+    (start..start + count).filter_map(move |index| slice_at(view, index))
 }
 
-/// The same, neighbours of one owner joined, and what is too thin to be seen by itself added to the one before.
-fn joined(view: &RingView, layout: &Layout) -> Vec<Slice> {
-    let least = 0.2 / layout.pixels_per_key();
-    let mut joined: Vec<Slice> = Vec::new();
-    for slice in slices(view, layout) {
-        match joined.last_mut() {
-            Some(before) if before.owner == slice.owner || slice.keys < least => before.keys += slice.keys,
-            _ => joined.push(slice),
+/// The visible slices, with neighbours of the same owner merged. A slice that is too thin to see is merged
+/// into the previous one.
+fn merged_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
+    let min_keys = 0.2 / layout.pixels_per_key();
+    let mut merged: Vec<Slice> = Vec::new();
+    for slice in visible_slices(view, layout) {
+        match merged.last_mut() {
+            Some(previous) if previous.owner == slice.owner || slice.key_count < min_keys => {
+                previous.key_count += slice.key_count
+            }
+            _ => merged.push(slice),
         }
     }
-    joined
+    merged
 }
 
-/// Draws `keys` keys from `from`, as far as they can be seen.
-fn arc(layer: &mut Layer, layout: &Layout, radius: f64, from: f64, keys: f64) {
-    for (from, to) in layout.seen.parts(from, keys) {
-        arc_around(layer, layout.center, radius, angle_of(from), angle_of(to));
+/// Draws the visible part of the range of `keys` keys that starts at `from`.
+fn draw_key_range(layer: &mut Layer, layout: &RingLayout, radius: f64, from: f64, keys: f64) {
+    for (from, to) in layout.seen.clip(from, keys) {
+        draw_arc(layer, layout.center, radius, angle_of(from), angle_of(to));
     }
 }
 
 /// Draws a part of a circle between two angles.
-pub(in crate::draw) fn arc_around(layer: &mut Layer, center: Point, radius: f64, from: f64, to: f64) {
-    let step = 2.0 * (2.0 * FINENESS / radius).sqrt();
+pub(in crate::draw) fn draw_arc(layer: &mut Layer, center: Point, radius: f64, from: f64, to: f64) {
+    let step = 2.0 * (2.0 * ARC_TOLERANCE / radius).sqrt();
     let steps = ((to - from).min(TAU) / step).ceil().max(1.0) as usize;
-    layer.start(polar(center, from, radius));
-    for number in 1..=steps {
-        layer.to(polar(center, from + (to - from) * number as f64 / steps as f64, radius));
+    layer.move_to(polar(center, from, radius));
+    for index in 1..=steps {
+        layer.line_to(polar(center, from + (to - from) * index as f64 / steps as f64, radius));
     }
 }

@@ -1,46 +1,47 @@
-//! Where a button has room on a picture that has been painted.
+//! Finds a free position for a button on a painted ring diagram.
 
 use super::area::Area;
-use super::layout::Layout;
-use super::occupancy::Space;
+use super::layout::RingLayout;
+use super::occupancy::Occupancy;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::scene::Scene;
 use crate::draw::text_width::text_width;
 
-/// Free places among discs, bands and texts. Thin lines may run below a button.
+/// Finds positions that avoid discs, bands and text. A button may cover thin lines.
 #[derive(Debug)]
-pub struct Room {
-    spaces: Vec<Space>,
+pub struct ButtonPlacer {
+    spaces: Vec<Occupancy>,
     canvas: Area,
 }
 
-/// The letters of a button, what surrounds them, and how high it is, so that a finger meets it.
-const LETTERS: f64 = 13.0;
-const AROUND: f64 = 26.0;
-const HEIGHT: f64 = 40.0;
-/// How far from a disc there may be room, in pixels.
-const FARTHEST: u32 = 120;
-const STEP: u32 = 6;
+/// A button's font size, horizontal padding and height. The height makes it large enough for touch input.
+const BUTTON_FONT_SIZE: f64 = 13.0;
+const BUTTON_PADDING: f64 = 26.0;
+const BUTTON_HEIGHT: f64 = 40.0;
+/// How far from a disc to search, in pixels.
+const MAX_SEARCH_DISTANCE: u32 = 120;
+const SEARCH_STEP: u32 = 6;
 
-impl Room {
-    /// What is left on a canvas with these rings.
-    pub fn new<'l>(layouts: impl Iterator<Item = &'l Layout>, size: Size, scene: &Scene) -> Self {
+impl ButtonPlacer {
+    /// Collects the occupied areas of a canvas that shows these rings.
+    pub fn new<'l>(layouts: impl Iterator<Item = &'l RingLayout>, size: Size, scene: &Scene) -> Self {
         let canvas = Area::new(Point::default(), size.width, size.height);
         let texts = scene.labels().map(|(label, text)| {
-            Area::of_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
+            Area::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
         });
         let texts = Vec::from_iter(texts);
         let space = |layout| {
-            let mut space = Space::new(layout, canvas);
+            let mut space = Occupancy::new(layout, canvas);
             space.texts.clone_from(&texts);
             space
         };
         Self { spaces: layouts.map(space).collect(), canvas }
     }
 
-    /// The middle of a button with this text, as near to a disc as possible, below it if there is a choice.
-    pub fn beside(&self, layout: &Layout, place: u32, text: &str) -> Option<Point> {
-        const AROUND_IT: [(f64, f64); 8] = [
+    /// The centre for a button with this text, as near to an ingester's disc as possible, preferably below
+    /// it.
+    pub fn beside(&self, layout: &RingLayout, index: u32, text: &str) -> Option<Point> {
+        const DIRECTIONS: [(f64, f64); 8] = [
             (0.0, 1.0),
             (0.7, 0.7),
             (-0.7, 0.7),
@@ -51,39 +52,43 @@ impl Room {
             (-0.7, -0.7),
         ];
 
-        let disc = *layout.discs.get(place as usize)?;
-        let edge = layout.disc + layout.rim() + 4.0;
-        let reach = button(disc, text).width() / 2.0;
-        (0..FARTHEST).step_by(STEP as usize).find_map(|away| {
-            let away = edge + f64::from(away);
-            let mut spots = AROUND_IT.iter().map(|(across, down)| {
-                Point::new(disc.x + across * (away + reach), disc.y + down * (away + HEIGHT / 2.0))
+        let disc = *layout.discs.get(index as usize)?;
+        let edge = layout.disc + layout.rim_margin() + 4.0;
+        let half_width = button_bounds(disc, text).width() / 2.0;
+        (0..MAX_SEARCH_DISTANCE).step_by(SEARCH_STEP as usize).find_map(|distance| {
+            let distance = edge + f64::from(distance);
+            let mut candidates = DIRECTIONS.iter().map(|(dx, dy)| {
+                Point::new(
+                    disc.x + dx * (distance + half_width),
+                    disc.y + dy * (distance + BUTTON_HEIGHT / 2.0),
+                )
             });
-            spots.find(|at| self.is_free(*at, text))
+            candidates.find(|at| self.is_free(*at, text))
         })
     }
 
-    /// The middle of a button with this text between two rings: on the line between their middles, or below it.
-    pub fn between(&self, one: Point, other: Point, text: &str) -> Option<Point> {
-        let middle = Point::new((one.x + other.x) / 2.0, (one.y + other.y) / 2.0);
+    /// The centre for a button with this text between the rings centred at `a` and `b`: at their midpoint, or
+    /// as near to it as there is room.
+    pub fn between(&self, a: Point, b: Point, text: &str) -> Option<Point> {
+        let middle = Point::new((a.x + b.x) / 2.0, (a.y + b.y) / 2.0);
         let (width, height) = (self.canvas.width(), self.canvas.height());
-        // Of two rings above each other, the room is to the side.
-        let (across, down) = if (one.x - other.x).abs() < 1.0 { (1.0, 0.0) } else { (0.0, 1.0) };
-        let most = width.max(height) as u32 / 2;
-        let mut spots = (0..most)
-            .step_by(STEP as usize)
-            .map(f64::from)
-            .flat_map(|by| [by, -by].map(|by| Point::new(middle.x + across * by, middle.y + down * by)));
-        spots.find(|at| self.is_free(*at, text))
+        // If the rings are stacked vertically, the free space is to the side.
+        let (dx, dy) = if (a.x - b.x).abs() < 1.0 { (1.0, 0.0) } else { (0.0, 1.0) };
+        let max_offset = width.max(height) as u32 / 2;
+        let mut candidates =
+            (0..max_offset).step_by(SEARCH_STEP as usize).map(f64::from).flat_map(|offset| {
+                [offset, -offset].map(|offset| Point::new(middle.x + dx * offset, middle.y + dy * offset))
+            });
+        candidates.find(|at| self.is_free(*at, text))
     }
 
     fn is_free(&self, at: Point, text: &str) -> bool {
-        let button = button(at, text);
-        self.spaces.iter().all(|space| space.is_free(&button))
+        let bounds = button_bounds(at, text);
+        self.spaces.iter().all(|space| space.is_free(&bounds))
     }
 }
 
-fn button(middle: Point, text: &str) -> Area {
-    let width = text_width(text, LETTERS, true) + AROUND;
-    Area::new(Point::new(middle.x - width / 2.0, middle.y - HEIGHT / 2.0), width, HEIGHT)
+fn button_bounds(center: Point, text: &str) -> Area {
+    let width = text_width(text, BUTTON_FONT_SIZE, true) + BUTTON_PADDING;
+    Area::new(Point::new(center.x - width / 2.0, center.y - BUTTON_HEIGHT / 2.0), width, BUTTON_HEIGHT)
 }

@@ -1,42 +1,49 @@
-//! A line through the ring, and who is on which side of it.
+//! Turns a line dragged across the ring into a network cut: which ingesters are on which side.
 
-use super::layout::Layout;
+use super::layout::RingLayout;
 use crate::draw::geometry::Point;
 
-/// What a line through the ring does.
+/// The two groups of ingesters that a line across the ring separates.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Cut {
-    /// Where it crosses the edge of the ring, drawn on in both directions.
+pub struct RingCut {
+    /// Where the line, extended in both directions, crosses the edge of the ring.
     pub ends: (Point, Point),
-    /// The ingesters on the side that has the middle, by place. The one in the middle stays with them.
+    /// The indices of the ingesters on the same side as the ring's centre. A process drawn in the centre
+    /// stays with them.
     pub near: Vec<u32>,
-    /// Those on the other side.
+    /// The indices of the ingesters on the other side.
     pub beyond: Vec<u32>,
 }
 
-/// Shorter lines are not meant yet, in radii.
-const SHORTEST: f64 = 0.5;
+/// In ring radii. A shorter line is probably an unfinished drag.
+const MIN_LINE_LENGTH: f64 = 0.5;
 
-impl Layout {
-    /// The cut along a line. There is none while the line is short, or if all ingesters are on one side of it.
-    pub fn cut(&self, from: Point, to: Point) -> Option<Cut> {
+impl RingLayout {
+    /// The cut along a line; `None` if the line is too short, or if all ingesters are on one side of it.
+    pub fn cut(&self, from: Point, to: Point) -> Option<RingCut> {
         let length = from.distance(to);
-        if length < self.radius * SHORTEST {
+        if length < self.radius * MIN_LINE_LENGTH {
             return None;
         }
-        let along = Point::new((to.x - from.x) / length, (to.y - from.y) / length);
-        // How far to the right of the line a point is.
-        let aside = |point: Point| (point.y - from.y) * along.x - (point.x - from.x) * along.y;
-        let middle = aside(self.center);
-        let is_near = |place: &u32| (aside(self.discs[*place as usize]) >= 0.0) == (middle >= 0.0);
+        let direction = Point::new((to.x - from.x) / length, (to.y - from.y) / length);
+        // Positive to the right of the line.
+        let signed_distance =
+            |point: Point| (point.y - from.y) * direction.x - (point.x - from.x) * direction.y;
+        let center_distance = signed_distance(self.center);
+        let is_near =
+            |index: &u32| (signed_distance(self.discs[*index as usize]) >= 0.0) == (center_distance >= 0.0);
         let (near, beyond): (Vec<u32>, Vec<u32>) = (0..self.discs.len() as u32).partition(is_near);
         if near.is_empty() || beyond.is_empty() {
             return None;
         }
-        let half = (self.radius * self.radius - middle * middle).max(0.0).sqrt();
-        // The point of the line that is nearest to the middle.
-        let foot = Point::new(self.center.x + along.y * middle, self.center.y - along.x * middle);
-        let end = |far: f64| Point::new(foot.x + along.x * far, foot.y + along.y * far);
-        Some(Cut { ends: (end(-half), end(half)), near, beyond })
+        let half_chord = (self.radius * self.radius - center_distance * center_distance).max(0.0).sqrt();
+        // The point on the line that is nearest to the centre.
+        let foot = Point::new(
+            self.center.x + direction.y * center_distance,
+            self.center.y - direction.x * center_distance,
+        );
+        let end =
+            |distance: f64| Point::new(foot.x + direction.x * distance, foot.y + direction.y * distance);
+        Some(RingCut { ends: (end(-half_chord), end(half_chord)), near, beyond })
     }
 }

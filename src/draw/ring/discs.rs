@@ -1,131 +1,136 @@
-//! Draws ingesters as discs. The inside shows the process, the rim its entry in the ring.
+//! Draws ingesters as discs. The fill shows the state of the process, and the rim shows its entry in the
+//! ring.
 
 use std::f64::consts::TAU;
 
-use super::band::arc_around;
-use super::layout::{Layout, Scale};
-use super::view::{Ingester, RingEntry, RingView};
+use super::band::draw_arc;
+use super::layout::{DetailLevel, RingLayout};
+use super::view::{IngesterView, RingEntry, RingView};
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::ProcessState;
-use crate::draw::text_width::size_in_disc;
+use crate::draw::text_width::font_size_in_disc;
 use crate::dskit::ring::InstanceState;
 
-/// Below this share of the time-out the dial warns.
-const LOW: f64 = 0.6;
-/// How wide the edge of a grey disc is.
-const EDGE: f64 = 1.5;
-/// More ingesters than that are a crowd.
-const CROWD: usize = 300;
+/// The dial turns to the warning colour when less than this fraction of the heartbeat timeout remains.
+const DIAL_WARN_FRACTION: f64 = 0.6;
+/// Outline width of a grey disc.
+const OUTLINE_WIDTH: f64 = 1.5;
+/// With more ingesters than this, discs of the same colour share a layer.
+const SHARED_LAYER_THRESHOLD: usize = 300;
 
-/// Draws all discs. `pointed` gets a ring of ink, as `selected` does.
+/// Draws all discs. The hovered and the selected disc get an extra outline.
 pub(super) fn paint(
     view: &RingView,
-    layout: &Layout,
+    layout: &RingLayout,
     selected: Option<u32>,
-    pointed: Option<u32>,
+    hovered: Option<u32>,
     scene: &mut Scene,
 ) {
     let radius = layout.disc;
-    let gap = scene.layer(Role::Ground, Style::Fill);
+    let background = scene.layer(Role::Ground, Style::Fill);
     for disc in &layout.discs {
-        gap.disc(*disc, radius + layout.rim());
+        background.disc(*disc, radius + layout.rim_margin());
     }
-    let roles = roles(view, layout, selected);
-    // A call for each disc of a crowd would be half of a frame's work, so its grey ones and those that have heard share layers.
-    let heard = view.followed.as_ref().map_or(Role::Mute, |followed| view.colour(followed.of));
-    let shared = (view.ingesters.len() > CROWD).then(|| {
-        let first = scene.layers_for([Role::Mute, heard].into_iter(), Style::Fill);
-        scene.layer(Role::LineStrong, Style::Stroke(EDGE));
+    let roles = disc_roles(view, layout, selected);
+    // In a large cluster, one draw call per disc would be half of a frame's work. So the grey discs share a
+    // layer, as do those that have received the followed heartbeat.
+    let received_role = view.followed.as_ref().map_or(Role::Mute, |followed| view.colour(followed.of));
+    let first_shared_layer = (view.ingesters.len() > SHARED_LAYER_THRESHOLD).then(|| {
+        let first = scene.add_layers([Role::Mute, received_role].into_iter(), Style::Fill);
+        scene.layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH));
         first
     });
-    for (place, (ingester, &role)) in view.ingesters.iter().zip(&roles).enumerate() {
-        let (place, at) = (place as u32, layout.discs[place]);
+    for (index, (ingester, &role)) in view.ingesters.iter().zip(&roles).enumerate() {
+        let (index, center) = (index as u32, layout.discs[index]);
         match ingester.process {
-            ProcessState::Up | ProcessState::Paused => match shared {
-                Some(first) if role == Role::Mute => scene.layer_at(first).disc(at, radius),
-                Some(first) if role == heard => scene.layer_at(first + 1).disc(at, radius),
-                _ => scene.layer(role, Style::Fill).disc(at, radius),
+            ProcessState::Up | ProcessState::Paused => match first_shared_layer {
+                Some(first) if role == Role::Mute => scene.layer_at(first).disc(center, radius),
+                Some(first) if role == received_role => scene.layer_at(first + 1).disc(center, radius),
+                _ => scene.layer(role, Style::Fill).disc(center, radius),
             },
-            ProcessState::Waiting => scene.layer(Role::LineStrong, Style::Dashed(1.5)).disc(at, radius - 1.0),
+            ProcessState::Waiting => {
+                scene.layer(Role::LineStrong, Style::Dashed(1.5)).disc(center, radius - 1.0)
+            }
             ProcessState::Down | ProcessState::Unknown => {
                 let width = (radius * 0.1).clamp(1.2, 2.5);
                 let role = if role == Role::Mute { Role::LineStrong } else { role };
-                scene.layer(role, Style::Stroke(width)).disc(at, radius - width / 2.0);
+                scene.layer(role, Style::Stroke(width)).disc(center, radius - width / 2.0);
             }
         }
-        // Grey alone hardly stands out from the ground.
+        // A grey fill alone has too little contrast with the background.
         if role == Role::Mute && matches!(ingester.process, ProcessState::Up | ProcessState::Paused) {
-            let edges = match shared {
+            let outlines = match first_shared_layer {
                 Some(first) => scene.layer_at(first + 2),
-                None => scene.layer(Role::LineStrong, Style::Stroke(EDGE)),
+                None => scene.layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH)),
             };
-            edges.disc(at, radius - EDGE / 2.0);
+            outlines.disc(center, radius - OUTLINE_WIDTH / 2.0);
         }
         match ingester.entry {
-            Some(entry) if layout.scale == Scale::Few => dial(entry, at, radius, role, scene),
-            Some(entry) => rim(entry, at, radius, scene),
+            Some(entry) if layout.scale == DetailLevel::Few => paint_dial(entry, center, radius, role, scene),
+            Some(entry) => paint_rim(entry, center, radius, scene),
             None => {}
         }
-        if selected == Some(place) || pointed == Some(place) {
+        if selected == Some(index) || hovered == Some(index) {
             let ring = scene.layer(Role::Ink, Style::Stroke(2.0));
-            ring.disc(at, radius + layout.rim() + 2.0);
-            if selected != Some(place) {
-                ring.faint(0.4);
+            ring.disc(center, radius + layout.rim_margin() + 2.0);
+            if selected != Some(index) {
+                ring.with_opacity(0.4);
             }
         }
-        badge(ingester, at, radius, scene);
+        paint_badge(ingester, center, radius, scene);
     }
-    numbers(view, layout, &roles, scene);
+    paint_disc_labels(view, layout, &roles, scene);
 }
 
-/// An owner's colour stays with it, dead or alive; where there are many, only those that matter have one.
-fn roles(view: &RingView, layout: &Layout, selected: Option<u32>) -> Vec<Role> {
-    let coloured = Vec::from_iter(view.coloured(selected));
-    let role = |place: u32| match &view.followed {
-        Some(followed) if followed.heard.get(place as usize) == Some(&true) => view.colour(followed.of),
+/// The colour of each disc. An owner keeps its colour whether it is dead or alive; in a large cluster, only
+/// highlighted ingesters have one.
+fn disc_roles(view: &RingView, layout: &RingLayout, selected: Option<u32>) -> Vec<Role> {
+    let coloured = Vec::from_iter(view.highlighted(selected));
+    let role = |index: u32| match &view.followed {
+        Some(followed) if followed.heard.get(index as usize) == Some(&true) => view.colour(followed.of),
         Some(_) => Role::Mute,
-        None if layout.scale == Scale::Few => view.colour(place),
-        None => coloured.iter().find(|(one, _)| *one == place).map_or(Role::Mute, |(_, role)| *role),
+        None if layout.scale == DetailLevel::Few => view.colour(index),
+        None => coloured.iter().find(|(other, _)| *other == index).map_or(Role::Mute, |(_, role)| *role),
     };
     (0..view.ingesters.len() as u32).map(role).collect()
 }
 
-/// What is left of the heartbeat's time-out.
-fn dial(entry: RingEntry, at: Point, radius: f64, role: Role, scene: &mut Scene) {
+/// Draws a dial that shows how much of the heartbeat timeout remains.
+fn paint_dial(entry: RingEntry, center: Point, radius: f64, role: Role, scene: &mut Scene) {
     const WIDTH: f64 = 3.5;
 
-    let around = radius + 5.5;
+    let dial_radius = radius + 5.5;
     match entry.state {
-        _ if entry.is_unhealthy() => scene.layer(Role::Bad, Style::Stroke(WIDTH)).disc(at, around),
+        _ if entry.is_unhealthy() => scene.layer(Role::Bad, Style::Stroke(WIDTH)).disc(center, dial_radius),
         InstanceState::Joining | InstanceState::Pending => {
-            scene.layer(role, Style::Dashed(WIDTH)).disc(at, around);
+            scene.layer(role, Style::Dashed(WIDTH)).disc(center, dial_radius);
         }
-        InstanceState::Leaving => scene.layer(role, Style::Dotted(WIDTH)).disc(at, around),
+        InstanceState::Leaving => scene.layer(role, Style::Dotted(WIDTH)).disc(center, dial_radius),
         _ => {
-            scene.layer(Role::Line, Style::Stroke(WIDTH)).disc(at, around);
-            let role = if entry.left < LOW { Role::Warn } else { role };
-            arc_around(scene.layer(role, Style::Stroke(WIDTH)), at, around, 0.0, entry.left * TAU);
+            scene.layer(Role::Line, Style::Stroke(WIDTH)).disc(center, dial_radius);
+            let role = if entry.left < DIAL_WARN_FRACTION { Role::Warn } else { role };
+            draw_arc(scene.layer(role, Style::Stroke(WIDTH)), center, dial_radius, 0.0, entry.left * TAU);
         }
     }
 }
 
-/// A small disc's rim: only what differs from ACTIVE.
-fn rim(entry: RingEntry, at: Point, radius: f64, scene: &mut Scene) {
-    let around = radius + 1.8;
+/// Draws a small disc's rim, which only shows states other than ACTIVE.
+fn paint_rim(entry: RingEntry, center: Point, radius: f64, scene: &mut Scene) {
+    let rim_radius = radius + 1.8;
     match entry.state {
-        _ if entry.is_unhealthy() => scene.layer(Role::Bad, Style::Stroke(2.0)).disc(at, around),
+        _ if entry.is_unhealthy() => scene.layer(Role::Bad, Style::Stroke(2.0)).disc(center, rim_radius),
         InstanceState::Joining | InstanceState::Pending => {
-            scene.layer(Role::Ink, Style::Dashed(1.4)).disc(at, around);
+            scene.layer(Role::Ink, Style::Dashed(1.4)).disc(center, rim_radius);
         }
-        InstanceState::Leaving => scene.layer(Role::Ink, Style::Dotted(1.4)).disc(at, around),
+        InstanceState::Leaving => scene.layer(Role::Ink, Style::Dotted(1.4)).disc(center, rim_radius),
         _ => {}
     }
 }
 
-/// A sign for a process that does not run as it should.
-fn badge(ingester: &Ingester, at: Point, radius: f64, scene: &mut Scene) {
+/// Draws a badge on a process that is down, paused or in an unknown state.
+fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut Scene) {
     let role = match ingester.process {
         ProcessState::Up | ProcessState::Waiting => return,
         ProcessState::Down => Role::Bad,
@@ -135,39 +140,44 @@ fn badge(ingester: &Ingester, at: Point, radius: f64, scene: &mut Scene) {
         return;
     }
     let size = (radius * 0.36).max(6.0);
-    let at = Point::new(at.x + radius * 0.86, at.y - radius * 0.86);
-    scene.layer(Role::Ground, Style::Fill).disc(at, size + 2.0);
-    scene.layer(role, Style::Fill).disc(at, size);
+    let badge_center = Point::new(center.x + radius * 0.86, center.y - radius * 0.86);
+    scene.layer(Role::Ground, Style::Fill).disc(badge_center, size + 2.0);
+    scene.layer(role, Style::Fill).disc(badge_center, size);
     let arm = size * 0.42;
-    let point = |x: f64, y: f64| Point::new(at.x + x * arm, at.y + y * arm);
-    let sign = scene.layer(Role::Ground, Style::Stroke((size * 0.28).max(1.6)));
+    let point = |x: f64, y: f64| Point::new(badge_center.x + x * arm, badge_center.y + y * arm);
+    let symbol = scene.layer(Role::Ground, Style::Stroke((size * 0.28).max(1.6)));
     match ingester.process {
-        ProcessState::Down => sign.cross(at, arm),
+        ProcessState::Down => symbol.cross(badge_center, arm),
         ProcessState::Paused => {
-            sign.line(point(-0.7, -1.1), point(-0.7, 1.1));
-            sign.line(point(0.7, -1.1), point(0.7, 1.1));
+            symbol.line(point(-0.7, -1.1), point(-0.7, 1.1));
+            symbol.line(point(0.7, -1.1), point(0.7, 1.1));
         }
         _ => {
-            let label =
-                scene.label(Point::new(at.x, at.y + 0.5), Role::Ground, Anchor::Middle, format_args!("?"));
+            let label = scene.label(
+                Point::new(badge_center.x, badge_center.y + 0.5),
+                Role::Ground,
+                Anchor::Middle,
+                format_args!("?"),
+            );
             (label.size, label.strong) = (size * 1.5, true);
         }
     }
 }
 
-/// What tells an ingester from the others, in its disc.
-fn numbers(view: &RingView, layout: &Layout, roles: &[Role], scene: &mut Scene) {
-    let common = view.common_name().len();
-    for (place, ingester) in view.ingesters.iter().enumerate() {
-        let name = &ingester.name[common..];
-        let Some(size) = size_in_disc(name, layout.disc) else { continue };
+/// Labels each disc with the part of its ingester's name that differs from the others.
+fn paint_disc_labels(view: &RingView, layout: &RingLayout, roles: &[Role], scene: &mut Scene) {
+    let prefix_len = view.common_name_prefix().len();
+    for (index, ingester) in view.ingesters.iter().enumerate() {
+        let name = &ingester.name[prefix_len..];
+        let Some(size) = font_size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
         let role = match is_filled {
-            true => roles[place].of_letters(),
+            true => roles[index].text_role(),
             false => Role::InkSoft,
         };
-        let at = layout.discs[place];
-        let label = scene.label(Point::new(at.x, at.y + 1.0), role, Anchor::Middle, format_args!("{name}"));
+        let center = layout.discs[index];
+        let label =
+            scene.label(Point::new(center.x, center.y + 1.0), role, Anchor::Middle, format_args!("{name}"));
         (label.size, label.strong) = (size, true);
     }
 }

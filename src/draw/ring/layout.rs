@@ -1,84 +1,83 @@
-//! Where the parts of the picture stand. Lengths are CSS pixels.
+//! Positions and sizes of the parts of the ring diagram. Lengths are CSS pixels.
 
 use std::f64::consts::TAU;
 
-use super::NARROW;
+use super::MIN_STREAM_LABEL_WIDTH;
 use super::area::Area;
 use super::view::RingView;
 use crate::draw::camera::Camera;
-use crate::draw::geometry::{KEYS, Point, Span, angle_of};
+use crate::draw::geometry::{KEYS, KeySpan, Point, angle_of};
 use crate::draw::palette;
 
-/// How much an ingester can show.
+/// How much detail is shown for each ingester, which depends on their number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Scale {
+pub enum DetailLevel {
     /// Up to 8: a colour, a number and a dial each.
     Few,
-    /// Up to 30: a number each; colour is for what is selected.
+    /// Up to 30: a number each; only the selection is coloured.
     Numbered,
-    /// More: dots.
+    /// More than 30: plain dots.
     Dots,
 }
 
-/// The places of one frame.
+/// The positions of everything in one animation frame.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Layout {
-    /// How much each ingester shows.
-    pub scale: Scale,
-    /// The middle of the ring.
+pub struct RingLayout {
+    /// How much detail is shown for each ingester.
+    pub scale: DetailLevel,
     pub center: Point,
     /// The outer edge of the band.
     pub radius: f64,
-    /// How thick the band is.
+    /// The width of the band.
     pub band: f64,
-    /// How far the slices of newcomers stand out of the band; 0 without any.
+    /// How far the slices of newly joined ingesters rise above the band; 0 if there are none.
     pub rise: f64,
-    /// The middles of the discs, by place.
+    /// The centres of the discs, by ingester index.
     pub discs: Vec<Point>,
-    /// The radius of a disc's inside.
+    /// The radius of a disc, without its rim.
     pub disc: f64,
-    /// Zones with the middle angle of their ingesters, and how near to the middle their discs come; none if there is
-    /// but one.
+    /// One sector for each zone; empty if there is only one zone.
     pub sectors: Vec<Sector>,
-    /// How far the stub of a stream stands out of the band.
+    /// How far the marker of a traced stream extends beyond the band.
     pub stub: f64,
-    /// Where the messages are, with their numbers.
+    /// The positions of the messages in flight, with their IDs.
     pub heads: Vec<(Point, u64)>,
-    /// Where the names of zones stand, with their numbers.
+    /// The bounding boxes of the zone labels, with their zone indices.
     pub zones: Vec<(Area, u16)>,
-    /// The part of the hash space that can be on the canvas.
-    pub seen: Span,
-    /// How many times larger than the whole ring.
+    /// The part of the hash space that may be visible on the canvas.
+    pub seen: KeySpan,
+    /// The zoom factor; 1 when the whole ring is shown.
     pub zoom: f64,
 }
 
 /// A zone's part of the circle.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Sector {
-    /// The zone's number.
+    /// The zone's index.
     pub zone: u16,
-    /// Where it begins, in radians from 12 o'clock.
+    /// The start angle, in radians from 12 o'clock.
     pub from: f64,
-    /// Where it ends.
+    /// The end angle.
     pub to: f64,
-    /// The distance from the middle at which its discs begin.
+    /// The distance from the centre to the edge of the zone's innermost discs.
     pub inner: f64,
 }
 
-/// Up to so many ingesters have a colour each.
-pub const COLOURED: usize = palette::OWNER_HUES as usize;
-/// What a disc takes beyond its inside: a gap and its dial.
-pub(super) const DIAL: f64 = 8.0;
-/// What a small disc takes beyond its inside.
-pub(super) const RIM: f64 = 3.0;
-/// How far the ring makes way for the labels of a stream.
-const LEAN: f64 = 56.0;
+/// With up to this many ingesters, each has its own colour.
+pub const MAX_COLOURED: usize = palette::OWNER_HUES as usize;
+/// The space around a large disc for a gap and its dial.
+pub(super) const DIAL_MARGIN: f64 = 8.0;
+/// The space around a small disc for its rim.
+pub(super) const RIM_MARGIN: f64 = 3.0;
+/// How far the ring may shift sideways to make room for a stream's labels.
+const MAX_STREAM_SHIFT: f64 = 56.0;
 /// A disc of this radius has room for its number.
-const NUMBERED: f64 = 10.0;
-/// Dots no nearer than this, from middle to middle.
-const PITCH: f64 = 7.5;
-/// In a single row they may be a little nearer: the few that did not fit would look like something else in a second one.
-const TIGHT: f64 = 6.0;
+const MIN_NUMBERED_RADIUS: f64 = 10.0;
+/// The preferred centre-to-centre distance of dots that are arranged in several rows.
+const DOT_PITCH: f64 = 7.5;
+/// In a single row, dots may be a little closer: a few leftover dots in a second row would look like
+/// something else.
+const MIN_SINGLE_ROW_PITCH: f64 = 6.0;
 
 /// The point at an angle and a distance.
 pub(in crate::draw) fn polar(center: Point, angle: f64, distance: f64) -> Point {
@@ -86,29 +85,29 @@ pub(in crate::draw) fn polar(center: Point, angle: f64, distance: f64) -> Point 
     Point::new(center.x + sine * distance, center.y - cosine * distance)
 }
 
-/// The angle of a point as seen from the middle.
+/// The angle of `point` as seen from `center`.
 pub(super) fn angle_at(center: Point, point: Point) -> f64 {
     (point.x - center.x).atan2(center.y - point.y)
 }
 
-impl Layout {
-    /// Places everything in a part of the canvas.
+impl RingLayout {
+    /// Lays out the diagram within `frame`.
     pub fn new(view: &RingView, frame: Area) -> Self {
         let half = frame.width().min(frame.height()) / 2.0;
         let stub = (half * 0.085).clamp(10.0, 22.0);
         let radius = (half - stub - 8.0).max(20.0);
         let count = view.ingesters.len();
         let scale = match count {
-            few if few <= COLOURED => Scale::Few,
-            ..=30 => Scale::Numbered,
-            _ => Scale::Dots,
+            few if few <= MAX_COLOURED => DetailLevel::Few,
+            ..=30 => DetailLevel::Numbered,
+            _ => DetailLevel::Dots,
         };
-        let band = radius * if scale == Scale::Dots { 0.06 } else { 0.09 };
-        let mut center = frame.middle();
-        if let Some(stream) = view.stream.as_ref().filter(|_| frame.width() >= NARROW) {
-            // To the other side of where the stream arrives, so that there is room for its labels.
-            let room = ((frame.width() - 2.0 * half) / 2.0).min(LEAN);
-            center.x += if stream.key < 1 << 31 { -room } else { room };
+        let band = radius * if scale == DetailLevel::Dots { 0.06 } else { 0.09 };
+        let mut center = frame.center();
+        if let Some(stream) = view.stream.as_ref().filter(|_| frame.width() >= MIN_STREAM_LABEL_WIDTH) {
+            // Shift away from the side where the stream arrives, to make room for its labels.
+            let shift = ((frame.width() - 2.0 * half) / 2.0).min(MAX_STREAM_SHIFT);
+            center.x += if stream.key < 1 << 31 { -shift } else { shift };
         }
         let mut layout = Self {
             scale,
@@ -122,16 +121,16 @@ impl Layout {
             stub,
             heads: Vec::new(),
             zones: Vec::new(),
-            seen: Span::ALL,
+            seen: KeySpan::ALL,
             zoom: 1.0,
         };
-        layout.place(view);
+        layout.place_discs(view);
         layout
     }
 
-    /// The same through a camera. The circle grows; what stands in it keeps its distance from the band.
-    pub fn through(mut self, camera: &Camera) -> Self {
-        /// Beyond the canvas, for what is thicker than a line.
+    /// Applies a camera's zoom and pan. The circle grows, and the discs keep their distance from the band.
+    pub fn with_camera(mut self, camera: &Camera) -> Self {
+        /// Extra pixels around the canvas, so that thick shapes just outside it are still drawn.
         const MARGIN: f64 = 60.0;
 
         let (center, radius) = (camera.center(), camera.radius());
@@ -143,102 +142,104 @@ impl Layout {
             sector.inner += radius - self.radius;
         }
         (self.center, self.radius) = (center, radius);
-        (self.seen, self.zoom) = (camera.visible(MARGIN), camera.zoom());
+        (self.seen, self.zoom) = (camera.visible_span(MARGIN), camera.zoom());
         self
     }
 
-    /// How long a key is on the outer edge.
+    /// The length of one key on the outer edge.
     pub fn pixels_per_key(&self) -> f64 {
         self.radius * TAU / KEYS
     }
 
-    fn place(&mut self, view: &RingView) {
-        let groups = zones_of(view);
-        let gap = if groups.len() > 1 { if self.scale == Scale::Few { 0.5 } else { 1.0 } } else { 0.0 };
+    fn place_discs(&mut self, view: &RingView) {
+        let groups = group_by_zone(view);
+        let gap = if groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
         let slots = view.ingesters.len() as f64 + gap * groups.len() as f64;
         let mut orbit = self.radius * [0.62, 0.70, 0.80][self.scale as usize];
-        if self.scale == Scale::Few {
-            // In a small picture the discs keep clear of the band.
-            let reach = (self.radius * 0.115).max(NUMBERED) + DIAL + 1.0;
-            orbit = orbit.min(self.inner() - reach).max(self.radius * 0.3);
+        if self.scale == DetailLevel::Few {
+            // In a small diagram, keep the discs clear of the band.
+            let outer_radius = (self.radius * 0.115).max(MIN_NUMBERED_RADIUS) + DIAL_MARGIN + 1.0;
+            orbit = orbit.min(self.inner_radius() - outer_radius).max(self.radius * 0.3);
         }
         let spacing = orbit * TAU / slots.max(1.0);
         self.disc = match self.scale {
-            // In a small picture their dials don't touch.
-            Scale::Few => (self.radius * 0.115).max(NUMBERED).min((spacing / 2.0 - DIAL).max(7.0)),
-            Scale::Numbered => (self.radius * 0.085).min(spacing * 0.33).max(3.0),
-            Scale::Dots => (spacing * 0.36).clamp(3.0, 7.0),
+            // In a small diagram, keep the dials from touching.
+            DetailLevel::Few => {
+                (self.radius * 0.115).max(MIN_NUMBERED_RADIUS).min((spacing / 2.0 - DIAL_MARGIN).max(7.0))
+            }
+            DetailLevel::Numbered => (self.radius * 0.085).min(spacing * 0.33).max(3.0),
+            DetailLevel::Dots => (spacing * 0.36).clamp(3.0, 7.0),
         };
         let mut slot = gap / 2.0;
-        for (zone, places) in &groups {
-            let (from, to) = (slot / slots * TAU, (slot + places.len() as f64) / slots * TAU);
-            let inner = if self.scale == Scale::Dots && spacing < TIGHT {
-                self.place_rows(places, from, to, orbit)
+        for (zone, indices) in &groups {
+            let (from, to) = (slot / slots * TAU, (slot + indices.len() as f64) / slots * TAU);
+            let inner = if self.scale == DetailLevel::Dots && spacing < MIN_SINGLE_ROW_PITCH {
+                self.place_rows(indices, from, to, orbit)
             } else {
-                for (number, &place) in places.iter().enumerate() {
-                    let angle = (slot + number as f64 + 0.5) / slots * TAU;
-                    self.discs[place] = polar(self.center, angle, orbit);
+                for (position, &index) in indices.iter().enumerate() {
+                    let angle = (slot + position as f64 + 0.5) / slots * TAU;
+                    self.discs[index] = polar(self.center, angle, orbit);
                 }
                 orbit
             };
             if groups.len() > 1 {
-                let inner = inner - self.disc - self.rim();
+                let inner = inner - self.disc - self.rim_margin();
                 self.sectors.push(Sector { zone: *zone, from, to, inner });
             }
-            slot += places.len() as f64 + gap;
+            slot += indices.len() as f64 + gap;
         }
     }
 
-    /// Fills a sector row by row from the outside; the distance of the last one from the middle.
-    fn place_rows(&mut self, places: &[usize], from: f64, to: f64, orbit: f64) -> f64 {
-        let mut pitch = PITCH;
-        let room =
+    /// Fills a sector row by row from the outside. Returns the distance of the last row from the centre.
+    fn place_rows(&mut self, indices: &[usize], from: f64, to: f64, orbit: f64) -> f64 {
+        let mut pitch = DOT_PITCH;
+        let row_capacity =
             |pitch: f64, row: usize| (((to - from) * (orbit - row as f64 * pitch) / pitch) as usize).max(1);
-        // The middle stays free for words.
+        // Keep the centre free for text.
         while pitch > 2.0 && {
             let rows = (orbit * 0.55 / pitch) as usize;
-            (0..rows).map(|row| room(pitch, row)).sum::<usize>() < places.len()
+            (0..rows).map(|row| row_capacity(pitch, row)).sum::<usize>() < indices.len()
         } {
             pitch -= 0.5;
         }
         self.disc = (pitch * 0.42).min(self.disc.max(3.0));
-        let mut left = places;
+        let mut remaining = indices;
         let mut row = 0;
-        while !left.is_empty() {
-            let (here, rest) = left.split_at(room(pitch, row).min(left.len()));
+        while !remaining.is_empty() {
+            let (in_row, rest) = remaining.split_at(row_capacity(pitch, row).min(remaining.len()));
             let distance = orbit - row as f64 * pitch;
-            for (number, &place) in here.iter().enumerate() {
-                let angle = from + (number as f64 + 0.5) / here.len() as f64 * (to - from);
-                self.discs[place] = polar(self.center, angle, distance);
+            for (position, &index) in in_row.iter().enumerate() {
+                let angle = from + (position as f64 + 0.5) / in_row.len() as f64 * (to - from);
+                self.discs[index] = polar(self.center, angle, distance);
             }
-            (left, row) = (rest, row + 1);
+            (remaining, row) = (rest, row + 1);
         }
         orbit - (row.max(1) - 1) as f64 * pitch
     }
 
-    /// How far a disc reaches beyond its inside.
-    pub fn rim(&self) -> f64 {
-        if self.scale == Scale::Few { DIAL } else { RIM }
+    /// The space that a disc's dial or rim takes around it.
+    pub fn rim_margin(&self) -> f64 {
+        if self.scale == DetailLevel::Few { DIAL_MARGIN } else { RIM_MARGIN }
     }
 
-    /// The inner edge of the band.
-    pub fn inner(&self) -> f64 {
+    /// The radius of the band's inner edge.
+    pub fn inner_radius(&self) -> f64 {
         self.radius - self.band
     }
 
-    /// The point of a key at a distance from the middle.
+    /// The point in the direction of `key`, at `distance` from the centre.
     pub fn at_key(&self, key: u32, distance: f64) -> Point {
         polar(self.center, angle_of(f64::from(key)), distance)
     }
 }
 
-/// The places of each zone, in the order of the picture.
-fn zones_of(view: &RingView) -> Vec<(u16, Vec<usize>)> {
+/// The ingester indices of each zone, in display order.
+fn group_by_zone(view: &RingView) -> Vec<(u16, Vec<usize>)> {
     let mut zones: Vec<(u16, Vec<usize>)> = Vec::new();
-    for (place, ingester) in view.ingesters.iter().enumerate() {
+    for (index, ingester) in view.ingesters.iter().enumerate() {
         match zones.last_mut() {
-            Some((zone, places)) if *zone == ingester.zone => places.push(place),
-            _ => zones.push((ingester.zone, vec![place])),
+            Some((zone, indices)) if *zone == ingester.zone => indices.push(index),
+            _ => zones.push((ingester.zone, vec![index])),
         }
     }
     zones

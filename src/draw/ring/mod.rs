@@ -1,7 +1,8 @@
-//! A cluster as one picture: hash space as a band, ingesters inside it with what is left of their heartbeats, gossip
-//! between them, and a log stream on its way to its copies.
+//! The ring diagram: the hash space as a band, the ingesters inside it with their remaining heartbeat
+//! timeout, the gossip between them, and a log stream with its replicas.
 //!
-//! A [`RingView`] says all that is shown; where it comes from (a simulation, a real cluster's pages) is not known here.
+//! A [`RingView`] holds everything that is shown. This module doesn't know whether it comes from a simulation
+//! or from a real cluster's ring pages.
 
 mod annotations;
 mod area;
@@ -21,15 +22,18 @@ mod traffic;
 mod view;
 
 pub use area::Area;
-pub(super) use band::arc_around;
-pub use button_placement::Room;
-pub use cut::Cut;
+pub(super) use band::draw_arc;
+pub use button_placement::ButtonPlacer;
+pub use cut::RingCut;
 pub(super) use layout::polar;
-pub use layout::{COLOURED, Layout, Scale};
+pub use layout::{DetailLevel, MAX_COLOURED, RingLayout};
 pub use newcomers::Newcomer;
-use occupancy::Space;
-pub use traffic::Flight;
-pub use view::{Followed, Ingester, Link, Outsider, RingEntry, RingView, Stream, Trouble, Way};
+use occupancy::Occupancy;
+pub use traffic::FlightTiming;
+pub use view::{
+    FaultyLink, FollowedHeartbeat, HeartbeatHop, IngesterView, LinkFaultKind, OtherProcess, RingEntry,
+    RingView, TracedStream,
+};
 
 use super::camera::Camera;
 use super::geometry::{Point, key_at};
@@ -37,140 +41,149 @@ use super::palette::Role;
 use super::scene::{Scene, Style};
 use super::snapshot::{Message, ProcessState};
 
-/// What the process of an ingester does.
+/// The state of an ingester's process.
 #[deprecated = "use `draw::snapshot::ProcessState`"]
 pub type Process = ProcessState;
 
-/// What a reader points at or has selected.
+/// An element of the diagram that can be hovered or selected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Target {
-    /// An ingester, by its place.
+pub enum RingTarget {
+    /// An ingester, by its index in the view.
     Ingester(u32),
-    /// The end of the stream.
+    /// The marker of the traced stream.
     Stream,
-    /// A message on its way, by its number.
+    /// A message in flight, by its ID.
     Message(u64),
-    /// A zone, by its number.
+    /// A zone, by its index.
     Zone(u16),
     /// A key of the hash space.
     Key(u32),
 }
 
-/// What a reader does to the picture.
+/// What the user hovers, has selected and drags in the ring diagram.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
-pub struct Attention {
-    /// Under the pointer or the keyboard's focus.
-    pub pointed: Option<Target>,
-    /// Chosen; its own slices alone keep their colour.
+pub struct RingInteraction {
+    /// The element that is hovered or has the keyboard focus.
+    pub pointed: Option<RingTarget>,
+    /// The selected ingester. Only its slices keep their colour.
     pub selected: Option<u32>,
-    /// A key whose slice is chosen.
+    /// A key whose slice is selected.
     pub key: Option<u32>,
-    /// The message that is selected.
+    /// The ID of the selected message.
     pub message: Option<u64>,
     /// A line that is dragged from an ingester to the pointer.
     pub drag: Option<(u32, Point)>,
 }
 
-impl Attention {
-    fn pointed_key(&self) -> Option<u32> {
+impl RingInteraction {
+    fn hovered_key(&self) -> Option<u32> {
         match self.pointed? {
-            Target::Key(key) => Some(key),
+            RingTarget::Key(key) => Some(key),
             _ => None,
         }
     }
 }
 
-/// Below this width there are no pings.
-const WIDE: f64 = 560.0;
-/// Below this width the stream's labels belong into the caption.
-const NARROW: f64 = 420.0;
+/// On a narrower canvas, pings aren't drawn.
+const MIN_WIDTH_FOR_PINGS: f64 = 560.0;
+/// On a narrower canvas, the stream's labels go into the caption instead.
+const MIN_STREAM_LABEL_WIDTH: f64 = 420.0;
 
-/// Draws the picture into a part of the canvas; the rest of the scene stays. A camera sees the whole canvas. What is
-/// returned answers what lies where.
+/// Draws the diagram into `frame`, leaving the rest of the scene unchanged. A `camera` always covers the
+/// whole canvas. Returns the layout, for hit testing.
 pub fn paint(
     view: &RingView,
-    messages: (&[Message], Flight),
-    attention: Attention,
+    messages: (&[Message], FlightTiming),
+    interaction: RingInteraction,
     frame: Area,
     camera: Option<&Camera>,
     scene: &mut Scene,
-) -> Layout {
+) -> RingLayout {
     scene.ground = Role::Ground;
-    let mut layout = Layout::new(view, frame);
+    let mut layout = RingLayout::new(view, frame);
     if let Some(camera) = camera.filter(|camera| !camera.is_home()) {
-        layout = layout.through(camera);
+        layout = layout.with_camera(camera);
     }
-    let mut space = Space::new(&layout, frame);
-    fill(view, messages, attention, &mut layout, &mut space, scene);
+    let mut space = Occupancy::new(&layout, frame);
+    paint_layers(view, messages, interaction, &mut layout, &mut space, scene);
     layout
 }
 
-fn fill(
+fn paint_layers(
     view: &RingView,
-    (messages, flight): (&[Message], Flight),
-    attention: Attention,
-    layout: &mut Layout,
-    space: &mut Space,
+    (messages, flight): (&[Message], FlightTiming),
+    interaction: RingInteraction,
+    layout: &mut RingLayout,
+    space: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    let Attention { pointed, selected, message, drag, .. } = attention;
-    let (pointed, message) = match pointed {
-        Some(Target::Ingester(place)) => (Some(place), message),
-        Some(Target::Message(pointed)) => (None, Some(pointed)),
+    let RingInteraction { pointed, selected, message, drag, .. } = interaction;
+    let (hovered, message) = match pointed {
+        Some(RingTarget::Ingester(index)) => (Some(index), message),
+        Some(RingTarget::Message(id)) => (None, Some(id)),
         _ => (None, message),
     };
-    band::paint(view, layout, &attention, flight, scene);
-    let looked_at = traffic::Looked { ingester: selected, message, wide: space.frame.width() >= WIDE };
-    layout.heads = traffic::paint(view, layout, messages, flight, looked_at, scene);
+    band::paint(view, layout, &interaction, flight, scene);
+    let traffic_focus = traffic::TrafficFocus {
+        ingester: selected,
+        message,
+        is_wide: space.frame.width() >= MIN_WIDTH_FOR_PINGS,
+    };
+    layout.heads = traffic::paint(view, layout, messages, flight, traffic_focus, scene);
     if let Some((from, to)) = drag {
         scene.layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
     }
     let stream = view.stream.as_ref().filter(|_| view.followed.is_none());
     let end = stream.map(|stream| stream::paint(stream, layout, space, scene));
     links::paint(view, layout, space, scene);
-    let outsiders = links::paint_outsiders(view, layout, space, scene);
-    discs::paint(view, layout, selected, pointed, scene);
+    let other_processes = links::paint_other_processes(view, layout, space, scene);
+    discs::paint(view, layout, selected, hovered, scene);
     if let Some(followed) = &view.followed {
-        annotations::count(view, followed, layout, space, scene);
+        annotations::label_heartbeat_progress(view, followed, layout, space, scene);
     }
-    if let Some((stream, end)) = stream.zip(end).filter(|_| space.frame.width() >= NARROW) {
-        annotations::stream(stream, end, layout.center, space, scene);
+    if let Some((stream, end)) = stream.zip(end).filter(|_| space.frame.width() >= MIN_STREAM_LABEL_WIDTH) {
+        annotations::label_stream(stream, end, layout.center, space, scene);
     }
-    annotations::outsiders(&outsiders, space, scene);
-    labels::paint(view, layout, selected.or(pointed), space, scene);
-    annotations::slices(view, layout, space, scene);
-    layout.zones = annotations::zones(view, layout, space, scene);
+    annotations::label_other_processes(&other_processes, space, scene);
+    labels::paint(view, layout, selected.or(hovered), space, scene);
+    annotations::label_slices(view, layout, space, scene);
+    layout.zones = annotations::label_zones(view, layout, space, scene);
     if view.followed.is_none() {
-        annotations::others(view, layout, space, scene);
+        annotations::label_process_counts(view, layout, space, scene);
     }
 }
 
-impl Layout {
-    /// What lies under a point; an ingester is met within `reach` of its edge.
-    pub fn hit(&self, view: &RingView, point: Point, reach: f64) -> Option<Target> {
+impl RingLayout {
+    /// The element under `point`. A target also counts as hit within `tolerance` of its edge.
+    pub fn hit_test(&self, view: &RingView, point: Point, tolerance: f64) -> Option<RingTarget> {
         let distances = self.discs.iter().map(|disc| disc.distance(point)).enumerate();
         let nearest = distances.min_by(|a, b| a.1.total_cmp(&b.1));
-        if let Some((place, distance)) = nearest
-            && distance <= self.disc + reach
+        if let Some((index, distance)) = nearest
+            && distance <= self.disc + tolerance
         {
-            return Some(Target::Ingester(place as u32));
+            return Some(RingTarget::Ingester(index as u32));
         }
         if let Some(stream) = &view.stream
-            && self.at_key(stream.key, self.radius + self.stub).distance(point) <= 6.0 + reach
+            && self.at_key(stream.key, self.radius + self.stub).distance(point) <= 6.0 + tolerance
         {
-            return Some(Target::Stream);
+            return Some(RingTarget::Stream);
         }
-        let near = self.heads.iter().map(|(head, id)| (head.distance(point), *id));
-        if let Some((_, id)) =
-            near.filter(|(distance, _)| *distance <= 5.0 + reach).min_by(|a, b| a.0.total_cmp(&b.0))
+        let message_distances = self.heads.iter().map(|(head, id)| (head.distance(point), *id));
+        if let Some((_, id)) = message_distances
+            .filter(|(distance, _)| *distance <= 5.0 + tolerance)
+            .min_by(|a, b| a.0.total_cmp(&b.0))
         {
-            return Some(Target::Message(id));
+            return Some(RingTarget::Message(id));
         }
-        if let Some((_, zone)) = self.zones.iter().find(|(area, _)| area.distance(point) <= reach) {
-            return Some(Target::Zone(*zone));
+        if let Some((_, zone)) = self.zones.iter().find(|(area, _)| area.distance(point) <= tolerance) {
+            return Some(RingTarget::Zone(*zone));
         }
         let distance = point.distance(self.center);
-        let is_band = (self.inner() - 2.0 - reach..=self.radius + 2.0 + reach).contains(&distance);
-        is_band.then(|| Target::Key(key_at(layout::angle_at(self.center, point)) as u32))
+        let is_band =
+            (self.inner_radius() - 2.0 - tolerance..=self.radius + 2.0 + tolerance).contains(&distance);
+        is_band.then(|| RingTarget::Key(key_at(layout::angle_at(self.center, point)) as u32))
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_draw_ring::*;

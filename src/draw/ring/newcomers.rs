@@ -1,36 +1,43 @@
-//! Instances that have just joined a running ring: the slices that they take stand out, and nothing else changes.
+//! Finds the instances that have just joined a running ring, so that the slices they took over can be
+//! highlighted.
 
 use std::time::Duration;
 
 use crate::base::time::WallTime;
 use crate::dskit::ring::Ring;
 
-/// For so long an instance is new.
-const NEW: Duration = Duration::from_secs(20);
-/// At the end its slices sink back into the band.
-const LAST: Duration = Duration::from_secs(2);
+/// How long an instance counts as new after it registers.
+const HIGHLIGHT_DURATION: Duration = Duration::from_secs(20);
+/// At the end of the highlight, the slices sink back into the band over this time.
+const FADE_DURATION: Duration = Duration::from_secs(2);
 
 /// An ingester that has just joined.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Newcomer {
-    /// Its place in the picture.
+    /// The ingester's index in the view.
     pub place: u32,
-    /// How far its slices stand out: 1 at first, and less towards the end.
+    /// How far its slices are raised: 1 at first, falling to 0 at the end.
     pub stands_out: f64,
 }
 
 impl Newcomer {
-    /// All of a ring whose instances have these places. Those that start a ring together are not new to it.
-    pub fn of(ring: &Ring, places: &[u32], now: WallTime) -> Vec<Self> {
+    /// The newcomers in `ring`. `view_indices` maps each instance to its index in the view. Instances that
+    /// started the ring together don't count.
+    pub fn find_all(ring: &Ring, view_indices: &[u32], now: WallTime) -> Vec<Self> {
         let registered = |seconds: i64| (seconds > 0).then(|| WallTime::from_unix_secs(seconds));
-        let all = ring.instances().iter().zip(places);
-        let all = all.filter_map(|((_, one), place)| Some((registered(one.registered_timestamp)?, *place)));
-        let Some(first) = all.clone().map(|(since, _)| since).min() else { return Vec::new() };
-        let newcomers = all.filter_map(|(since, place)| {
-            let left = NEW.checked_sub(now.since(since)?).filter(|left| !left.is_zero())?;
-            let is_later = since.since(first).is_some_and(|later| later >= NEW);
-            let stands_out = (left.as_secs_f64() / LAST.as_secs_f64()).min(1.0);
-            is_later.then_some(Self { place, stands_out })
+        let registrations = ring.instances().iter().zip(view_indices);
+        let registrations = registrations
+            .filter_map(|((_, instance), index)| Some((registered(instance.registered_timestamp)?, *index)));
+        let Some(first) = registrations.clone().map(|(registered_at, _)| registered_at).min() else {
+            return Vec::new();
+        };
+        let newcomers = registrations.filter_map(|(registered_at, index)| {
+            let remaining = HIGHLIGHT_DURATION
+                .checked_sub(now.since(registered_at)?)
+                .filter(|remaining| !remaining.is_zero())?;
+            let joined_later = registered_at.since(first).is_some_and(|delay| delay >= HIGHLIGHT_DURATION);
+            let stands_out = (remaining.as_secs_f64() / FADE_DURATION.as_secs_f64()).min(1.0);
+            joined_later.then_some(Self { place: index, stands_out })
         });
         newcomers.collect()
     }
@@ -41,29 +48,29 @@ mod tests {
     use super::*;
     use crate::dskit::ring::{Desc, InstanceDesc, RingConfig};
 
-    /// Who is new at an instant, when instances have registered at these; all in seconds.
+    /// The newcomers at `now`, given each instance's registration time. All times are in seconds.
     fn newcomers(registered: &[i64], now: i64) -> Vec<u32> {
-        let instance = |(place, seconds): (usize, &i64)| {
+        let instance = |(index, seconds): (usize, &i64)| {
             (
-                format!("ingester-{place}"),
+                format!("ingester-{index}"),
                 InstanceDesc { registered_timestamp: *seconds, ..Default::default() },
             )
         };
         let desc: Desc = registered.iter().enumerate().map(instance).collect();
         let ring = Ring::new(&desc, RingConfig::default());
-        let places = Vec::from_iter(0..registered.len() as u32);
-        let newcomers = Newcomer::of(&ring, &places, WallTime::from_unix_secs(now));
+        let view_indices = Vec::from_iter(0..registered.len() as u32);
+        let newcomers = Newcomer::find_all(&ring, &view_indices, WallTime::from_unix_secs(now));
         newcomers.iter().map(|newcomer| newcomer.place).collect()
     }
 
     #[test]
-    fn who_joins_a_running_ring_is_new_for_a_while() {
+    fn an_ingester_that_joins_a_running_ring_is_new_for_20_seconds() {
         assert_eq!(newcomers(&[100, 101, 200], 205), [2]);
         assert_eq!(newcomers(&[100, 101, 200], 220), [0; 0]);
     }
 
     #[test]
-    fn an_ingester_isnt_new_if_it_started_with_the_ring_or_has_no_time_or_one_in_the_future() {
+    fn founding_members_and_missing_or_future_timestamps_are_not_new() {
         assert_eq!(newcomers(&[100, 101, 115], 116), [0; 0]);
         assert_eq!(newcomers(&[0, 0, 200], 205), [0; 0], "the others may have joined later");
         assert_eq!(newcomers(&[100, 900], 205), [0; 0]);

@@ -3,171 +3,175 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::newcomers::Newcomer;
-use crate::base::text::{common_prefix, list};
+use crate::base::text::{common_prefix, format_list};
 use crate::base::time::WallTime;
 use crate::draw::palette::{OWNER_HUES, Role};
 use crate::draw::snapshot::ProcessState;
-use crate::draw::table::natural;
+use crate::draw::table::natural_cmp;
 use crate::dskit::ring::{InstanceState, Ring, Topology};
 
-/// The ring as one observer has it, or as it really is. Ingesters are named by their place in `ingesters`.
+/// The data shown in the ring diagram: one observer's view, or the true state. Ingesters are identified by
+/// their index in `ingesters`.
 #[derive(Debug, Clone, Default)]
 pub struct RingView {
-    /// Those who keep streams, in the order in which they stand around the ring: by zone, then by name.
-    pub ingesters: Vec<Ingester>,
-    /// The names of zones by number; the first is the empty one.
+    /// The ingesters in display order around the ring: by zone, then by name.
+    pub ingesters: Vec<IngesterView>,
+    /// Zone names by index; the first is the empty name.
     pub zones: Vec<Arc<str>>,
-    /// Every token with the place of its owner, ascending.
+    /// Every token with the index of its owner, in ascending order.
     pub tokens: Arc<[(u32, u32)]>,
-    /// The number of each ingester's colour, by place: it stays when others come and go. Without it, places count.
+    /// Each ingester's colour index, which stays stable when others join or leave. If an entry is missing,
+    /// the ingester's own index is used.
     pub colours: Vec<u32>,
-    /// Those whose slices have just changed hands.
+    /// The ingesters that have just joined and taken over slices.
     pub newcomers: Vec<Newcomer>,
-    /// The stream that arrives.
-    pub stream: Option<Stream>,
-    /// The heartbeat that is followed.
-    pub followed: Option<Followed>,
-    /// Other processes, such as `distributor`: how many of each kind.
+    /// The traced stream.
+    pub stream: Option<TracedStream>,
+    /// The heartbeat whose propagation is shown.
+    pub followed: Option<FollowedHeartbeat>,
+    /// The number of non-ingester processes of each kind, such as `distributor`.
     pub others: Vec<(Arc<str>, usize)>,
-    /// Links between ingesters with something wrong, from the lower place to the higher one.
-    pub links: Vec<Link>,
-    /// Other processes that have trouble with their links to ingesters.
-    pub outsiders: Vec<Outsider>,
-    /// The places that the nodes of the messages have, by the nodes' numbers; `None` isn't in the picture.
+    /// Faulty links between ingesters, from the lower index to the higher one.
+    pub links: Vec<FaultyLink>,
+    /// Non-ingester processes that have faulty links to ingesters.
+    pub outsiders: Vec<OtherProcess>,
+    /// Maps the node indices used in messages to ingester indices; `None` for a node that isn't in the
+    /// diagram.
     pub places: Vec<Option<u32>>,
 }
 
 impl RingView {
-    /// The order of two ingesters around the ring, given their zones and names.
-    pub fn order(one: (usize, &str), other: (usize, &str)) -> Ordering {
-        one.0.cmp(&other.0).then_with(|| natural(one.1, other.1))
+    /// The display order of two ingesters around the ring, given their zones and names.
+    pub fn cmp_display_order(a: (usize, &str), b: (usize, &str)) -> Ordering {
+        a.0.cmp(&b.0).then_with(|| natural_cmp(a.1, b.1))
     }
 
-    /// The place of a node, by its number; `None` if it isn't in the picture.
-    pub fn place_of(&self, node: u32) -> Option<u32> {
+    /// The ingester index of a node; `None` if the node isn't in the diagram.
+    pub fn ingester_index(&self, node: u32) -> Option<u32> {
         self.places.get(node as usize).copied().flatten()
     }
 
-    /// Takes over the tokens of a ring whose instances have these places.
-    pub fn place_tokens(&mut self, topology: &Topology, places: &[u32]) {
+    /// Copies the tokens from `topology`. `view_indices` maps each of its instances to an ingester index.
+    pub fn set_tokens(&mut self, topology: &Topology, view_indices: &[u32]) {
         let owned = topology.tokens().iter().zip(topology.owners());
-        self.tokens = owned.map(|(token, owner)| (*token, places[*owner as usize])).collect();
+        self.tokens = owned.map(|(token, owner)| (*token, view_indices[*owner as usize])).collect();
     }
 }
 
-/// One ingester.
+/// An ingester as shown in the ring diagram.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Ingester {
-    /// Its whole name.
+pub struct IngesterView {
+    /// The full name.
     pub name: Arc<str>,
-    /// Its zone's number.
+    /// The index in the view's zones.
     pub zone: u16,
-    /// What its process does, as far as the observer can know: the inside of its disc.
+    /// The process state, as far as the observer can know it. Shown as the disc's fill.
     pub process: ProcessState,
-    /// What its entry in the ring says, the rim of its disc; `None` without an entry.
+    /// The entry in the ring, if any. Shown as the disc's rim.
     pub entry: Option<RingEntry>,
 }
 
-/// What the rim of a disc shows.
+/// An ingester's state and heartbeat in the ring, shown as the rim of its disc.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct RingEntry {
-    /// What the instance says of itself.
+    /// The state that the instance reports for itself.
     pub state: InstanceState,
-    /// Since when its heartbeat is silent.
+    /// The age of the last heartbeat.
     pub silent: Duration,
-    /// What is left until the heartbeat is too old, from 1 to 0; at 0 it is UNHEALTHY.
+    /// The fraction of the heartbeat timeout that remains, from 1 to 0. At 0 the instance is UNHEALTHY.
     pub left: f64,
 }
 
-/// A log stream, its place in the hash space, and its copies.
+/// A log stream, its key in the hash space, and its replicas.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Stream {
-    /// Its labels, as people write them.
+pub struct TracedStream {
+    /// The label string, for display.
     pub labels: Arc<str>,
-    /// Where it falls.
+    /// The ring key.
     pub key: u32,
-    /// The ingesters that it belongs to, and whether each one takes it.
+    /// The indices of the replicas, and whether each one accepts the stream.
     pub copies: Vec<(u32, bool)>,
 }
 
-/// Two ingesters that do not hear each other as they should.
+/// A faulty network link between two ingesters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Link {
+pub struct FaultyLink {
     pub from: u32,
     pub to: u32,
-    pub trouble: Trouble,
+    pub trouble: LinkFaultKind,
 }
 
-/// A process that is no ingester, and its links that have something wrong.
+/// A non-ingester process and its faulty links.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Outsider {
+pub struct OtherProcess {
     pub name: Arc<str>,
-    /// The ingesters at the other ends, by place.
-    pub links: Vec<(u32, Trouble)>,
+    /// The index of the ingester at the other end of each link, and the fault.
+    pub links: Vec<(u32, LinkFaultKind)>,
 }
 
-/// What may be wrong with a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Trouble {
+pub enum LinkFaultKind {
     /// Nothing gets through.
     Cut,
     Slow,
-    /// Some of it gets lost.
+    /// Some packets are lost.
     Lossy,
 }
 
-/// One heartbeat on its way through the cluster.
+/// One heartbeat as it propagates through the cluster.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Followed {
-    /// Whose.
+pub struct FollowedHeartbeat {
+    /// The index of the ingester that sent the heartbeat.
     pub of: u32,
-    /// How long after its sending the last of those who have heard it did; `None` before it is sent.
+    /// The time from sending until the latest reception so far; `None` before the heartbeat is sent.
     pub since: Option<Duration>,
-    /// Who has heard it, by place.
+    /// Whether each ingester has received the heartbeat, by index.
     pub heard: Vec<bool>,
-    /// Whether it has reached all that it can reach.
+    /// Whether the heartbeat has reached every ingester that it can reach.
     pub is_over: bool,
-    /// The messages that brought it to an ingester or are about to, in the order in which they arrive.
-    pub ways: Vec<Way>,
+    /// The messages that have delivered the heartbeat to an ingester or are about to, in order of arrival.
+    pub ways: Vec<HeartbeatHop>,
 }
 
-/// The way of a message that brings a followed heartbeat.
+/// One message that carries a followed heartbeat.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Way {
-    /// The message's number.
+pub struct HeartbeatHop {
+    /// The message's ID.
     pub message: u64,
-    /// The place of its sender; `None` for a process that is no ingester.
+    /// The sender's ingester index; `None` if the sender isn't an ingester.
     pub from: Option<u32>,
-    /// The place of its receiver; `None` for a process that is no ingester.
+    /// The receiver's ingester index; `None` if the receiver isn't an ingester.
     pub to: Option<u32>,
-    /// How much of the way it has gone: it arrives at 1, and the time since then goes on counting.
+    /// The progress along the path. The message arrives at 1, and the value keeps growing after that.
     pub done: f64,
 }
 
-impl Followed {
-    /// How many have heard it.
-    pub fn count(&self) -> usize {
-        self.heard.iter().filter(|heard| **heard).count()
+impl FollowedHeartbeat {
+    /// The number of ingesters that have received the heartbeat.
+    pub fn received_count(&self) -> usize {
+        self.heard.iter().filter(|received| **received).count()
     }
 
-    /// How long it took to reach the last of them, such as `0.8 s`.
-    pub fn took(&self) -> Option<String> {
+    /// How long the heartbeat took to reach the latest receiver, such as `0.8 s`.
+    pub fn format_elapsed(&self) -> Option<String> {
         let millis = self.since?.as_micros().div_ceil(1000);
         Some(if millis < 95 { format!("{millis} ms") } else { format!("{:.1} s", millis as f64 / 1000.0) })
     }
 }
 
 impl RingEntry {
-    /// The entry of an instance, by its index, as it stands at `now`.
+    /// The entry of the instance with this index, evaluated at `now`.
     pub fn new(ring: &Ring, instance: u32, now: WallTime) -> Self {
         let instance = ring.instance(instance);
-        let silent = now.since(WallTime::from_unix_secs(instance.timestamp)).unwrap_or_default();
+        let heartbeat_age = now.since(WallTime::from_unix_secs(instance.timestamp)).unwrap_or_default();
         let timeout = ring.config().heartbeat_timeout;
-        let left = match ring.health_at(now).covers(instance.timestamp) {
-            true => (1.0 - silent.as_secs_f64() / timeout.as_secs_f64().max(1e-9)).max(f64::MIN_POSITIVE),
+        let remaining = match ring.health_at(now).is_recent(instance.timestamp) {
+            true => {
+                (1.0 - heartbeat_age.as_secs_f64() / timeout.as_secs_f64().max(1e-9)).max(f64::MIN_POSITIVE)
+            }
             false => 0.0,
         };
-        Self { state: instance.state, silent, left }
+        Self { state: instance.state, silent: heartbeat_age, left: remaining }
     }
 
     /// Whether readers of the ring see it as UNHEALTHY.
@@ -176,16 +180,16 @@ impl RingEntry {
     }
 }
 
-impl Ingester {
-    /// Whether something about it is wrong, so that its name is worth its room.
-    pub fn is_in_trouble(&self) -> bool {
-        let is_stranger = self.process == ProcessState::Unknown && self.entry.is_none();
-        !matches!(self.process, ProcessState::Up | ProcessState::Waiting) && !is_stranger
+impl IngesterView {
+    /// Whether the ingester has a problem, and so gets a label.
+    pub fn has_problem(&self) -> bool {
+        let is_unknown = self.process == ProcessState::Unknown && self.entry.is_none();
+        !matches!(self.process, ProcessState::Up | ProcessState::Waiting) && !is_unknown
             || self.entry.is_some_and(|entry| entry.is_unhealthy() || entry.state == InstanceState::Leaving)
     }
 
-    /// Its condition in a few words: `silent for 39 s`, `UNHEALTHY`, `ACTIVE`.
-    pub fn condition(&self) -> String {
+    /// A short status: `silent for 39 s`, `UNHEALTHY`, `ACTIVE`.
+    pub fn status_text(&self) -> String {
         match (self.process, self.entry) {
             (ProcessState::Waiting, None) => "not started".into(),
             (ProcessState::Paused, Some(entry)) if !entry.is_unhealthy() => {
@@ -201,43 +205,45 @@ impl Ingester {
 }
 
 impl RingView {
-    /// The colour of an ingester, which is its own for as long as it is there.
-    pub(in crate::draw) fn colour(&self, place: u32) -> Role {
-        Role::owner(self.colour_number(place))
+    /// An ingester's colour, which doesn't change while it is in the ring.
+    pub(in crate::draw) fn colour(&self, index: u32) -> Role {
+        Role::owner(self.colour_index(index))
     }
 
-    fn colour_number(&self, place: u32) -> u32 {
-        self.colours.get(place as usize).copied().unwrap_or(place)
+    fn colour_index(&self, index: u32) -> u32 {
+        self.colours.get(index as usize).copied().unwrap_or(index)
     }
 
-    /// Who has a colour where there are too many for one each: who is selected, else who keeps the stream's copies and who
-    /// has just come.
-    pub(super) fn coloured(&self, selected: Option<u32>) -> impl Iterator<Item = (u32, Role)> + use<> {
-        /// The colours of more newcomers would say nothing.
-        const FEW: usize = 3;
+    /// The ingesters that keep a colour when there are too many for one each: the selected one, or else the
+    /// traced stream's replicas and the newcomers.
+    pub(super) fn highlighted(&self, selected: Option<u32>) -> impl Iterator<Item = (u32, Role)> + use<> {
+        /// With more newcomers than this, colours would no longer single them out.
+        const MAX_COLOURED_NEWCOMERS: usize = 3;
 
         // While a heartbeat is followed, nothing else has a colour.
         let selected = selected.filter(|_| self.followed.is_none());
-        let mut coloured = Vec::from_iter(selected.map(|place| (place, self.colour(place))));
+        let mut highlights = Vec::from_iter(selected.map(|index| (index, self.colour(index))));
         if selected.is_none() && self.followed.is_none() {
-            let copies = self.stream.iter().flat_map(|stream| &stream.copies).map(|(place, _)| *place);
+            let replicas = self.stream.iter().flat_map(|stream| &stream.copies).map(|(index, _)| *index);
             let newcomers = self.newcomers.iter().map(|newcomer| newcomer.place);
-            let newcomers = newcomers.filter(|_| self.newcomers.len() <= FEW);
-            for place in copies.chain(newcomers) {
-                let number = self.colour_number(place);
-                let is_free = |role: &Role| coloured.iter().all(|(_, taken)| taken != role);
-                // Two of one colour can't be told apart: the second takes the next.
-                let role = (0..u32::from(OWNER_HUES)).map(|by| Role::owner(number + by)).find(is_free);
-                if let Some(role) = role.filter(|_| coloured.iter().all(|(known, _)| *known != place)) {
-                    coloured.push((place, role));
+            let newcomers = newcomers.filter(|_| self.newcomers.len() <= MAX_COLOURED_NEWCOMERS);
+            for index in replicas.chain(newcomers) {
+                let preferred = self.colour_index(index);
+                let is_free = |role: &Role| highlights.iter().all(|(_, used)| used != role);
+                // Two ingesters with the same colour can't be told apart, so the second takes the next free
+                // one.
+                let role =
+                    (0..u32::from(OWNER_HUES)).map(|offset| Role::owner(preferred + offset)).find(is_free);
+                if let Some(role) = role.filter(|_| highlights.iter().all(|(other, _)| *other != index)) {
+                    highlights.push((index, role));
                 }
             }
         }
-        coloured.into_iter()
+        highlights.into_iter()
     }
 
     /// How much of the hash space each ingester owns, from 0 to 1.
-    pub fn owned(&self) -> Vec<f64> {
+    pub fn ownership(&self) -> Vec<f64> {
         let mut owned = vec![0.0; self.ingesters.len()];
         let mut previous = self.tokens.last().map_or(0, |(token, _)| *token);
         for &(token, owner) in self.tokens.iter() {
@@ -251,15 +257,15 @@ impl RingView {
         owned
     }
 
-    /// What the names of all ingesters begin with, so that it need not be said at each: `ingester-`.
-    pub fn common_name(&self) -> &str {
+    /// The prefix that all ingester names share, such as `ingester-`. The discs omit it.
+    pub fn common_name_prefix(&self) -> &str {
         common_prefix(self.ingesters.iter().map(|ingester| &*ingester.name))
     }
 
-    /// What the picture shows, as a list of sentences.
-    pub fn facts(&self) -> Vec<String> {
-        let owned = self.owned();
-        let one = |(ingester, owned): (&Ingester, f64)| {
+    /// A text alternative for the diagram, as a list of sentences.
+    pub fn descriptions(&self) -> Vec<String> {
+        let owned = self.ownership();
+        let describe = |(ingester, fraction): (&IngesterView, f64)| {
             let process = match ingester.process {
                 ProcessState::Up => "runs",
                 ProcessState::Waiting => "has not started",
@@ -274,23 +280,27 @@ impl RingView {
                 }
                 Some(entry) => format!("{} in the ring", entry.state),
             };
-            format!("{} {process}; {entry}; owns {:.1}\u{202f}%.", ingester.name, owned * 100.0)
+            format!("{} {process}; {entry}; owns {:.1}\u{202f}%.", ingester.name, fraction * 100.0)
         };
-        let mut facts = Vec::from_iter(self.ingesters.iter().zip(owned).map(one));
-        for outsider in &self.outsiders {
-            let cut = outsider.links.iter().filter(|(_, trouble)| *trouble == Trouble::Cut);
-            let cut = Vec::from_iter(cut.map(|(place, _)| &*self.ingesters[*place as usize].name));
+        let mut sentences = Vec::from_iter(self.ingesters.iter().zip(owned).map(describe));
+        for process in &self.outsiders {
+            let cut = process.links.iter().filter(|(_, fault)| *fault == LinkFaultKind::Cut);
+            let cut = Vec::from_iter(cut.map(|(index, _)| &*self.ingesters[*index as usize].name));
             if !cut.is_empty() {
-                facts.push(format!("{} can\u{2019}t reach {}.", outsider.name, list(&cut)));
+                sentences.push(format!("{} can\u{2019}t reach {}.", process.name, format_list(&cut)));
             }
         }
         if let Some(stream) = &self.stream {
-            let copies = stream.copies.iter().map(|(place, takes)| {
-                let name = &self.ingesters[*place as usize].name;
-                if *takes { name.to_string() } else { format!("{name} (does not take it)") }
+            let replicas = stream.copies.iter().map(|(index, accepts)| {
+                let name = &self.ingesters[*index as usize].name;
+                if *accepts { name.to_string() } else { format!("{name} (does not take it)") }
             });
-            facts.push(format!("Copies of {} go to {}.", stream.labels, Vec::from_iter(copies).join(", ")));
+            sentences.push(format!(
+                "Copies of {} go to {}.",
+                stream.labels,
+                Vec::from_iter(replicas).join(", ")
+            ));
         }
-        facts
+        sentences
     }
 }

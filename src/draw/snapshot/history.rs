@@ -2,14 +2,14 @@ use std::sync::Arc;
 
 use crate::base::time::Instant;
 
-/// The history of a run as far as it has been seen: the phases of each node, and the milestones.
+/// The history of a run as far as it has been explored: the phases of each node, and the milestones.
 #[derive(Debug, Clone, Default)]
 pub struct History {
-    /// One lane for each node, by number.
+    /// One lane for each node, by node index.
     pub lanes: Vec<Lane>,
-    /// Faults and milestones, by time.
+    /// Faults and other milestones, sorted by time.
     pub milestones: Vec<Milestone>,
-    /// How far the run has been seen.
+    /// The latest time up to which the run has been simulated or observed.
     pub explored: Instant,
 }
 
@@ -31,113 +31,112 @@ pub enum Phase {
     Joining,
     Active,
     Leaving,
-    /// Its heartbeat is too old for the observer.
+    /// The node's heartbeat is too old for the observer.
     Unhealthy,
     /// The process is paused.
     Paused,
-    /// The process is gone.
+    /// The process has exited or was killed.
     Down,
 }
 
-/// Something worth a flag.
+/// An event that gets a flag on the timeline.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Milestone {
     pub at: Instant,
-    /// At which node, if at one.
+    /// The node at which the event happened, if any.
     pub node: Option<u32>,
-    /// Other nodes that it is about.
+    /// Other nodes that are involved.
     pub others: Vec<u32>,
     /// Whether a command caused it. Other milestones happen by themselves.
     pub is_fault: bool,
-    pub topic: Topic,
+    pub topic: MilestoneTopic,
     /// A description in a few words.
     pub text: Arc<str>,
-    /// What explains it, if anything does.
-    pub why: Option<Why>,
+    /// The explanation, if there is one.
+    pub why: Option<MilestoneCause>,
 }
 
-/// What explains a milestone.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub enum Why {
-    /// The reason why something was done.
+pub enum MilestoneCause {
+    /// The reason for an action.
     Reason(Arc<str>),
-    /// What Loki said.
+    /// Loki's own message.
     Loki(Arc<str>),
 }
 
-/// What a milestone is about, as far as that decides how it is shown.
+/// The category of a milestone, which decides how it is shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Topic {
+pub enum MilestoneTopic {
     /// A pod is ready.
     Ready,
-    /// Something was done to the cluster.
+    /// A command was run on the cluster.
     Command,
-    /// Requests fail, or no longer do.
+    /// Requests start or stop failing.
     Requests,
-    /// A detail, such as a suspicion that may pass: it has no words on the timeline, and no part in the story of a cluster.
+    /// A minor event, such as a suspicion that may pass. It has no text on the timeline, and is left out of
+    /// the cluster's narration.
     Detail,
     #[default]
     Other,
 }
 
 impl Milestone {
-    /// Whether it is about a node.
-    pub fn concerns(&self, node: u32) -> bool {
+    /// Whether the milestone involves `node`.
+    pub fn involves(&self, node: u32) -> bool {
         self.node == Some(node) || self.others.contains(&node)
     }
 }
 
 impl Lane {
-    /// The start of each phase, oldest first. Before the first one, the node waits.
+    /// The start of each phase, oldest first. Before the first one, the node is `Waiting`.
     pub fn phases(&self) -> &[(Instant, Phase)] {
         &self.phases
     }
 
-    /// From now on it is something else.
+    /// Records that the node is in `phase` from `at` on, unless it already is.
     pub fn enter(&mut self, at: Instant, phase: Phase) {
-        if self.at(at) != phase {
+        if self.phase_at(at) != phase {
             self.phases.push((at, phase));
         }
     }
 
-    /// It returns to its phase from before the pause.
+    /// Returns the node to the phase that it had before the pause.
     pub fn resume(&mut self, at: Instant) {
         let before = self.phases.iter().rev().find(|(_, phase)| *phase != Phase::Paused);
         self.enter(at, before.map_or(Phase::Up, |(_, phase)| *phase));
     }
 
-    /// Its phase at an instant.
-    pub fn at(&self, at: Instant) -> Phase {
-        let next = self.phases.partition_point(|(since, _)| *since <= at);
-        next.checked_sub(1).map_or(Phase::Waiting, |place| self.phases[place].1)
+    pub fn phase_at(&self, phase_at: Instant) -> Phase {
+        let next = self.phases.partition_point(|(since, _)| *since <= phase_at);
+        next.checked_sub(1).map_or(Phase::Waiting, |index| self.phases[index].1)
     }
 
-    /// Whether it has neither been ACTIVE nor failed by an instant.
+    /// Whether the node has neither been ACTIVE nor failed up to `now`.
     pub fn is_starting(&self, now: Instant) -> bool {
         let phases = self.phases.iter().take_while(|(since, _)| *since <= now);
         phases.map(|(_, phase)| *phase).all(|phase| phase <= Phase::Joining)
     }
 
-    /// Whether it has ever been an instance of the ingesters' ring.
+    /// Whether the node has ever been in the ingester ring.
     pub fn has_been_in_ring(&self) -> bool {
         self.phases.iter().any(|(_, phase)| (Phase::Pending..=Phase::Unhealthy).contains(phase))
     }
 
-    /// Whether it has ever been anything but well or starting.
-    pub fn has_trouble(&self) -> bool {
-        let is_trouble =
+    /// Whether the node has ever been leaving, unhealthy, paused or down.
+    pub fn has_had_problem(&self) -> bool {
+        let is_problem =
             |phase| matches!(phase, Phase::Leaving | Phase::Unhealthy | Phase::Paused | Phase::Down);
-        self.phases.iter().any(|(_, phase)| is_trouble(*phase))
+        self.phases.iter().any(|(_, phase)| is_problem(*phase))
     }
 
-    /// Removes samples after an instant.
+    /// Removes the phases that start later than `after`.
     pub fn truncate(&mut self, after: Instant) {
         self.phases.retain(|(since, _)| *since <= after);
     }
 }
 
 impl History {
-    /// Removes samples after an instant.
+    /// Removes the phases and milestones that are later than `after`.
     pub fn truncate(&mut self, after: Instant) {
         self.lanes.iter_mut().for_each(|lane| lane.truncate(after));
         self.milestones.retain(|milestone| milestone.at <= after);
@@ -159,7 +158,6 @@ impl Phase {
         Self::Down,
     ];
 
-    /// Its name in a word or two.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Waiting => "not started",
@@ -180,21 +178,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lane_is_what_it_became_last_until_it_is_cut_off() {
+    fn a_lane_keeps_its_latest_phase_until_truncated() {
         let mut lane = Lane::default();
         let at = Instant::from_nanos;
         lane.enter(at(5), Phase::Up);
         lane.enter(at(7), Phase::Active);
         lane.enter(at(8), Phase::Active);
         assert_eq!(
-            [4, 5, 6, 7, 9].map(|nanos| lane.at(at(nanos))),
+            [4, 5, 6, 7, 9].map(|nanos| lane.phase_at(at(nanos))),
             [Phase::Waiting, Phase::Up, Phase::Up, Phase::Active, Phase::Active]
         );
         assert_eq!(lane.phases().len(), 2, "nothing new is no phase");
         lane.enter(at(9), Phase::Paused);
         lane.resume(at(10));
-        assert_eq!(lane.at(at(10)), Phase::Active);
+        assert_eq!(lane.phase_at(at(10)), Phase::Active);
         lane.truncate(at(6));
-        assert_eq!(lane.at(at(9)), Phase::Up);
+        assert_eq!(lane.phase_at(at(9)), Phase::Up);
     }
 }

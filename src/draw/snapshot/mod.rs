@@ -1,4 +1,4 @@
-//! A cluster at one instant, as pictures may know it: plain data, whether it was simulated or observed.
+//! A cluster at one instant, as plain data for the diagrams, whether it was simulated or observed.
 
 mod belief;
 mod history;
@@ -6,39 +6,39 @@ mod history;
 use std::sync::Arc;
 
 pub use belief::{Belief, Beliefs};
-pub use history::{History, Lane, Milestone, Phase, Topic, Why};
+pub use history::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
 
 use crate::base::time::Instant;
-use crate::dskit::memberlist::State;
-use crate::dskit::ring::ShownState;
+use crate::dskit::memberlist::MemberState;
+use crate::dskit::ring::DisplayedState;
 use crate::sim::MessageKind;
 
-/// A cluster at one instant. It is filled anew for every frame and keeps its memory.
+/// A cluster at one instant. It is refilled for every animation frame and reuses its allocations.
 #[derive(Debug, Clone, Default)]
 pub struct Snapshot {
-    /// The instant, from the beginning.
+    /// The time since the start of the run.
     pub now: Instant,
     /// The observer whose view `nodes` show; `None` if they show the true state.
     pub observer: Option<u32>,
-    /// The nodes, by number.
+    /// The nodes, by node index.
     pub nodes: Vec<Node>,
-    /// Zones by number; the first is the empty one.
+    /// Zone names by index; the first is the empty name.
     pub zones: Vec<Arc<str>>,
     /// The beliefs of all nodes about all nodes.
     pub beliefs: Beliefs,
-    /// Messages under way, and those that arrived or were lost not long ago, by the time they were sent; only the newest, if
-    /// they are too many to be told apart.
+    /// Messages in flight, and those that recently arrived or were lost, sorted by send time. If there are
+    /// too many to tell apart, only the newest are kept.
     pub messages: Vec<Message>,
 }
 
 impl Snapshot {
-    /// The name of a node; `?` if there is none of this number.
+    /// The name of a node; `?` if the index is out of range.
     pub fn name(&self, node: u32) -> &str {
         self.nodes.get(node as usize).map_or("?", |node| &node.name)
     }
 
-    /// A zone in words: `zone zone-a`, or `no zone`.
-    pub fn zone_text(&self, zone: u16) -> String {
+    /// Formats a zone: `zone zone-a`, or `no zone`.
+    pub fn format_zone(&self, zone: u16) -> String {
         let name = self.zones.get(usize::from(zone)).filter(|name| !name.is_empty());
         name.map_or_else(|| "no zone".into(), |name| format!("zone {name}"))
     }
@@ -50,21 +50,22 @@ pub struct Node {
     pub name: Arc<str>,
     pub zone: u16,
     pub group: u32,
-    /// The true state of its process.
+    /// The true state of the node's process.
     pub process: ProcessState,
-    /// Whether its orchestrator thinks it ready.
+    /// Whether the orchestrator considers the pod ready.
     pub ready: bool,
-    /// Whether it is another cluster's.
+    /// Whether the node belongs to another cluster.
     pub foreign: bool,
-    /// Its entry in the observer's copy of the ingesters' ring; `None` if it has none.
-    pub instance: Option<ShownState>,
-    /// Its state in the observer's memberlist, or in its own for the true state; `None` if it is not a member.
-    pub member: Option<State>,
+    /// The node's entry in the observer's copy of the ingester ring, if any.
+    pub instance: Option<DisplayedState>,
+    /// The node's state in the observer's memberlist, or in its own for the true state; `None` if it is not a
+    /// member.
+    pub member: Option<MemberState>,
 }
 
 impl Node {
-    /// A process that only logs or pages mention: it runs, and nothing else is known yet.
-    pub fn heard_of(name: &Arc<str>) -> Self {
+    /// A node that is known only from logs or ring pages. It is assumed to be running and ready.
+    pub fn from_name(name: &Arc<str>) -> Self {
         Self {
             name: Arc::clone(name),
             zone: 0,
@@ -81,35 +82,33 @@ impl Node {
 /// The state of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum ProcessState {
-    /// It has not been started yet.
+    /// The process has not been started yet.
     #[default]
     Waiting,
     Up,
-    /// Frozen by SIGSTOP or the like: it neither answers nor sends, and its connections stay open.
+    /// Frozen by SIGSTOP or the like: the process neither responds nor sends, and its connections stay open.
     Paused,
     Down,
-    /// The observer does not hear from it, which says nothing about the process.
+    /// The observer gets nothing from the process, so its real state is unknown.
     Unknown,
 }
 
 /// A message on the wire.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Message {
-    /// Its number, the same in every run of the same beginnings.
+    /// Stable across runs that start from the same inputs.
     pub id: u64,
     pub from: u32,
     pub to: u32,
     pub kind: MessageKind,
-    /// When it was sent.
     pub sent: Instant,
-    /// When it arrives or arrived; `None` if never.
+    /// The arrival time, past or future; `None` if the message is lost.
     pub arrives: Option<Instant>,
-    /// Approximate.
+    /// The approximate size.
     pub bytes: u32,
 }
 
 impl ProcessState {
-    /// Its name in a word.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Waiting => "not started",
@@ -120,3 +119,6 @@ impl ProcessState {
         }
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_draw_snapshot::*;

@@ -1,34 +1,35 @@
-//! Clusters of any size, for tests of their pictures.
+//! Cluster snapshots and histories of any size, for testing the diagrams.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::base::time::Instant;
 use crate::draw::snapshot::{Belief, History, Lane, Message, Milestone, Node, Phase, ProcessState, Snapshot};
-use crate::dskit::memberlist::State;
-use crate::dskit::ring::ShownState;
+use crate::dskit::memberlist::MemberState;
+use crate::dskit::ring::DisplayedState;
 use crate::sim::MessageKind;
 
-const ACTIVE: Belief = Belief { ring: Some(ShownState::ACTIVE), age: 1, member: Some(State::Alive) };
+const ACTIVE: Belief =
+    Belief { ring: Some(DisplayedState::ACTIVE), age: 1, member: Some(MemberState::Alive) };
 
-/// A cluster at 42 s, all well and of one mind.
+/// A healthy cluster at 42 s in which all nodes agree.
 pub(crate) fn cluster(nodes: u32, zones: u16) -> Snapshot {
-    let name = |number: u32| match zones {
-        0 | 1 => format!("loki-{number}"),
-        _ => format!("ingester-zone-{}-{number}", char::from(b'a' + (number % u32::from(zones)) as u8)),
+    let name = |index: u32| match zones {
+        0 | 1 => format!("loki-{index}"),
+        _ => format!("ingester-zone-{}-{index}", char::from(b'a' + (index % u32::from(zones)) as u8)),
     };
-    let zone = |number: u32| if zones > 1 { (number % u32::from(zones)) as u16 + 1 } else { 0 };
-    let node = |number: u32| Node {
-        name: Arc::from(name(number)),
-        zone: zone(number),
+    let zone = |index: u32| if zones > 1 { (index % u32::from(zones)) as u16 + 1 } else { 0 };
+    let node = |index: u32| Node {
+        name: Arc::from(name(index)),
+        zone: zone(index),
         group: 0,
         process: ProcessState::Up,
         ready: true,
         foreign: false,
-        instance: Some(ShownState::ACTIVE),
-        member: Some(State::Alive),
+        instance: Some(DisplayedState::ACTIVE),
+        member: Some(MemberState::Alive),
     };
-    let mut snapshot = Snapshot { now: at(42_000), ..Snapshot::default() };
+    let mut snapshot = Snapshot { now: at_millis(42_000), ..Snapshot::default() };
     snapshot.nodes = (0..nodes).map(node).collect();
     let zones = (0..zones)
         .filter(|_| zones > 1)
@@ -44,13 +45,13 @@ pub(crate) fn cluster(nodes: u32, zones: u16) -> Snapshot {
     snapshot
 }
 
-/// An instant, in milliseconds.
-pub(crate) fn at(millis: u64) -> Instant {
+pub(crate) fn at_millis(millis: u64) -> Instant {
     Instant::from_nanos(millis * 1_000_000)
 }
 
-/// Messages between neighbours at all stages of their ways, of all kinds; every ninth gets lost.
-pub(crate) fn chatter(snapshot: &mut Snapshot, count: u64) {
+/// Fills the snapshot with in-flight messages of all kinds, at various stages of delivery; every ninth is
+/// lost.
+pub(crate) fn add_messages(snapshot: &mut Snapshot, count: u64) {
     let nodes = snapshot.nodes.len() as u64;
     snapshot.messages = (0..count)
         .map(|id| {
@@ -69,63 +70,64 @@ pub(crate) fn chatter(snapshot: &mut Snapshot, count: u64) {
         .collect();
 }
 
-/// A node dies, and the others do not agree on it yet.
+/// Kills a node. Some observers still see it as only suspect.
 pub(crate) fn kill(snapshot: &mut Snapshot, node: u32) {
     let dead = &mut snapshot.nodes[node as usize];
     dead.process = ProcessState::Down;
-    dead.instance = Some(ShownState::Unhealthy);
-    dead.member = Some(State::Dead);
-    let truth = Belief { ring: Some(ShownState::Unhealthy), age: 8, member: Some(State::Dead) };
+    dead.instance = Some(DisplayedState::Unhealthy);
+    dead.member = Some(MemberState::Dead);
+    let truth = Belief { ring: Some(DisplayedState::Unhealthy), age: 8, member: Some(MemberState::Dead) };
     snapshot.beliefs.truth_mut()[node as usize] = truth;
-    snapshot.beliefs.silence(node);
+    snapshot.beliefs.clear_row(node);
     for observer in (0..snapshot.nodes.len() as u32).filter(|&observer| observer != node) {
         if snapshot.beliefs.row(observer).is_none() {
             continue;
         }
         snapshot.beliefs.row_mut(observer)[node as usize] = match observer % 4 {
-            0 => Belief { age: 7, member: Some(State::Suspect), ..ACTIVE },
+            0 => Belief { age: 7, member: Some(MemberState::Suspect), ..ACTIVE },
             _ => truth,
         };
     }
 }
 
-/// Every node starts, joins and is ACTIVE, one after the other; the second dies at 30 s.
+/// Every node starts, joins and becomes ACTIVE, one after the other; the second dies at 30 s.
 pub(crate) fn history(nodes: u32, explored: Instant) -> History {
     let mut history = History { explored, ..History::default() };
     for node in 0..nodes {
         let mut lane = Lane::default();
         let start = 1_000 + u64::from(node) * 12_000 / u64::from(nodes);
-        lane.enter(at(start), Phase::Up);
-        lane.enter(at(start + 600), Phase::Pending);
-        lane.enter(at(start + 1_200), Phase::Joining);
-        lane.enter(at(start + 6_000), Phase::Active);
+        lane.enter(at_millis(start), Phase::Up);
+        lane.enter(at_millis(start + 600), Phase::Pending);
+        lane.enter(at_millis(start + 1_200), Phase::Joining);
+        lane.enter(at_millis(start + 6_000), Phase::Active);
         history.lanes.push(lane);
     }
-    let mut note = |millis: u64, node: Option<u32>, is_fault: bool, text: &str| {
-        let (at, text) = (at(millis), Arc::from(text));
+    let mut add_milestone = |millis: u64, node: Option<u32>, is_fault: bool, text: &str| {
+        let (at, text) = (at_millis(millis), Arc::from(text));
         history.milestones.push(Milestone { at, node, is_fault, text, ..Milestone::default() });
     };
-    note(18_000, None, false, "all ACTIVE");
+    add_milestone(18_000, None, false, "all ACTIVE");
     if nodes > 1 {
-        note(30_000, Some(1), true, "kill loki-1");
-        history.lanes[1].enter(at(30_000), Phase::Down);
-        note(33_400, Some(1), false, "loki-1 suspected");
+        add_milestone(30_000, Some(1), true, "kill loki-1");
+        history.lanes[1].enter(at_millis(30_000), Phase::Down);
+        add_milestone(33_400, Some(1), false, "loki-1 suspected");
     }
     history
 }
 
-/// The nodes from the fourth on are paused, up, not started, JOINING, LEAVING and PENDING; one node has not heard of the one that is JOINING.
-pub(crate) fn trouble(snapshot: &mut Snapshot) {
+/// Kills node 1, and makes nodes 3 to 8 paused, up, not started, JOINING, LEAVING and PENDING. Node 2 doesn't
+/// know the JOINING node.
+pub(crate) fn add_faults(snapshot: &mut Snapshot) {
     kill(snapshot, 1);
     let nodes = &mut snapshot.nodes;
-    (nodes[3].process, nodes[3].member) = (ProcessState::Paused, Some(State::Suspect));
+    (nodes[3].process, nodes[3].member) = (ProcessState::Paused, Some(MemberState::Suspect));
     (nodes[5].process, nodes[5].instance, nodes[5].member) = (ProcessState::Waiting, None, None);
-    snapshot.beliefs.silence(5);
+    snapshot.beliefs.clear_row(5);
     let states = [
         (5, None, None),
-        (6, Some(ShownState::JOINING), Some(State::Alive)),
-        (7, Some(ShownState::LEAVING), Some(State::Alive)),
-        (8, Some(ShownState::PENDING), Some(State::Alive)),
+        (6, Some(DisplayedState::JOINING), Some(MemberState::Alive)),
+        (7, Some(DisplayedState::LEAVING), Some(MemberState::Alive)),
+        (8, Some(DisplayedState::PENDING), Some(MemberState::Alive)),
     ];
     for (subject, ring, member) in states {
         let belief = Belief { ring, age: 0, member };

@@ -1,60 +1,63 @@
-//! Whole pictures of clusters, kept as text, so that a diff shows every change.
+//! Snapshot tests of the cluster diagrams. The scenes are stored as text, so that a diff shows every change.
 
 use std::time::Duration;
 
-use super::fixtures::{at, chatter, cluster, history, kill, trouble};
+use super::fixtures::{add_faults, add_messages, at_millis, cluster, history, kill};
 use super::scene_text::assert_scene;
-use crate::draw::beliefs::BeliefPicture;
+use crate::draw::beliefs::BeliefMatrix;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::interaction::{BeliefCell, Hover, Interaction};
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::{History, Snapshot};
-use crate::draw::timeline::{TimeWindow, TimelinePicture};
+use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 
 const SIZE: Size = Size { width: 480.0, height: 400.0 };
 
-fn beliefs(snapshot: &Snapshot, look: &Interaction) -> Scene {
+fn beliefs_scene(snapshot: &Snapshot, interaction: &Interaction) -> Scene {
     let mut scene = Scene::default();
-    BeliefPicture::new().paint(snapshot, look, SIZE, &mut scene);
+    BeliefMatrix::new().paint(snapshot, interaction, SIZE, &mut scene);
     scene
 }
 
-fn strip(history: &History, snapshot: &Snapshot, window: TimeWindow) -> Scene {
+fn timeline_scene(history: &History, snapshot: &Snapshot, window: TimeWindow) -> Scene {
     let mut scene = Scene::default();
-    TimelinePicture::new().paint(history, snapshot, window, &Interaction::default(), SIZE, &mut scene);
+    TimelineDiagram::new().paint(history, snapshot, window, &Interaction::default(), SIZE, &mut scene);
     scene
 }
 
 /// One of three nodes has just died.
-fn three() -> Snapshot {
+fn three_nodes() -> Snapshot {
     let mut snapshot = cluster(3, 1);
-    chatter(&mut snapshot, 12);
+    add_messages(&mut snapshot, 12);
     kill(&mut snapshot, 1);
     snapshot
 }
 
-/// Thirty nodes in three zones with all sorts of trouble.
-fn thirty() -> Snapshot {
+/// Thirty nodes in three zones with a variety of faults.
+fn thirty_nodes() -> Snapshot {
     let mut snapshot = cluster(30, 3);
-    chatter(&mut snapshot, 24);
-    trouble(&mut snapshot);
+    add_messages(&mut snapshot, 24);
+    add_faults(&mut snapshot);
     snapshot
 }
 
-fn minute() -> TimeWindow {
-    TimeWindow::new(at(0), Duration::from_secs(60))
+fn first_minute() -> TimeWindow {
+    TimeWindow::new(at_millis(0), Duration::from_secs(60))
 }
 
 #[test]
 fn beliefs_of_three() {
-    assert_scene(&beliefs(&three(), &Interaction::default()), "beliefs-3");
+    assert_scene(&beliefs_scene(&three_nodes(), &Interaction::default()), "beliefs-3");
 }
 
 #[test]
 fn beliefs_of_thirty_with_faults() {
     let cell = BeliefCell { observer: Some(2), subject: 6 };
     assert_scene(
-        &beliefs(&thirty(), &Interaction { hover: Some(Hover::Cell(cell)), ..Interaction::default() }),
+        &beliefs_scene(
+            &thirty_nodes(),
+            &Interaction { hover: Some(Hover::Cell(cell)), ..Interaction::default() },
+        ),
         "beliefs-30",
     );
 }
@@ -62,45 +65,62 @@ fn beliefs_of_thirty_with_faults() {
 #[test]
 fn beliefs_of_three_hundred() {
     let mut snapshot = cluster(300, 3);
-    trouble(&mut snapshot);
-    assert_scene(&beliefs(&snapshot, &Interaction::default()), "beliefs-300");
+    add_faults(&mut snapshot);
+    assert_scene(&beliefs_scene(&snapshot, &Interaction::default()), "beliefs-300");
 }
 
 #[test]
 fn a_timeline_of_three() {
-    assert_scene(&strip(&history(3, at(55_000)), &three(), minute()), "timeline-3");
+    assert_scene(
+        &timeline_scene(&history(3, at_millis(55_000)), &three_nodes(), first_minute()),
+        "timeline-3",
+    );
 }
 
 #[test]
 fn a_timeline_of_three_close_enough_for_messages() {
-    let window = TimeWindow::new(at(41_996), Duration::from_millis(8));
-    assert_scene(&strip(&history(3, at(55_000)), &three(), window), "timeline-3-close");
+    let window = TimeWindow::new(at_millis(41_996), Duration::from_millis(8));
+    assert_scene(&timeline_scene(&history(3, at_millis(55_000)), &three_nodes(), window), "timeline-3-close");
 }
 
 #[test]
-fn a_lane_says_nothing_about_what_has_not_happened_yet() {
-    let mut strip = TimelinePicture::new();
-    let look = Interaction::default();
-    strip.paint(&history(3, at(45_000)), &three(), minute(), &look, SIZE, &mut Scene::default());
-    let hit = |millis| strip.hit(Point::new(strip.x_of(at(millis)), strip.y_of(2)), 0.0);
+fn a_lane_has_no_hover_past_the_explored_time() {
+    let mut timeline = TimelineDiagram::new();
+    let interaction = Interaction::default();
+    timeline.paint(
+        &history(3, at_millis(45_000)),
+        &three_nodes(),
+        first_minute(),
+        &interaction,
+        SIZE,
+        &mut Scene::default(),
+    );
+    let hit = |millis| timeline.hit_test(Point::new(timeline.x_of(at_millis(millis)), timeline.y_of(2)), 0.0);
     assert!(matches!(hit(44_000), Some(Hover::Lane { node: 2, .. })), "{:?}", hit(44_000));
     assert_eq!(hit(50_000), None);
 }
 
 #[test]
 fn a_timeline_of_thirty() {
-    assert_scene(&strip(&history(30, at(42_000)), &thirty(), minute()), "timeline-30");
+    assert_scene(
+        &timeline_scene(&history(30, at_millis(42_000)), &thirty_nodes(), first_minute()),
+        "timeline-30",
+    );
 }
 
 #[test]
 fn a_timeline_of_three_hundred() {
-    assert_scene(&strip(&history(300, at(42_000)), &cluster(300, 3), minute()), "timeline-300");
+    assert_scene(
+        &timeline_scene(&history(300, at_millis(42_000)), &cluster(300, 3), first_minute()),
+        "timeline-300",
+    );
 }
 
 #[test]
-fn pictures_of_nothing_say_so() {
-    let (nothing, look) = (Snapshot::default(), Interaction::default());
-    let scenes = [beliefs(&nothing, &look), strip(&History::default(), &nothing, minute())];
+fn empty_diagrams_say_no_nodes() {
+    let (empty, interaction) = (Snapshot::default(), Interaction::default());
+    let scenes =
+        [beliefs_scene(&empty, &interaction), timeline_scene(&History::default(), &empty, first_minute())];
     for scene in scenes {
         assert!(scene.labels().any(|(_, text)| text == "no nodes"));
     }

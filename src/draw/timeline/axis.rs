@@ -1,36 +1,39 @@
-//! Draws the time scale and the flags above it.
+//! Draws the timeline's time axis and the milestone flags above it.
 
-use super::{FLAGS, SCALE, TimelinePicture};
-use crate::base::text::cut;
+use super::{AXIS_HEIGHT, FLAGS_HEIGHT, TimelineDiagram};
+use crate::base::text::ellipsize;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::interaction::{Hover, Interaction};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::{History, Topic};
-use crate::draw::text_width::LETTER_WIDTH;
+use crate::draw::snapshot::{History, MilestoneTopic};
+use crate::draw::text_width::CHAR_WIDTH;
 
-/// Flags closer together than this are merged.
-const CLOSEST: f64 = 3.0;
-/// The rows that flags' texts stand in.
-const ROWS: [f64; 2] = [8.0, 22.0];
-/// Where flags without room for a text stand.
-const UNNAMED: f64 = FLAGS - 5.0;
-/// How many letters a text has at most, and where that finds no room.
-const LONGEST_TEXTS: [usize; 2] = [60, 30];
+/// Flags closer together than this many pixels are merged.
+const MIN_FLAG_SPACING: f64 = 3.0;
+/// The y coordinates of the rows for flag labels.
+const LABEL_ROW_YS: [f64; 2] = [8.0, 22.0];
+/// The y coordinate of flags that have no room for a label.
+const UNLABELLED_FLAG_Y: f64 = FLAGS_HEIGHT - 5.0;
+/// A label's maximum length in characters, and the shorter fallback if that doesn't fit.
+const MAX_LABEL_CHARS: [usize; 2] = [60, 30];
 
-impl TimelinePicture {
-    pub(super) fn paint_scale(&self, scene: &mut Scene) {
+impl TimelineDiagram {
+    pub(super) fn paint_axis(&self, scene: &mut Scene) {
         let area = &self.area;
-        let wide = area.right - area.left;
-        let grid = scene.layers_for([Role::Line].into_iter(), Style::Stroke(1.0));
-        for (instant, text) in area.window.ticks(wide / 76.0) {
+        let width = area.right - area.left;
+        let grid = scene.add_layers([Role::Line].into_iter(), Style::Stroke(1.0));
+        for (instant, text) in area.window.ticks(width / 76.0) {
             let x = area.x_of(instant);
-            scene.layer_at(grid).line(Point::new(x, FLAGS + SCALE - 3.0), Point::new(x, area.bottom()));
-            let half = text.chars().count() as f64 * LETTER_WIDTH / 2.0;
+            scene
+                .layer_at(grid)
+                .line(Point::new(x, FLAGS_HEIGHT + AXIS_HEIGHT - 3.0), Point::new(x, area.bottom()));
+            let half_width = text.chars().count() as f64 * CHAR_WIDTH / 2.0;
             // At both ends the text is moved inwards.
-            let place = x.clamp(area.left.min(x + half), (area.right + 4.0 - half).max(area.left));
+            let label_x =
+                x.clamp(area.left.min(x + half_width), (area.right + 4.0 - half_width).max(area.left));
             let label = scene.label(
-                Point::new(place, FLAGS + 6.0),
+                Point::new(label_x, FLAGS_HEIGHT + 6.0),
                 Role::InkSoft,
                 Anchor::Middle,
                 format_args!("{text}"),
@@ -42,41 +45,44 @@ impl TimelinePicture {
     pub(super) fn paint_flags(
         &mut self,
         history: &History,
-        look: &Interaction,
+        interaction: &Interaction,
         size: Size,
         scene: &mut Scene,
     ) {
         let area = self.area;
-        let poles = scene.layers_for([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
-        (poles..poles + 2).for_each(|place| _ = scene.layer_at(place).faint(0.55));
-        let marks = scene.layers_for([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
-        let rings = scene.layers_for([Role::Ink].into_iter(), Style::Stroke(1.5));
-        let mut rows = Rows { taken: Default::default(), width: size.width };
-        self.paint_parting(&mut rows, scene);
-        let mut flags = self.visible(history, look);
-        // What was done and what failed have their texts first.
-        flags.sort_by_key(|&(_, place)| {
-            let milestone = &history.milestones[place];
-            let is_pointed = look.hover == Some(Hover::Milestone(place));
+        let poles = scene.add_layers([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
+        (poles..poles + 2).for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
+        let marks = scene.add_layers([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
+        let circles = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.5));
+        let mut rows = LabelRows { occupied: Default::default(), width: size.width };
+        self.paint_divergence(&mut rows, scene);
+        let mut flags = self.visible_flags(history, interaction);
+        // Faults, failing requests and commands get their labels first.
+        flags.sort_by_key(|&(_, index)| {
+            let milestone = &history.milestones[index];
+            let is_hovered = interaction.hover == Some(Hover::Milestone(index));
             (
-                !is_pointed,
+                !is_hovered,
                 !milestone.is_fault,
-                milestone.topic != Topic::Requests,
-                milestone.topic != Topic::Command,
+                milestone.topic != MilestoneTopic::Requests,
+                milestone.topic != MilestoneTopic::Command,
             )
         });
-        for &(x, place) in &flags {
-            let milestone = &history.milestones[place];
-            let pointed = look.hover == Some(Hover::Milestone(place));
-            let fault = usize::from(milestone.is_fault);
-            let foot = milestone.node.filter(|&node| node < self.nodes);
-            let foot = foot.map_or(area.bottom(), |node| self.y_of(node));
-            let has_words = pointed || !matches!(milestone.topic, Topic::Ready | Topic::Detail);
-            let row = if has_words { rows.take(x, &milestone.text) } else { None };
-            let row = row.or_else(|| pointed.then(|| (ROWS[1], cut(&milestone.text, LONGEST_TEXTS[0]))));
-            let (y, half) = row.as_ref().map_or((UNNAMED, 2.5), |(y, _)| (*y, 5.0));
-            scene.layer_at(poles + fault).line(Point::new(x, y + half), Point::new(x, foot));
-            let layer = scene.layer_at(marks + fault);
+        for &(x, index) in &flags {
+            let milestone = &history.milestones[index];
+            let is_hovered = interaction.hover == Some(Hover::Milestone(index));
+            let layer_offset = usize::from(milestone.is_fault);
+            let pole_node = milestone.node.filter(|&node| node < self.node_count);
+            let pole_bottom = pole_node.map_or(area.bottom(), |node| self.y_of(node));
+            let has_label =
+                is_hovered || !matches!(milestone.topic, MilestoneTopic::Ready | MilestoneTopic::Detail);
+            let row = if has_label { rows.reserve(x, &milestone.text) } else { None };
+            let row = row.or_else(|| {
+                is_hovered.then(|| (LABEL_ROW_YS[1], ellipsize(&milestone.text, MAX_LABEL_CHARS[0])))
+            });
+            let (y, half) = row.as_ref().map_or((UNLABELLED_FLAG_Y, 2.5), |(y, _)| (*y, 5.0));
+            scene.layer_at(poles + layer_offset).line(Point::new(x, y + half), Point::new(x, pole_bottom));
+            let layer = scene.layer_at(marks + layer_offset);
             if milestone.is_fault {
                 layer.outline([
                     Point::new(x, y - half - 1.0),
@@ -86,90 +92,91 @@ impl TimelinePicture {
             } else {
                 layer.disc(Point::new(x, y), half * 0.7);
             }
-            if pointed {
-                scene.layer_at(rings).disc(Point::new(x, y), 8.0);
+            if is_hovered {
+                scene.layer_at(circles).disc(Point::new(x, y), 8.0);
             }
             if let Some((_, text)) = row {
                 let role = if milestone.is_fault { Role::Bad } else { Role::Ink };
-                let fits = x + 9.0 + width_of(&text) < size.width;
-                let (at, anchor) = if fits { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
-                let label = scene.label(Point::new(at, y), role, anchor, format_args!("{text}"));
-                (label.size, label.strong, label.halo) = (11.5, pointed, true);
+                let fits = x + 9.0 + label_width(&text) < size.width;
+                let (label_x, anchor) = if fits { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
+                let label = scene.label(Point::new(label_x, y), role, anchor, format_args!("{text}"));
+                (label.size, label.strong, label.halo) = (11.5, is_hovered, true);
             }
         }
         self.flags = flags;
-        for (at, text) in self.coming.iter().filter(|(at, _)| area.window.holds(*at)) {
+        for (at, text) in self.coming.iter().filter(|(at, _)| area.window.contains(*at)) {
             let x = area.x_of(*at);
-            let Some((y, text)) = rows.take(x, text) else { continue };
-            scene.layer_at(poles).line(Point::new(x, FLAGS - 2.0), Point::new(x, area.bottom()));
-            scene.layer_at(rings).disc(Point::new(x, y), 3.5);
+            let Some((y, text)) = rows.reserve(x, text) else { continue };
+            scene.layer_at(poles).line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
+            scene.layer_at(circles).disc(Point::new(x, y), 3.5);
             let label =
                 scene.label(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
             (label.size, label.halo) = (11.5, true);
         }
     }
 
-    /// The flags in the window, by time; of those that are close together, one.
-    fn visible(&self, history: &History, look: &Interaction) -> Vec<(f64, usize)> {
+    /// The x coordinate and milestone index of each flag in the window, by time. Of flags that are close
+    /// together only the first is kept, unless the others are important or hovered.
+    fn visible_flags(&self, history: &History, interaction: &Interaction) -> Vec<(f64, usize)> {
         let window = self.area.window;
         let first = history.milestones.partition_point(|milestone| milestone.at < window.from);
-        let mut last = f64::MIN;
+        let mut last_x = f64::MIN;
         let mut flags = Vec::new();
-        for (place, milestone) in history.milestones.iter().enumerate().skip(first) {
+        for (index, milestone) in history.milestones.iter().enumerate().skip(first) {
             if milestone.at > window.to {
                 break;
             }
             let x = self.area.x_of(milestone.at);
-            let pointed = look.hover == Some(Hover::Milestone(place));
-            let matters = milestone.is_fault || milestone.topic == Topic::Requests;
-            if x - last >= CLOSEST || pointed || matters {
-                last = x;
-                flags.push((x, place));
+            let is_hovered = interaction.hover == Some(Hover::Milestone(index));
+            let is_important = milestone.is_fault || milestone.topic == MilestoneTopic::Requests;
+            if x - last_x >= MIN_FLAG_SPACING || is_hovered || is_important {
+                last_x = x;
+                flags.push((x, index));
             }
         }
         flags
     }
 
-    /// Where the run beside this one begins to differ.
-    fn paint_parting(&self, rows: &mut Rows, scene: &mut Scene) {
-        const WORDS: &str = "the two runs part";
+    /// Marks the time at which this run and the one beside it diverge.
+    fn paint_divergence(&self, rows: &mut LabelRows, scene: &mut Scene) {
+        const LABEL: &str = "the two runs part";
 
         let area = &self.area;
-        let Some(at) = self.parts_at.filter(|at| area.window.holds(*at)) else { return };
+        let Some(at) = self.parts_at.filter(|at| area.window.contains(*at)) else { return };
         let x = area.x_of(at);
-        let y = rows.take(x, WORDS).map_or(ROWS[0], |(y, _)| y);
+        let y = rows.reserve(x, LABEL).map_or(LABEL_ROW_YS[0], |(y, _)| y);
         scene.layer(Role::Ink, Style::Dashed(2.0)).line(Point::new(x, y + 6.0), Point::new(x, area.bottom()));
         let fork = scene.layer(Role::Ink, Style::Stroke(2.0));
         fork.line(Point::new(x, y + 6.0), Point::new(x - 4.0, y - 4.0));
         fork.line(Point::new(x, y + 6.0), Point::new(x + 4.0, y - 4.0));
-        let fits = x + 9.0 + width_of(WORDS) < rows.width;
-        let (beside, anchor) = if fits { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
-        let label = scene.label(Point::new(beside, y), Role::Ink, anchor, format_args!("{WORDS}"));
+        let fits = x + 9.0 + label_width(LABEL) < rows.width;
+        let (label_x, anchor) = if fits { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
+        let label = scene.label(Point::new(label_x, y), Role::Ink, anchor, format_args!("{LABEL}"));
         (label.size, label.strong, label.halo) = (11.5, true, true);
     }
 }
 
-/// What is taken of the rows that texts stand in, from left to right.
-struct Rows {
-    taken: [Vec<(f64, f64)>; ROWS.len()],
+/// The occupied x ranges in each row of flag labels.
+struct LabelRows {
+    occupied: [Vec<(f64, f64)>; LABEL_ROW_YS.len()],
     width: f64,
 }
 
-impl Rows {
-    /// The first row with room for a mark and its text, which is cut only if there is none for all of it.
-    fn take(&mut self, x: f64, text: &str) -> Option<(f64, String)> {
-        LONGEST_TEXTS.into_iter().map(|most| cut(text, most)).find_map(|text| {
-            let (from, to) = (x - 7.0, x + 18.0 + width_of(&text));
+impl LabelRows {
+    /// Reserves space for a flag and its label in the first row that has room. Returns the row's y coordinate
+    /// and the label, which is shortened only if it doesn't fit otherwise.
+    fn reserve(&mut self, x: f64, text: &str) -> Option<(f64, String)> {
+        MAX_LABEL_CHARS.into_iter().map(|max_chars| ellipsize(text, max_chars)).find_map(|text| {
+            let (from, to) = (x - 7.0, x + 18.0 + label_width(&text));
             let is_free =
-                |taken: &Vec<(f64, f64)>| taken.iter().all(|(start, end)| to <= *start || from >= *end);
-            let row = self.taken.iter().position(is_free).filter(|_| to - 9.0 < self.width)?;
-            self.taken[row].push((from, to));
-            Some((ROWS[row], text))
+                |ranges: &Vec<(f64, f64)>| ranges.iter().all(|(start, end)| to <= *start || from >= *end);
+            let row = self.occupied.iter().position(is_free).filter(|_| to - 9.0 < self.width)?;
+            self.occupied[row].push((from, to));
+            Some((LABEL_ROW_YS[row], text))
         })
     }
 }
 
-/// How long a flag's text is.
-fn width_of(text: &str) -> f64 {
-    text.chars().count() as f64 * (LETTER_WIDTH - 0.6)
+fn label_width(text: &str) -> f64 {
+    text.chars().count() as f64 * (CHAR_WIDTH - 0.6)
 }

@@ -1,37 +1,38 @@
-//! The time range shown, and its scale.
+//! The time range that the timeline shows, and the ticks of its axis.
 
 use std::time::Duration;
 
 use crate::base::time::Instant;
 
-/// The shortest stretch: a microsecond.
-const SHORTEST: u64 = 1_000;
-/// The longest: 100 days.
-const LONGEST: u64 = 100 * 86_400 * NANOS;
-const NANOS: u64 = 1_000_000_000;
+/// One microsecond.
+const MIN_LENGTH_NANOS: u64 = 1_000;
+/// 100 days.
+const MAX_LENGTH_NANOS: u64 = 100 * 86_400 * NANOS_PER_SECOND;
+const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
-/// A stretch of virtual time.
+/// A range of virtual time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TimeWindow {
     pub from: Instant,
-    /// To here, later than `from`.
+    /// Always later than `from`.
     pub to: Instant,
 }
 
 impl TimeWindow {
-    /// The stretch from one instant on, at least a microsecond long.
+    /// The length is clamped to between a microsecond and 100 days.
     pub fn new(from: Instant, len: Duration) -> Self {
-        let nanos = u64::try_from(len.as_nanos()).unwrap_or(LONGEST).clamp(SHORTEST, LONGEST);
+        let nanos = u64::try_from(len.as_nanos())
+            .unwrap_or(MAX_LENGTH_NANOS)
+            .clamp(MIN_LENGTH_NANOS, MAX_LENGTH_NANOS);
         Self { from, to: from + Duration::from_nanos(nanos) }
     }
 
-    /// How long it is.
     pub fn length(self) -> Duration {
         self.to.since(self.from)
     }
 
-    /// Whether an instant lies in it.
-    pub fn holds(self, at: Instant) -> bool {
+    /// Both ends are inclusive.
+    pub fn contains(self, at: Instant) -> bool {
         self.from <= at && at <= self.to
     }
 
@@ -41,27 +42,29 @@ impl TimeWindow {
         if !factor.is_finite() || factor <= 0.0 {
             return;
         }
-        let new = (len / factor).clamp(SHORTEST as f64, LONGEST as f64);
-        let share = (at.nanos() as f64 - self.from.nanos() as f64) / len;
-        let from = at.nanos() as f64 - share * new;
-        *self =
-            Self::new(Instant::from_nanos(from.max(0.0).round() as u64), Duration::from_nanos(new as u64));
+        let new_len = (len / factor).clamp(MIN_LENGTH_NANOS as f64, MAX_LENGTH_NANOS as f64);
+        let fraction = (at.nanos() as f64 - self.from.nanos() as f64) / len;
+        let from = at.nanos() as f64 - fraction * new_len;
+        *self = Self::new(
+            Instant::from_nanos(from.max(0.0).round() as u64),
+            Duration::from_nanos(new_len as u64),
+        );
     }
 
-    /// Moves by a fraction of its length, back if negative, but never before the start.
-    pub fn pan(&mut self, share: f64) {
+    /// Moves the window by a fraction of its length, backwards if negative, but never to before the start.
+    pub fn pan(&mut self, fraction: f64) {
         let len = self.length();
-        let from = self.from.nanos() as f64 + share * self.nanos();
+        let from = self.from.nanos() as f64 + fraction * self.nanos();
         *self = Self::new(Instant::from_nanos(from.max(0.0).round() as u64), len);
     }
 
-    /// The marks of its scale: round instants with their texts, at most `most`.
-    pub fn ticks(self, most: f64) -> Vec<(Instant, String)> {
-        let step = step_for(self, most.max(1.0)).max(1);
+    /// Up to `max_ticks` ticks at round instants, with their labels.
+    pub fn ticks(self, max_ticks: f64) -> Vec<(Instant, String)> {
+        let step = tick_step(self, max_ticks.max(1.0)).max(1);
         let mut ticks = Vec::new();
         let mut next = Some(self.from.nanos().div_ceil(step).saturating_mul(step));
         while let Some(at) = next.filter(|&at| at <= self.to.nanos()) {
-            ticks.push((Instant::from_nanos(at), tick_text(Instant::from_nanos(at), step)));
+            ticks.push((Instant::from_nanos(at), format_tick(Instant::from_nanos(at), step)));
             next = at.checked_add(step);
         }
         ticks
@@ -72,37 +75,41 @@ impl TimeWindow {
     }
 }
 
-/// Distance between marks in nanoseconds: a round number, so that at most `most` fit into the window.
-fn step_for(window: TimeWindow, most: f64) -> u64 {
-    let least = window.nanos() / most.max(1.0);
+/// The distance between ticks in nanoseconds: a round number such that at most `max_ticks` fit into the
+/// window.
+fn tick_step(window: TimeWindow, max_ticks: f64) -> u64 {
+    let min_step = window.nanos() / max_ticks.max(1.0);
     let mut decade = 1_u64;
-    while decade < NANOS {
-        for round in [1, 2, 5] {
-            if (decade * round) as f64 >= least {
-                return decade * round;
+    while decade < NANOS_PER_SECOND {
+        for multiple in [1, 2, 5] {
+            if (decade * multiple) as f64 >= min_step {
+                return decade * multiple;
             }
         }
         decade *= 10;
     }
     let seconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400];
-    let round = seconds.into_iter().map(|seconds| seconds * NANOS).find(|&step| step as f64 >= least);
-    round.unwrap_or_else(|| (least / (86_400 * NANOS) as f64).ceil() as u64 * 86_400 * NANOS)
+    let round_step =
+        seconds.into_iter().map(|seconds| seconds * NANOS_PER_SECOND).find(|&step| step as f64 >= min_step);
+    round_step.unwrap_or_else(|| {
+        (min_step / (86_400 * NANOS_PER_SECOND) as f64).ceil() as u64 * 86_400 * NANOS_PER_SECOND
+    })
 }
 
-/// An instant on a scale with such steps: `0:10`, `1:30`, `0:42.18`. Below a millisecond it shows the time
-/// since the last full one: `+250µs`.
-fn tick_text(at: Instant, step: u64) -> String {
-    const MILLI: u64 = 1_000_000;
-    if step < MILLI {
-        let rest = at.nanos() % MILLI;
+/// Formats a tick for an axis with this step: `0:10`, `1:30`, `0:42.18`. With steps below a millisecond, it
+/// shows the time since the last full millisecond: `+250µs`.
+fn format_tick(at: Instant, step: u64) -> String {
+    const NANOS_PER_MILLI: u64 = 1_000_000;
+    if step < NANOS_PER_MILLI {
+        let rest = at.nanos() % NANOS_PER_MILLI;
         return match (rest, step) {
-            (0, _) => at.on_watch(3),
+            (0, _) => at.format_stopwatch(3),
             (_, 1_000..) => format!("+{}\u{b5}s", rest / 1_000),
             _ => format!("+{}ns", rest),
         };
     }
-    let digits = if step >= NANOS { 0 } else { 9 - step.ilog10() as usize };
-    at.on_watch(digits)
+    let digits = if step >= NANOS_PER_SECOND { 0 } else { 9 - step.ilog10() as usize };
+    at.format_stopwatch(digits)
 }
 
 #[cfg(test)]
@@ -115,51 +122,51 @@ mod tests {
 
     #[test]
     fn zooming_keeps_the_instant_under_the_pointer() {
-        let mut window = TimeWindow::new(at(40 * NANOS), Duration::from_secs(60));
-        let share = |window: TimeWindow| (55.0 * 1e9 - window.from.nanos() as f64) / window.nanos();
-        let before = share(window);
+        let mut window = TimeWindow::new(at(40 * NANOS_PER_SECOND), Duration::from_secs(60));
+        let fraction = |window: TimeWindow| (55.0 * 1e9 - window.from.nanos() as f64) / window.nanos();
+        let before = fraction(window);
         for _ in 0..12 {
-            window.zoom_at(at(55 * NANOS), 1.7);
-            assert!((share(window) - before).abs() < 1e-3, "{window:?}");
+            window.zoom_at(at(55 * NANOS_PER_SECOND), 1.7);
+            assert!((fraction(window) - before).abs() < 1e-3, "{window:?}");
         }
         for _ in 0..200 {
-            window.zoom_at(at(55 * NANOS), 2.0);
+            window.zoom_at(at(55 * NANOS_PER_SECOND), 2.0);
         }
         assert_eq!(window.length(), Duration::from_micros(1), "no shorter than a microsecond");
         for _ in 0..200 {
-            window.zoom_at(at(55 * NANOS), 0.5);
+            window.zoom_at(at(55 * NANOS_PER_SECOND), 0.5);
         }
-        assert_eq!((window.from, window.length()), (Instant::START, Duration::from_nanos(LONGEST)));
+        assert_eq!((window.from, window.length()), (Instant::START, Duration::from_nanos(MAX_LENGTH_NANOS)));
         let before = window;
         [0.0, -1.0, f64::NAN].into_iter().for_each(|factor| window.zoom_at(at(1), factor));
         assert_eq!(window, before, "no such factor");
     }
 
     #[test]
-    fn nothing_is_before_the_beginning() {
-        let mut window = TimeWindow::new(at(10 * NANOS), Duration::from_secs(100));
+    fn panning_stops_at_the_start() {
+        let mut window = TimeWindow::new(at(10 * NANOS_PER_SECOND), Duration::from_secs(100));
         window.pan(0.5);
-        assert_eq!(window.from, at(60 * NANOS));
+        assert_eq!(window.from, at(60 * NANOS_PER_SECOND));
         window.pan(-2.0);
-        assert_eq!((window.from, window.to), (Instant::START, at(100 * NANOS)));
+        assert_eq!((window.from, window.to), (Instant::START, at(100 * NANOS_PER_SECOND)));
     }
 
     #[test]
-    fn the_scale_has_round_numbers_down_to_nanoseconds() {
-        let step = |nanos: u64| step_for(TimeWindow::new(at(0), Duration::from_nanos(nanos)), 8.0);
-        assert_eq!(step(60 * NANOS), 10 * NANOS);
-        assert_eq!(step(600 * NANOS), 120 * NANOS);
-        assert_eq!(step(2 * NANOS), 500_000_000);
+    fn ticks_are_round_numbers_down_to_nanoseconds() {
+        let step = |nanos: u64| tick_step(TimeWindow::new(at(0), Duration::from_nanos(nanos)), 8.0);
+        assert_eq!(step(60 * NANOS_PER_SECOND), 10 * NANOS_PER_SECOND);
+        assert_eq!(step(600 * NANOS_PER_SECOND), 120 * NANOS_PER_SECOND);
+        assert_eq!(step(2 * NANOS_PER_SECOND), 500_000_000);
         assert_eq!(step(1_000), 200);
-        assert_eq!(step(90 * 86_400 * NANOS), 12 * 86_400 * NANOS);
-        assert_eq!(tick_text(at(0), NANOS), "0:00");
-        assert_eq!(tick_text(at(90 * NANOS), 30 * NANOS), "1:30");
-        assert_eq!(tick_text(at(120 * NANOS), 30 * NANOS), "2:00");
-        assert_eq!(tick_text(at(7_200 * NANOS), 3_600 * NANOS), "2:00:00");
-        assert_eq!(tick_text(at(42_180_000_000), 20_000_000), "0:42.18");
-        assert_eq!(tick_text(at(60_050_000_000), 50_000_000), "1:00.05");
-        assert_eq!(tick_text(at(42_180_250_000), 50_000), "+250\u{b5}s");
-        assert_eq!(tick_text(at(42_180_000_000), 50_000), "0:42.180");
-        assert_eq!(tick_text(at(42_180_000_200), 200), "+200ns");
+        assert_eq!(step(90 * 86_400 * NANOS_PER_SECOND), 12 * 86_400 * NANOS_PER_SECOND);
+        assert_eq!(format_tick(at(0), NANOS_PER_SECOND), "0:00");
+        assert_eq!(format_tick(at(90 * NANOS_PER_SECOND), 30 * NANOS_PER_SECOND), "1:30");
+        assert_eq!(format_tick(at(120 * NANOS_PER_SECOND), 30 * NANOS_PER_SECOND), "2:00");
+        assert_eq!(format_tick(at(7_200 * NANOS_PER_SECOND), 3_600 * NANOS_PER_SECOND), "2:00:00");
+        assert_eq!(format_tick(at(42_180_000_000), 20_000_000), "0:42.18");
+        assert_eq!(format_tick(at(60_050_000_000), 50_000_000), "1:00.05");
+        assert_eq!(format_tick(at(42_180_250_000), 50_000), "+250\u{b5}s");
+        assert_eq!(format_tick(at(42_180_000_000), 50_000), "0:42.180");
+        assert_eq!(format_tick(at(42_180_000_200), 200), "+200ns");
     }
 }

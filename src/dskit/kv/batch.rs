@@ -1,77 +1,78 @@
-//! The messages about rings that a packet carries, by their numbers.
+//! The ring messages that a packet carries, identified by their numbers in the message table.
 //!
-//! dskit sends them by size, but their order hardly ever matters: heartbeats of different instances can be handled in any. So
-//! they stay as they came, and the receiver that needs their order works it out.
+//! dskit orders them by size, but the order rarely matters, because heartbeats of different instances can be
+//! handled in any order. So they stay in queue order, and a receiver sorts them only when it needs to.
 
 use std::sync::Arc;
 
 use super::message::KvMessage;
-use super::registry::Updates;
-use super::round_payload::Pick;
-use super::shared_entry::{sign, tag};
-use super::table::Table;
-use crate::base::bit_set::Bits;
+use super::registry::MessageRegistry;
+use super::round_payload::RoundPayload;
+use super::shared_entry::{hash_name, id_hash_byte};
+use super::table::MessageTable;
+use crate::base::bit_set::BitSet;
 
-/// Messages for one peer: this node's own first, then forwarded ones.
+/// The messages for one peer: this node's own first, then forwarded ones.
 #[derive(Debug, Clone)]
 pub struct Batch {
-    pub(super) local: Option<Sent>,
-    pub(super) gossip: Option<Sent>,
+    pub(super) local: Option<QueueSlice>,
+    pub(super) gossip: Option<QueueSlice>,
 }
 
-/// What one queue gives to a packet.
+/// The messages that one queue contributes to a packet.
 #[derive(Debug, Clone)]
-pub(super) struct Sent {
-    pub(super) pick: Arc<Pick>,
-    pub(super) from: u32,
+pub(super) struct QueueSlice {
+    pub(super) payload: Arc<RoundPayload>,
+    pub(super) start: u32,
     pub(super) len: u32,
     /// Total size without overhead.
     pub(super) bytes: u32,
 }
 
-impl Sent {
-    /// Those of its numbers that are not `known`, in the order of [`Self::numbers`]. `room` is for the answer.
+impl QueueSlice {
+    /// The message numbers that are not in `known`, in the order of [`Self::numbers`]. The result is stored
+    /// in `buffer`.
     #[inline(always)]
-    pub(super) fn unknown<'a>(&self, known: &mut Bits, room: &'a mut Vec<u32>) -> &'a mut [u32] {
-        known.missing(self.numbers(), &self.pick.set, room)
+    pub(super) fn unknown<'a>(&self, known: &mut BitSet, buffer: &'a mut Vec<u32>) -> &'a mut [u32] {
+        known.missing(self.numbers(), &self.payload.set, buffer)
     }
 
-    /// The numbers of its messages. Equally long messages stand as they are handled.
+    /// The message numbers. Messages of equal size are in the order in which a receiver handles them.
     #[inline(always)]
     pub(super) fn numbers(&self) -> &[u32] {
-        self.pick.numbers.as_slice().split_at(self.from as usize).1
+        self.payload.numbers.as_slice().split_at(self.start as usize).1
     }
 
-    /// Where its messages are.
+    /// The table that the numbers refer to.
     #[inline(always)]
-    pub(super) fn table(&self) -> &Table {
-        &self.pick.table
+    pub(super) fn table(&self) -> &MessageTable {
+        &self.payload.table
     }
 
-    /// Its messages as a receiver handles them.
-    pub(super) fn as_handled(&self) -> Vec<u32> {
+    /// The message numbers in the order in which a receiver handles them.
+    pub(super) fn in_handling_order(&self) -> Vec<u32> {
         let mut numbers = self.numbers().to_vec();
         self.sort(&mut numbers, &|number| self.table().bytes(number));
         numbers
     }
 
-    /// Puts some of its numbers, which stand in the order of [`Self::numbers`], into that in which they are handled.
-    pub(super) fn sort(&self, mut some: &mut [u32], size: &dyn Fn(u32) -> usize) {
-        let (mut start, mut ranks) = (self.from, Vec::new());
-        for &end in self.pick.ends.iter().filter(|end| **end > self.from) {
+    /// Sorts a `subset` of the numbers from the order of [`Self::numbers`] into handling order.
+    pub(super) fn sort(&self, mut subset: &mut [u32], size: &dyn Fn(u32) -> usize) {
+        let (mut start, mut ranks) = (self.start, Vec::new());
+        for &end in self.payload.segment_ends.iter().filter(|end| **end > self.start) {
             let mut count = 0;
-            for number in &self.pick.numbers[start as usize..end as usize] {
-                count += usize::from(some.get(count) == Some(number));
+            for number in &self.payload.numbers[start as usize..end as usize] {
+                count += usize::from(subset.get(count) == Some(number));
             }
-            let (stretch, rest) = some.split_at_mut(count);
+            let (segment, rest) = subset.split_at_mut(count);
             ranks.clear();
             ranks.extend(
-                stretch.iter().zip(0_u64..).map(|(number, place)| (size(*number) as u64) << 32 | place),
+                segment.iter().zip(0_u64..).map(|(number, index)| (size(*number) as u64) << 32 | index),
             );
             ranks.sort_unstable();
-            ranks.iter_mut().for_each(|rank| *rank = stretch[*rank as u32 as usize].into());
-            stretch.iter_mut().zip(&ranks).for_each(|(number, sorted)| *number = *sorted as u32);
-            (start, some) = (end, rest);
+            ranks.iter_mut().for_each(|rank| *rank = segment[*rank as u32 as usize].into());
+            segment.iter_mut().zip(&ranks).for_each(|(number, sorted)| *number = *sorted as u32);
+            (start, subset) = (end, rest);
         }
     }
 }
@@ -80,27 +81,33 @@ impl Batch {
     /// All messages: the sender's own first, then forwarded ones.
     pub fn messages(&self) -> impl Iterator<Item = &KvMessage> {
         let numbers = self
-            .parts()
-            .flat_map(|sent| sent.as_handled().into_iter().rev().map(move |number| (sent, number)));
-        numbers.filter_map(|(sent, number)| Some(&**sent.table().get(number)?))
+            .slices()
+            .flat_map(|slice| slice.in_handling_order().into_iter().rev().map(move |number| (slice, number)));
+        numbers.filter_map(|(slice, number)| Some(&**slice.table().get(number)?))
     }
 
-    /// Those messages that may have news about an instance, in no order.
-    pub(crate) fn about<'a>(&'a self, id: &str, updates: &'a Updates) -> impl Iterator<Item = &'a KvMessage> {
-        let (sign, briefs) = (sign(tag(id)), updates.briefs.as_slice());
-        let may_have = move |number: &&u32| {
-            briefs.get(**number as usize).is_none_or(|it| it.sign == sign || it.head == 0)
+    /// The messages that may concern an instance, in no particular order.
+    pub(crate) fn messages_about<'a>(
+        &'a self,
+        id: &str,
+        updates: &'a MessageRegistry,
+    ) -> impl Iterator<Item = &'a KvMessage> {
+        let (id_byte, metas) = (id_hash_byte(hash_name(id)), updates.metas.as_slice());
+        let may_match = move |number: &&u32| {
+            metas
+                .get(**number as usize)
+                .is_none_or(|meta| meta.id_hash_byte == id_byte || meta.entry_addr == 0)
         };
-        let numbers = self.parts().flat_map(Sent::numbers).filter(may_have);
+        let numbers = self.slices().flat_map(QueueSlice::numbers).filter(may_match);
         numbers.filter_map(|number| Some(&**updates.table.get(*number)?))
     }
 
-    /// Adds the numbers of its messages.
-    pub(crate) fn mark(&self, needed: &mut Bits) {
-        self.parts().for_each(|sent| needed.add(&sent.pick.set));
+    /// Adds the numbers of the batch's messages to `needed`.
+    pub(crate) fn mark(&self, needed: &mut BitSet) {
+        self.slices().for_each(|slice| needed.union_with(&slice.payload.set));
     }
 
-    pub(super) fn parts(&self) -> impl DoubleEndedIterator<Item = &Sent> {
+    pub(super) fn slices(&self) -> impl DoubleEndedIterator<Item = &QueueSlice> {
         self.local.iter().chain(&self.gossip)
     }
 }

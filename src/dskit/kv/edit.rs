@@ -1,108 +1,107 @@
 use std::sync::Arc;
 
-use super::shared_entry::tag;
-use super::{Census, Value};
+use super::shared_entry::hash_name;
+use super::{InstanceCounter, StoredRing};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
 /// A ring as its clients see it, without tombstones.
 #[derive(Debug, Clone, Copy)]
-pub struct View<'a>(Source<'a>);
+pub struct DescView<'a>(ViewSource<'a>);
 
 #[derive(Debug, Clone, Copy)]
-enum Source<'a> {
+enum ViewSource<'a> {
     Desc(&'a Desc),
-    /// A node's copy. It is put together as a whole only for those who read all of it.
-    Value(&'a Value),
+    /// A node's copy, which is only assembled into a `Desc` for callers that read all of it.
+    Value(&'a StoredRing),
 }
 
 /// The change that one compare-and-swap wants to make.
 ///
-/// dskit's callbacks return a whole new ring. But they only ever write one entry or remove entries, and the merge
-/// only looks at the difference.
+/// dskit's callbacks return a whole new ring. However, they only ever write one entry or remove entries, and
+/// the merge only looks at the difference.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Edit {
+pub struct RingEdit {
     /// The entry to write.
     pub put: Option<(Arc<str>, InstanceDesc)>,
-    /// The entries to remove; they become LEFT.
+    /// The entries to remove, which become LEFT.
     pub remove: Vec<Arc<str>>,
 }
 
-/// The result of the callback of a compare-and-swap, given the current ring.
+/// What the callback of a compare-and-swap decides, given the current ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Answer {
-    /// Done, nothing to write.
+pub enum CasDecision {
+    /// There is nothing to write.
     Unchanged,
-    Edit(Edit),
+    Edit(RingEdit),
     /// Give up with this error.
     Fail(String),
 }
 
-impl<'a> View<'a> {
-    /// A view of the ring in `desc`.
+impl<'a> DescView<'a> {
     pub fn new(desc: &'a Desc) -> Self {
-        Self(Source::Desc(desc))
+        Self(ViewSource::Desc(desc))
     }
 
     /// A view of a node's copy of the ring.
-    pub fn of(value: &'a Value) -> Self {
-        Self(Source::Value(value))
+    pub fn from_value(value: &'a StoredRing) -> Self {
+        Self(ViewSource::Value(value))
     }
 
     fn desc(self) -> &'a Desc {
         match self.0 {
-            Source::Desc(desc) => desc,
-            Source::Value(value) => value.desc(),
+            ViewSource::Desc(desc) => desc,
+            ViewSource::Value(value) => value.desc(),
         }
     }
 
-    /// The instance with this ID.
     pub fn get(self, id: &str) -> Option<&'a InstanceDesc> {
         self.desc().ingesters.get(id).filter(|entry| entry.state != InstanceState::Left)
     }
 
-    /// A copy of the instance with this ID. Costs less than [`Self::get`] where heartbeats have come.
+    /// A clone of the instance with this ID. Cheaper than [`Self::get`] after heartbeats have arrived,
+    /// because the ring isn't assembled.
     pub fn entry(self, id: &str) -> Option<InstanceDesc> {
         let entry = match self.0 {
-            Source::Desc(desc) => desc.ingesters.get(id).cloned(),
-            Source::Value(value) => value.entry(id),
+            ViewSource::Desc(desc) => desc.ingesters.get(id).cloned(),
+            ViewSource::Value(value) => value.entry(id),
         };
         entry.filter(|entry| entry.state != InstanceState::Left)
     }
 
-    /// The instance with this ID, with any of its heartbeats.
-    pub(crate) fn get_but_heartbeat(self, id: &str) -> Option<&'a InstanceDesc> {
+    /// The instance with this ID. The entry's heartbeat may be out of date.
+    pub(crate) fn get_ignoring_heartbeat(self, id: &str) -> Option<&'a InstanceDesc> {
         let entry = match self.0 {
-            Source::Desc(desc) => desc.ingesters.get(id),
-            Source::Value(value) => value.entry_but_heartbeat(id),
+            ViewSource::Desc(desc) => desc.ingesters.get(id),
+            ViewSource::Value(value) => value.entry_ignoring_heartbeat(id),
         };
         entry.filter(|entry| entry.state != InstanceState::Left)
     }
 
-    /// All instances, by ID, each with its heartbeat in Unix seconds. The entries themselves may have another one: that
-    /// makes it cheap.
+    /// All instances in ID order, each with its current heartbeat in Unix seconds. This is cheap because the
+    /// entries' own `timestamp` may be out of date.
     pub fn heartbeats(self) -> impl Iterator<Item = (&'a Arc<str>, &'a InstanceDesc, i64)> + Clone {
-        let (whole, shared) = match self.0 {
-            Source::Desc(desc) => (desc.ingesters.as_slice(), None),
-            Source::Value(value) => (&[][..], Some(value)),
+        let (desc_entries, value) = match self.0 {
+            ViewSource::Desc(desc) => (desc.ingesters.as_slice(), None),
+            ViewSource::Value(value) => (&[][..], Some(value)),
         };
-        let whole = whole.iter().map(|(id, entry)| (id, entry, entry.timestamp));
-        let all = whole.chain(shared.into_iter().flat_map(Value::entries));
+        let desc_entries = desc_entries.iter().map(|(id, entry)| (id, entry, entry.timestamp));
+        let all = desc_entries.chain(value.into_iter().flat_map(StoredRing::entries));
         all.filter(|(_, entry, _)| entry.state != InstanceState::Left)
     }
 
-    /// Counts all instances but the one that the census is for.
-    pub(crate) fn count(self, census: &mut Census) {
+    /// Adds all instances to `counter`, except the one that it counts for.
+    pub(crate) fn count(self, counter: &mut InstanceCounter) {
         match self.0 {
-            Source::Value(value) => value.count(census),
-            Source::Desc(desc) => {
+            ViewSource::Value(value) => value.count(counter),
+            ViewSource::Desc(desc) => {
                 for (id, entry) in desc.ingesters.as_slice() {
-                    census.count_other(tag(id), tag(&entry.zone), entry.state, entry.timestamp);
+                    counter.count_other(hash_name(id), hash_name(&entry.zone), entry.state, entry.timestamp);
                 }
             }
         }
     }
 
-    /// All instances, by ID.
+    /// All instances in ID order.
     pub fn iter(self) -> impl Iterator<Item = (&'a Arc<str>, &'a InstanceDesc)> + Clone {
         self.desc().ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left)
     }
@@ -111,15 +110,14 @@ impl<'a> View<'a> {
         self.heartbeats().count()
     }
 
-    /// Whether there are no instances.
     pub fn is_empty(self) -> bool {
         self.heartbeats().next().is_none()
     }
 
-    /// The first instance in which two copies of a ring differ, or one that only one of them has. Heartbeats do not
-    /// count: they are always on their way.
-    pub fn first_difference(self, other: View<'a>) -> Option<&'a Arc<str>> {
-        if let (Source::Value(ours), Source::Value(theirs)) = (self.0, other.0)
+    /// The first instance that differs between two copies of a ring, or that only one of them has. Heartbeats
+    /// are ignored, because some are always in flight.
+    pub fn first_difference(self, other: DescView<'a>) -> Option<&'a Arc<str>> {
+        if let (ViewSource::Value(ours), ViewSource::Value(theirs)) = (self.0, other.0)
             && ours.shares_entries(theirs)
         {
             return None;
@@ -129,33 +127,34 @@ impl<'a> View<'a> {
         loop {
             match (ours.next(), theirs.next()) {
                 (None, None) => return None,
-                (Some((id, one)), Some((other, two))) if id == other && is_alike(one, two) => {}
-                // The smaller name is the one that the other lacks, or they are the same.
-                (Some((id, _)), Some((other, _))) => return Some(id.min(other)),
+                (Some((id, our_entry)), Some((other_id, their_entry)))
+                    if id == other_id && same_state_and_tokens(our_entry, their_entry) => {}
+                // Either the IDs are equal, or the smaller one is missing from the other copy.
+                (Some((id, _)), Some((other_id, _))) => return Some(id.min(other_id)),
                 (Some((id, _)), None) | (None, Some((id, _))) => return Some(id),
             }
         }
     }
 
-    /// Whether two copies have the same of one instance, as [`Self::first_difference`] sees it.
-    pub fn agrees_on(self, other: View<'_>, id: &str) -> bool {
-        match (self.get_but_heartbeat(id), other.get_but_heartbeat(id)) {
-            (Some(mine), Some(theirs)) => is_alike(mine, theirs),
-            (mine, theirs) => mine.is_none() && theirs.is_none(),
+    /// Whether two copies agree on one instance, by the rules of [`Self::first_difference`].
+    pub fn agrees_on(self, other: DescView<'_>, id: &str) -> bool {
+        match (self.get_ignoring_heartbeat(id), other.get_ignoring_heartbeat(id)) {
+            (Some(ours), Some(theirs)) => same_state_and_tokens(ours, theirs),
+            (ours, theirs) => ours.is_none() && theirs.is_none(),
         }
     }
 
-    /// The ring as a value of its own.
+    /// An owned copy of the ring.
     pub fn to_desc(self) -> Desc {
         self.iter().map(|(id, entry)| (Arc::clone(id), entry.clone())).collect()
     }
 }
 
-fn is_alike(one: &InstanceDesc, other: &InstanceDesc) -> bool {
-    one.state == other.state && one.tokens == other.tokens
+fn same_state_and_tokens(a: &InstanceDesc, b: &InstanceDesc) -> bool {
+    a.state == b.state && a.tokens == b.tokens
 }
 
-impl Edit {
+impl RingEdit {
     pub fn put(id: &Arc<str>, entry: InstanceDesc) -> Self {
         Self { put: Some((Arc::clone(id), entry)), remove: Vec::new() }
     }
@@ -183,16 +182,16 @@ mod tests {
     fn copies_that_differ_in_heartbeats_and_tombstones_agree() {
         use InstanceState::{Active, Leaving, Left};
         let ours = ring(&[("a", Active, 1, 10), ("b", Active, 2, 10)]);
-        let differs = |entries: &[(&str, InstanceState, u32, i64)]| {
+        let first_difference = |entries: &[(&str, InstanceState, u32, i64)]| {
             let theirs = ring(entries);
-            let (ours, theirs) = (View::new(&ours), View::new(&theirs));
+            let (ours, theirs) = (DescView::new(&ours), DescView::new(&theirs));
             let first = ours.first_difference(theirs).map(ToString::to_string);
             assert!(first.as_deref().is_none_or(|id| !ours.agrees_on(theirs, id)));
             first
         };
-        assert_eq!(differs(&[("a", Active, 1, 25), ("b", Active, 2, 10), ("c", Left, 3, 9)]), None);
-        assert_eq!(differs(&[("a", Active, 1, 10), ("b", Leaving, 2, 10)]).as_deref(), Some("b"));
-        assert_eq!(differs(&[("a", Active, 7, 10), ("b", Active, 2, 10)]).as_deref(), Some("a"));
-        assert_eq!(differs(&[("b", Active, 2, 10)]).as_deref(), Some("a"));
+        assert_eq!(first_difference(&[("a", Active, 1, 25), ("b", Active, 2, 10), ("c", Left, 3, 9)]), None);
+        assert_eq!(first_difference(&[("a", Active, 1, 10), ("b", Leaving, 2, 10)]).as_deref(), Some("b"));
+        assert_eq!(first_difference(&[("a", Active, 7, 10), ("b", Active, 2, 10)]).as_deref(), Some("a"));
+        assert_eq!(first_difference(&[("b", Active, 2, 10)]).as_deref(), Some("a"));
     }
 }

@@ -1,29 +1,30 @@
-use super::shared_entry::tag;
+use super::shared_entry::hash_name;
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, Operation};
 
-/// Counts the instances of a ring for one of them. Each heartbeat does that, so IDs and zones are compared by their hashes.
+/// Counts a ring's instances on behalf of one of them. This runs on every heartbeat, so IDs and zones are
+/// compared by hash.
 #[derive(Debug)]
-pub(crate) struct Census {
-    id: u64,
-    zone: u64,
+pub(crate) struct InstanceCounter {
+    own_id: u64,
+    own_zone: u64,
     health: HeartbeatHealth,
     zones: Vec<u64>,
-    /// That of the last instance, which is mostly that of the next.
+    /// The zone of the previous instance, which usually saves a search in `zones`.
     last_zone: u64,
     pub(crate) instances: usize,
-    /// Those that can take a push.
+    /// The instances that can accept a push.
     pub(crate) healthy: usize,
-    /// Those of them in its own zone.
+    /// The healthy instances in the counting instance's zone.
     pub(crate) healthy_in_zone: usize,
 }
 
-impl Census {
-    /// For the instance with this ID in this zone.
+impl InstanceCounter {
+    /// Creates a counter for the instance with this ID and zone.
     pub(crate) fn new(id: &str, zone: &str, health: HeartbeatHealth) -> Self {
-        let (id, zone) = (tag(id), tag(zone));
+        let (id, zone) = (hash_name(id), hash_name(zone));
         Self {
-            id,
-            zone,
+            own_id: id,
+            own_zone: zone,
             health,
             zones: Vec::new(),
             last_zone: 0,
@@ -33,36 +34,36 @@ impl Census {
         }
     }
 
-    /// Counts its own entry.
+    /// Counts the entry of the counting instance itself.
     pub(crate) fn count_own(&mut self, entry: &InstanceDesc) {
-        self.count_other(0, tag(&entry.zone), entry.state, entry.timestamp);
+        self.count_other(0, hash_name(&entry.zone), entry.state, entry.timestamp);
     }
 
-    /// Counts an entry, unless it is its own or has left.
+    /// Counts an entry, unless it has left or belongs to the counting instance.
     #[inline(always)]
     pub(super) fn count_other(&mut self, id: u64, zone: u64, state: InstanceState, heartbeat: i64) {
-        if id == self.id || state as u8 == InstanceState::Left as u8 {
+        if id == self.own_id || state as u8 == InstanceState::Left as u8 {
             return;
         }
         if zone != self.last_zone {
-            self.enter(zone);
+            self.add_zone(zone);
         }
         self.instances += 1;
-        if Operation::WRITE.is_healthy(state) && self.health.covers(heartbeat) {
+        if Operation::WRITE.is_healthy(state) && self.health.is_recent(heartbeat) {
             self.healthy += 1;
-            self.healthy_in_zone += usize::from(zone == self.zone);
+            self.healthy_in_zone += usize::from(zone == self.own_zone);
         }
     }
 
-    fn enter(&mut self, zone: u64) {
+    fn add_zone(&mut self, zone: u64) {
         self.last_zone = zone;
         if !self.zones.contains(&zone) {
             self.zones.push(zone);
         }
     }
 
-    /// How many zones have an instance.
-    pub(crate) fn zones(&self) -> usize {
+    /// How many zones have at least one instance.
+    pub(crate) fn zone_count(&self) -> usize {
         self.zones.len()
     }
 }

@@ -1,17 +1,17 @@
-//! A ring store that spreads by gossip.
+//! A ring store that is replicated by gossip.
 //!
-//! Models dskit kv/memberlist/memberlist_client.go. Differs: a message is decoded and merged as soon as it arrives,
-//! so the per-key work queues never fill up; there is no message history; values are always rings.
+//! Models dskit kv/memberlist/memberlist_client.go. Differs: a message is decoded and merged as soon as it
+//! arrives, so the per-key work queues never fill up; there is no message history; values are always rings.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::batch::{Batch, Sent};
-use super::queue::Queue;
+use super::batch::{Batch, QueueSlice};
+use super::queue::BroadcastQueue;
 use super::registry::NO_MESSAGE;
-use super::table::Table;
-use super::{Clock, Edit, Key, KvMessage, Store, Updates, Value};
-use crate::base::bit_set::Bits;
+use super::table::MessageTable;
+use super::{Key, KvMessage, KvStore, MessageRegistry, ProcessClock, RingEdit, StoredRing};
+use crate::base::bit_set::BitSet;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::Delegate;
 use crate::dskit::ring::{Desc, InstanceState};
@@ -19,18 +19,19 @@ use crate::dskit::ring::{Desc, InstanceState};
 /// One node's store, its queues, and its counters.
 #[derive(Debug, Clone)]
 pub struct MemberlistKv {
-    pub store: Store,
-    /// Counters, as the process's metrics show them.
+    pub store: KvStore,
+    /// The counters behind the process's metrics.
     pub counters: KvCounters,
-    /// Gives its messages their numbers. A simulated cluster lends it its own while it acts.
-    pub(crate) updates: Box<Updates>,
-    /// The messages that the numbers in its queues stand for.
-    table: Arc<Table>,
-    /// The numbers of messages that would change nothing here if they came again.
-    known: Bits,
-    local: Queue,
-    gossip: Queue,
-    clock: Clock,
+    /// Assigns numbers to messages. A simulated cluster swaps in its shared instance while this node handles
+    /// an event.
+    pub(crate) updates: Box<MessageRegistry>,
+    /// The messages that the numbers in the queues refer to.
+    table: Arc<MessageTable>,
+    /// The numbers of messages that would change nothing here if they arrived again.
+    seen: BitSet,
+    local: BroadcastQueue,
+    gossip: BroadcastQueue,
+    clock: ProcessClock,
     /// Number of alive and suspect members, for the retransmission limit.
     members: usize,
     broadcasts_local_updates: bool,
@@ -39,15 +40,14 @@ pub struct MemberlistKv {
 /// The counters of the metrics `loki_memberlist_client_*`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct KvCounters {
-    /// Attempts to compare and swap.
     pub cas_attempts: u64,
-    /// Compare-and-swaps that wrote.
+    /// Compare-and-swap operations that wrote.
     pub cas_successes: u64,
-    /// Compare-and-swaps given up.
+    /// Compare-and-swap operations that gave up.
     pub cas_failures: u64,
     pub received_broadcasts: u64,
     pub received_broadcasts_bytes: u64,
-    /// Own states sent in full state exchanges.
+    /// Local states sent in full state exchanges.
     pub state_pulls: u64,
     pub state_pulls_bytes: u64,
     /// Remote states merged.
@@ -55,9 +55,9 @@ pub struct KvCounters {
     pub state_pushes_bytes: u64,
 }
 
-/// The result of one attempt to write.
+/// The result of one compare-and-swap attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Attempt {
+pub enum CasAttempt {
     Written,
     /// The merge found nothing new.
     NoChange,
@@ -65,51 +65,58 @@ pub enum Attempt {
 
 impl MemberlistKv {
     /// An empty store for `keys` keys.
-    pub fn new(keys: usize, left_ingesters_timeout: Duration, retransmit_mult: u32, clock: Clock) -> Self {
-        let updates = Box::new(Updates::new(false));
+    pub fn new(
+        keys: usize,
+        left_ingesters_timeout: Duration,
+        retransmit_mult: u32,
+        clock: ProcessClock,
+    ) -> Self {
+        let updates = Box::new(MessageRegistry::new(false));
         Self {
-            store: Store::new(keys, left_ingesters_timeout),
+            store: KvStore::new(keys, left_ingesters_timeout),
             counters: KvCounters::default(),
             table: Arc::clone(&updates.table),
             updates,
-            known: Bits::default(),
-            local: Queue::new(retransmit_mult),
-            gossip: Queue::new(retransmit_mult),
+            seen: BitSet::default(),
+            local: BroadcastQueue::new(retransmit_mult),
+            gossip: BroadcastQueue::new(retransmit_mult),
             clock,
             members: 1,
             broadcasts_local_updates: true,
         }
     }
 
-    /// Goes on from what a node had that was in its cluster before the run began: rings, and the messages that it still
-    /// passes on, its own and others', oldest first, with how often it has sent each.
+    /// Restores the state of a node that joined before the run began: its rings, and its queued messages (its
+    /// own and forwarded ones), oldest first, each as `(number, times sent)`.
     pub(crate) fn resume(
         &mut self,
-        rings: impl Iterator<Item = (Key, Value)>,
-        [own, others]: [&[(u32, u32)]; 2],
+        rings: impl Iterator<Item = (Key, StoredRing)>,
+        [own, forwarded]: [&[(u32, u32)]; 2],
     ) {
         rings.for_each(|(key, value)| self.store.put(key, value));
-        self.follow_table();
-        for (queue, messages) in [(&mut self.local, own), (&mut self.gossip, others)] {
-            messages.iter().for_each(|&(number, sent)| queue.put(number, self.table.bytes(number), sent));
+        self.sync_table();
+        for (queue, messages) in [(&mut self.local, own), (&mut self.gossip, forwarded)] {
+            messages
+                .iter()
+                .for_each(|&(number, times_sent)| queue.insert(number, self.table.bytes(number), times_sent));
         }
     }
 
     /// Makes one attempt to write `edit`, and queues the change for gossip.
-    pub fn cas(&mut self, key: Key, edit: Edit, now: Instant) -> Attempt {
+    pub fn cas(&mut self, key: Key, edit: RingEdit, now: Instant) -> CasAttempt {
         let message = self.store.edit(key, edit, self.clock.at(now));
-        self.is_set_back();
-        self.follow_table();
-        let Some(message) = message else { return Attempt::NoChange };
-        self.note_change(key, now);
+        self.check_regression();
+        self.sync_table();
+        let Some(message) = message else { return CasAttempt::NoChange };
+        self.record_change(key, now);
         if self.broadcasts_local_updates {
-            let number = self.add(message);
+            let number = self.register_message(message);
             self.local.push(number, &self.updates);
         }
-        Attempt::Written
+        CasAttempt::Written
     }
 
-    /// From now on the node stores its own updates but does not send them, as the client is shutting down.
+    /// Makes the node store its own updates without broadcasting them, because the client is shutting down.
     pub fn stop_broadcasting(&mut self) {
         self.broadcasts_local_updates = false;
     }
@@ -119,230 +126,236 @@ impl MemberlistKv {
         self.members = members;
     }
 
-    /// Sets how far the process's clock is ahead.
-    pub fn set_clock(&mut self, clock: Clock) {
+    pub fn set_clock(&mut self, clock: ProcessClock) {
         self.clock = clock;
     }
 
     /// Number of this node's own messages waiting to be sent.
     pub fn queued_local(&self) -> usize {
-        self.local.turns.len()
+        self.local.retransmits.len()
     }
 
     /// Number of forwarded messages waiting to be sent.
     pub fn queued_gossip(&self) -> usize {
-        self.gossip.turns.len()
+        self.gossip.retransmits.len()
     }
 
     /// The messages waiting to be sent, own ones first, with how often each has been sent.
     pub fn queued(&self) -> impl Iterator<Item = (&KvMessage, u32)> {
         let size = |number: &u32| self.table.bytes(*number);
-        let all = self.local.turns.in_order(size).chain(self.gossip.turns.in_order(size));
-        all.filter_map(|(number, sent)| Some((&**self.table.get(*number)?, sent)))
+        let all = self.local.retransmits.in_order(size).chain(self.gossip.retransmits.in_order(size));
+        all.filter_map(|(number, times_sent)| Some((&**self.table.get(*number)?, times_sent)))
     }
 
-    /// Reads what it needs to take a packet, or if it `sends`, for a round of gossip: at `depth` 0 of its own fields, then of
-    /// what they point to.
+    /// Prefetches the memory needed to receive a packet or, if `is_sender`, for a gossip round. `depth` 0
+    /// reads this struct's fields, and higher depths follow their pointers.
     #[inline(always)]
-    pub(crate) fn fetch(&self, depth: u8, sends: bool) -> usize {
-        let own = self.members ^ self.counters.received_broadcasts as usize ^ Arc::as_ptr(&self.table).addr();
-        let queues = self.gossip.fetch(depth, sends)
-            ^ if sends || depth == 0 { self.local.fetch(depth, sends) } else { 0 };
+    pub(crate) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
+        let fields =
+            self.members ^ self.counters.received_broadcasts as usize ^ Arc::as_ptr(&self.table).addr();
+        let queues = self.gossip.prefetch(depth, is_sender)
+            ^ if is_sender || depth == 0 { self.local.prefetch(depth, is_sender) } else { 0 };
         match depth {
-            0 => own ^ queues ^ self.known.words() ^ self.store.fetch(0),
-            _ if sends => queues,
-            1 => queues ^ self.known.fetch() ^ self.store.fetch(1),
-            _ => self.store.fetch(depth),
+            0 => fields ^ queues ^ self.seen.word_count() ^ self.store.prefetch(0),
+            _ if is_sender => queues,
+            1 => queues ^ self.seen.prefetch() ^ self.store.prefetch(1),
+            _ => self.store.prefetch(depth),
         }
     }
 
-    /// Adds the numbers of the messages that it still passes on.
-    pub(crate) fn mark_queued(&mut self, needed: &mut Bits) {
+    /// Adds the numbers of all queued messages to `needed`.
+    pub(crate) fn mark_queued(&mut self, needed: &mut BitSet) {
         self.local.mark(needed);
         self.gossip.mark(needed);
     }
 
-    /// A round of gossip is over, so the next packet won't share its list with the last.
+    /// Ends a gossip round, so that the next packet doesn't share its payload with the previous one.
     #[inline(always)]
     pub(crate) fn end_round(&mut self) {
-        self.local.forget_pick();
-        self.gossip.forget_pick();
+        self.local.clear_cached_payload();
+        self.gossip.clear_cached_payload();
     }
 
-    /// Of the messages that it knows, remembers only those that are needed.
-    pub(crate) fn keep_known(&mut self, needed: &Bits) {
-        self.known.keep(needed);
+    /// Forgets the seen messages that are not in `needed`.
+    pub(crate) fn retain_seen(&mut self, needed: &BitSet) {
+        self.seen.intersect_with(needed);
     }
 
     /// Total size of the messages waiting to be sent.
     pub fn queued_bytes(&self) -> usize {
-        self.local.turns.bytes() + self.gossip.turns.bytes()
+        self.local.retransmits.bytes() + self.gossip.retransmits.bytes()
     }
 
-    /// When a key's value last changed here; the start of the run if it never did.
+    /// When a key's value last changed on this node, or the start of the run if it never did.
     pub fn changed_at(&self, key: Key) -> Instant {
         self.store.get(key).map_or(Instant::START, |value| value.changed_at)
     }
 
-    fn note_change(&mut self, key: Key, now: Instant) {
+    fn record_change(&mut self, key: Key, now: Instant) {
         if let Some(value) = self.store.get_mut(key) {
             value.changed_at = now;
         }
     }
 
-    /// Goes on with the table that numbers come from now.
+    /// Switches to the message table that `updates` currently uses.
     #[inline(always)]
-    fn follow_table(&mut self) {
+    fn sync_table(&mut self) {
         if !Arc::ptr_eq(&self.table, &self.updates.table) {
-            self.change_table();
+            self.switch_table();
         }
     }
 
     #[cold]
-    fn change_table(&mut self) {
-        let Self { table, updates, local, gossip, known, .. } = self;
-        // It is used on its own after it was part of a simulated cluster, or the other way round.
-        if table.is_common != updates.table.is_common {
+    fn switch_table(&mut self) {
+        let Self { table, updates, local, gossip, seen, .. } = self;
+        // The node has moved between standalone use and a simulated cluster, so its numbers have to be
+        // translated.
+        if table.is_shared != updates.table.is_shared {
             for queue in [local, gossip] {
-                queue.renumber(|old| table.get(old).map_or(NO_MESSAGE, |it| updates.add(Arc::clone(it))));
+                queue.renumber(|old| {
+                    table.get(old).map_or(NO_MESSAGE, |message| updates.add(Arc::clone(message)))
+                });
             }
-            known.clear();
+            seen.clear();
         }
         *table = Arc::clone(&updates.table);
     }
 
-    /// Gives a message its number.
-    fn add(&mut self, message: Arc<KvMessage>) -> u32 {
-        if !self.table.is_common && self.updates.is_full() {
-            let mut needed = Bits::default();
+    /// Registers a message and returns its number.
+    fn register_message(&mut self, message: Arc<KvMessage>) -> u32 {
+        if !self.table.is_shared && self.updates.is_full() {
+            let mut needed = BitSet::default();
             self.mark_queued(&mut needed);
-            self.updates.keep(&needed);
+            self.updates.retain(&needed);
         }
         let number = self.updates.add(message);
-        self.follow_table();
+        self.sync_table();
         number
     }
 
-    /// Handles what one queue of a peer has sent.
-    fn hear_all(&mut self, sent: &Sent, now: Instant) {
-        self.counters.received_broadcasts += u64::from(sent.len);
-        self.counters.received_broadcasts_bytes += u64::from(sent.bytes);
-        if !(self.table.is_common && sent.table().is_common) || self.updates.looks_at_all {
-            return self.hear_each(sent, &sent.as_handled(), now);
+    /// Handles the messages from one of a peer's queues.
+    fn receive_slice(&mut self, slice: &QueueSlice, now: Instant) {
+        self.counters.received_broadcasts += u64::from(slice.len);
+        self.counters.received_broadcasts_bytes += u64::from(slice.bytes);
+        if !(self.table.is_shared && slice.table().is_shared) || self.updates.looks_at_all {
+            return self.receive_each(slice, &slice.in_handling_order(), now);
         }
-        let mut room = std::mem::take(&mut self.updates.scratch.unknown);
-        let unknown = sent.unknown(&mut self.known, &mut room);
-        match self.sift(unknown) {
+        let mut buffer = std::mem::take(&mut self.updates.scratch.unknown);
+        let unknown = slice.unknown(&mut self.seen, &mut buffer);
+        match self.filter_new(unknown) {
             ([], _) => {}
-            (news, true) => self.take_heartbeats(news, now),
-            (news, false) => {
-                sent.sort(news, &|number| self.updates.bytes(number));
-                self.hear_in_order(sent, news, now);
+            (fresh, true) => self.apply_heartbeats(fresh, now),
+            (fresh, false) => {
+                slice.sort(fresh, &|number| self.updates.bytes(number));
+                self.receive_in_order(slice, fresh, now);
             }
         }
-        self.updates.scratch.unknown = room;
+        self.updates.scratch.unknown = buffer;
     }
 
-    /// Leaves out the messages that would change nothing, and remembers them. Returns the rest, and whether all of these are
-    /// heartbeats, whose order doesn't matter.
+    /// Marks the messages as seen, and filters out those that would change nothing. Returns the rest, and
+    /// whether they are all heartbeats, whose order doesn't matter.
     #[inline(always)]
-    fn sift<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a mut [u32], bool) {
-        let (briefs, mut left, mut are_heartbeats) = (self.updates.briefs.as_slice(), 0, true);
-        for place in 0..numbers.len() {
-            let number = numbers[place];
-            let brief = &briefs[number as usize];
-            // No branch depends on a heartbeat, so that a processor fetches all of them at once.
-            let stays = match self.store.get(brief.key).and_then(|value| value.compare_brief(brief)) {
+    fn filter_new<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a mut [u32], bool) {
+        let (metas, mut new_count, mut are_heartbeats) = (self.updates.metas.as_slice(), 0, true);
+        for index in 0..numbers.len() {
+            let number = numbers[index];
+            let meta = &metas[number as usize];
+            // No branch depends on a heartbeat's value, so the CPU can fetch all of them in parallel.
+            let is_new = match self.store.get(meta.key).and_then(|value| value.compare_meta(meta)) {
                 Some(is_later) => is_later,
                 None => {
-                    let has_news = self.table.get(number).is_some_and(|message| self.store.has_news(message));
+                    let has_news =
+                        self.table.get(number).is_some_and(|message| self.store.has_new_entries(message));
                     are_heartbeats &= !has_news;
                     has_news
                 }
             };
-            // The others will have been handled in a moment.
-            self.known.insert(number as usize);
-            numbers[left] = number;
-            left += usize::from(stays);
+            // New messages count as seen as well, because they are handled right after this.
+            self.seen.insert(number as usize);
+            numbers[new_count] = number;
+            new_count += usize::from(is_new);
         }
-        (numbers.split_at_mut(left).0, are_heartbeats)
+        (numbers.split_at_mut(new_count).0, are_heartbeats)
     }
 
-    /// Takes heartbeats that are known to be new.
-    fn take_heartbeats(&mut self, numbers: &[u32], now: Instant) {
-        let (briefs, mut bytes) = (self.updates.briefs.as_slice(), 0);
+    /// Applies and forwards heartbeats that are known to be new.
+    fn apply_heartbeats(&mut self, numbers: &[u32], now: Instant) {
+        let (metas, mut bytes) = (self.updates.metas.as_slice(), 0);
         for &number in numbers {
-            let brief = &briefs[number as usize];
-            if let Some(value) = self.store.get_mut(brief.key) {
-                value.take_brief(brief);
+            let meta = &metas[number as usize];
+            if let Some(value) = self.store.get_mut(meta.key) {
+                value.apply_meta(meta);
                 value.changed_at = now;
             }
-            bytes += brief.bytes as usize;
+            bytes += meta.bytes as usize;
         }
         self.gossip.push_heartbeats(numbers, bytes, &self.updates);
     }
 
-    /// Handles some messages of a packet one after the other. If a ring forgets something on the way, that is all the rest.
-    fn hear_in_order(&mut self, sent: &Sent, numbers: &[u32], now: Instant) {
+    /// Handles some of a packet's messages in order. If the store regresses along the way, all remaining
+    /// messages are handled, even those already seen.
+    fn receive_in_order(&mut self, slice: &QueueSlice, numbers: &[u32], now: Instant) {
         for &number in numbers {
-            let brief = self.updates.briefs[number as usize];
-            if let Some(is_later) = self.store.get(brief.key).and_then(|value| value.compare_brief(&brief)) {
+            let meta = self.updates.metas[number as usize];
+            if let Some(is_later) = self.store.get(meta.key).and_then(|value| value.compare_meta(&meta)) {
                 if is_later {
-                    self.take_heartbeats(&[number], now);
+                    self.apply_heartbeats(&[number], now);
                 }
                 continue;
             }
-            let Some(message) = sent.table().get(number) else { continue };
-            let news = match self.store.take_heartbeat(&message.digest) {
+            let Some(message) = slice.table().get(number) else { continue };
+            let to_forward = match self.store.apply_heartbeat(&message.digest) {
                 Some(is_new) => is_new.then_some(number),
-                // Mostly all of it is new, and goes on as it came.
-                None => self
-                    .store
-                    .merge_remote(message, self.clock.at(now))
-                    .map(|news| if Arc::ptr_eq(&news, message) { number } else { self.add(news) }),
+                // Usually the whole message is new, and is forwarded unchanged.
+                None => self.store.merge_remote(message, self.clock.at(now)).map(|change| {
+                    if Arc::ptr_eq(&change, message) { number } else { self.register_message(change) }
+                }),
             };
-            news.into_iter().for_each(|number| self.pass_on(number, now));
-            if self.is_set_back() {
-                let all = sent.as_handled();
+            to_forward.into_iter().for_each(|number| self.forward(number, now));
+            if self.check_regression() {
+                let all = slice.in_handling_order();
                 let rest = all.rsplit(|handled| *handled == number).next().unwrap_or_default();
-                return self.hear_each(sent, rest, now);
+                return self.receive_each(slice, rest, now);
             }
         }
     }
 
-    /// Handles messages as dskit does, known or not. Their numbers may be those of another table.
-    fn hear_each(&mut self, sent: &Sent, numbers: &[u32], now: Instant) {
-        for message in numbers.iter().filter_map(|number| sent.table().get(*number)) {
-            let news = match self.store.take_heartbeat(&message.digest) {
+    /// Handles every message as dskit does, whether or not it has been seen. The numbers may refer to another
+    /// table.
+    fn receive_each(&mut self, slice: &QueueSlice, numbers: &[u32], now: Instant) {
+        for message in numbers.iter().filter_map(|number| slice.table().get(*number)) {
+            let change = match self.store.apply_heartbeat(&message.digest) {
                 Some(is_new) => is_new.then(|| Arc::clone(message)),
                 None => self.store.merge_remote(message, self.clock.at(now)),
             };
-            self.take_news(news, now);
+            self.forward_change(change, now);
         }
     }
 
-    /// Passes on what a merge has found to be new, under a number of its own.
-    fn take_news(&mut self, news: Option<Arc<KvMessage>>, now: Instant) {
-        if let Some(news) = news {
-            let number = self.add(news);
-            self.pass_on(number, now);
+    /// Forwards the new part of a merged message under a number of its own.
+    fn forward_change(&mut self, change: Option<Arc<KvMessage>>, now: Instant) {
+        if let Some(change) = change {
+            let number = self.register_message(change);
+            self.forward(number, now);
         }
-        self.is_set_back();
+        self.check_regression();
     }
 
-    fn pass_on(&mut self, number: u32, now: Instant) {
+    fn forward(&mut self, number: u32, now: Instant) {
         self.gossip.push(number, &self.updates);
-        self.note_change(self.updates.briefs[number as usize].key, now);
+        self.record_change(self.updates.metas[number as usize].key, now);
     }
 
-    /// Whether a ring has just forgotten something. Then messages that were handled may be new once more.
+    /// Whether the store has just dropped or aged an entry. If so, clears `seen`, because handled messages
+    /// may be new again.
     #[inline]
-    fn is_set_back(&mut self) -> bool {
-        let is_set_back = self.store.take_setback();
-        if is_set_back {
-            self.known.clear();
+    fn check_regression(&mut self) -> bool {
+        let has_regressed = self.store.take_regression();
+        if has_regressed {
+            self.seen.clear();
         }
-        is_set_back
+        has_regressed
     }
 }
 
@@ -351,22 +364,22 @@ impl Delegate for MemberlistKv {
     type State = Arc<[Arc<KvMessage>]>;
 
     fn notify_msg(&mut self, now: Instant, batch: &Batch) {
-        self.follow_table();
-        if let Some(sent) = &batch.gossip {
-            self.hear_all(sent, now);
+        self.sync_table();
+        if let Some(slice) = &batch.gossip {
+            self.receive_slice(slice, now);
         }
-        if let Some(sent) = &batch.local {
-            self.hear_all(sent, now);
+        if let Some(slice) = &batch.local {
+            self.receive_slice(slice, now);
         }
     }
 
     fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Batch> {
-        self.follow_table();
-        let local = self.local.pick(self.members, overhead, limit, &mut self.updates);
-        let used = local.as_ref().map_or(0, |sent| sent.bytes as usize + overhead * sent.len as usize);
-        let left = limit.saturating_sub(used);
-        let gossip = if left > overhead {
-            self.gossip.pick(self.members, overhead, left, &mut self.updates)
+        self.sync_table();
+        let local = self.local.take_broadcasts(self.members, overhead, limit, &mut self.updates);
+        let used = local.as_ref().map_or(0, |slice| slice.bytes as usize + overhead * slice.len as usize);
+        let remaining = limit.saturating_sub(used);
+        let gossip = if remaining > overhead {
+            self.gossip.take_broadcasts(self.members, overhead, remaining, &mut self.updates)
         } else {
             None
         };
@@ -374,8 +387,9 @@ impl Delegate for MemberlistKv {
     }
 
     fn batch_size(batch: &Batch) -> (usize, usize) {
-        let size =
-            |sent: &Option<Sent>| sent.as_ref().map_or((0, 0), |it| (it.bytes as usize, it.len as usize));
+        let size = |slice: &Option<QueueSlice>| {
+            slice.as_ref().map_or((0, 0), |slice| (slice.bytes as usize, slice.len as usize))
+        };
         let (local, gossip) = (size(&batch.local), size(&batch.gossip));
         (local.0 + gossip.0, local.1 + gossip.1)
     }
@@ -390,10 +404,10 @@ impl Delegate for MemberlistKv {
     fn merge_remote_state(&mut self, now: Instant, state: &Self::State, _join: bool) {
         self.counters.state_pushes += 1;
         self.counters.state_pushes_bytes += state_bytes(state);
-        self.follow_table();
+        self.sync_table();
         for message in state.iter() {
-            let news = self.store.merge_remote(message, self.clock.at(now));
-            self.take_news(news, now);
+            let change = self.store.merge_remote(message, self.clock.at(now));
+            self.forward_change(change, now);
         }
     }
 }
@@ -404,6 +418,6 @@ fn state_bytes(state: &[Arc<KvMessage>]) -> u64 {
 }
 
 /// Counts tombstones the way the metric does.
-pub fn tombstones(desc: &Desc) -> usize {
+pub fn count_tombstones(desc: &Desc) -> usize {
     desc.ingesters.values().filter(|entry| entry.state == InstanceState::Left).count()
 }

@@ -1,4 +1,4 @@
-//! Key-value stores for rings: dskit's store over memberlist, and central ones.
+//! The key-value store for rings, replicated over memberlist as in dskit.
 
 mod batch;
 mod edit;
@@ -16,10 +16,13 @@ mod tests;
 mod value;
 
 pub use batch::Batch;
-pub use edit::{Answer, Edit, View};
-pub(crate) use instance_counter::Census;
-pub use memberlist::{Attempt, KvCounters, MemberlistKv, tombstones};
-pub use message::{Clock, Digest, Key, KvMessage, RingBroadcast};
-pub use registry::Updates;
-pub use store::{Contested, Store, Transition};
-pub use value::Value;
+pub use edit::{CasDecision, DescView, RingEdit};
+pub(crate) use instance_counter::InstanceCounter;
+pub use memberlist::{CasAttempt, KvCounters, MemberlistKv, count_tombstones};
+pub use message::{Key, KvMessage, MessageDigest, ProcessClock, RingBroadcast};
+pub use registry::MessageRegistry;
+pub use store::{ContestedTokens, KvStore, StateTransition};
+pub use value::StoredRing;
+
+#[doc(hidden)]
+pub use crate::compat::in_dskit_kv::*;

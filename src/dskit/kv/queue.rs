@@ -1,182 +1,204 @@
-//! The messages about rings that a node passes on, by their numbers.
+//! A node's broadcast queue of ring messages, which are identified by their numbers.
 
 use std::sync::Arc;
 
-use super::batch::Sent;
+use super::batch::QueueSlice;
 use super::message::KvMessage;
-use super::registry::Updates;
-use super::round_payload::Pick;
-use super::shared_entry::sign;
-use crate::base::bit_set::Bits;
-use crate::base::prefetch::each_line;
-use crate::dskit::memberlist::retransmit_queue::Turns;
+use super::registry::MessageRegistry;
+use super::round_payload::RoundPayload;
+use super::shared_entry::id_hash_byte;
+use crate::base::bit_set::BitSet;
+use crate::base::prefetch::touch_cache_lines;
+use crate::dskit::memberlist::retransmit_queue::RetransmitQueue;
 
-/// One of a node's two queues.
+/// One of a node's two broadcast queues: for its own updates, or for forwarded ones.
 #[derive(Debug, Clone)]
-pub(super) struct Queue {
-    pub(super) turns: Turns<u32>,
-    /// What the last pick took that took everything, and where what is left of it begins. Nothing has come since.
-    picked: Option<(Arc<Pick>, usize)>,
-    /// The same messages as a set.
-    set: Bits,
+pub(super) struct BroadcastQueue {
+    pub(super) retransmits: RetransmitQueue<u32>,
+    /// The payload that last took the whole queue, and the index at which its still queued messages begin.
+    /// Cleared whenever a message is added.
+    cached_payload: Option<(Arc<RoundPayload>, usize)>,
+    /// The queued message numbers as a set.
+    set: BitSet,
 }
 
-impl Queue {
+impl BroadcastQueue {
     pub(super) fn new(retransmit_mult: u32) -> Self {
-        Self { turns: Turns::new(retransmit_mult), picked: None, set: Bits::default() }
+        Self {
+            retransmits: RetransmitQueue::new(retransmit_mult),
+            cached_payload: None,
+            set: BitSet::default(),
+        }
     }
 
-    /// Queues a message, and drops those that it makes obsolete (dskit kv/memberlist/broadcast.go:18-49). A node's versions only
-    /// grow, so there is no need to compare them.
-    pub(super) fn push(&mut self, number: u32, updates: &Updates) {
+    /// Queues a message, and drops those that it makes obsolete (dskit kv/memberlist/broadcast.go:18-49). A
+    /// node's versions only grow, so there is no need to compare them.
+    pub(super) fn push(&mut self, number: u32, updates: &MessageRegistry) {
         match updates.table.get(number) {
-            Some(message) if message.digest.who == 0 => self.drop_covered(message, updates),
-            Some(_) => self.drop_named_like(number, updates),
+            Some(message) if message.digest.id_hash == 0 => self.drop_covered(message, updates),
+            Some(_) => self.drop_same_name(number, updates),
             None => return,
         }
-        self.put(number, updates.bytes(number), 0);
+        self.insert(number, updates.bytes(number), 0);
     }
 
-    /// The same for heartbeats of different instances, which have so many `bytes` together.
+    /// Like `push`, for heartbeats of different instances whose total size is `bytes`.
     #[inline(always)]
-    pub(super) fn push_heartbeats(&mut self, numbers: &[u32], bytes: usize, updates: &Updates) {
-        let briefs = updates.briefs.as_slice();
+    pub(super) fn push_heartbeats(&mut self, numbers: &[u32], bytes: usize, updates: &MessageRegistry) {
+        let metas = updates.metas.as_slice();
         for &number in numbers {
-            if briefs[number as usize].rival != number {
-                self.drop_named_like(number, updates);
+            if metas[number as usize].next_same_name != number {
+                self.drop_same_name(number, updates);
             }
             self.set.insert(number as usize);
         }
-        self.turns.push_all(numbers, bytes);
-        self.forget_pick();
+        self.retransmits.push_all(numbers, bytes);
+        self.clear_cached_payload();
     }
 
-    /// The message itself may come a second time, after the ring has forgotten something.
-    fn drop_named_like(&mut self, number: u32, updates: &Updates) {
-        let mut rival = number;
+    /// Drops the queued messages with the same name as `number`. That includes `number` itself, which can
+    /// arrive a second time after the store has regressed.
+    fn drop_same_name(&mut self, number: u32, updates: &MessageRegistry) {
+        let mut same_name = number;
         loop {
-            rival = updates.briefs.as_slice()[rival as usize].rival;
-            if self.set.has(rival as usize) {
-                self.set.remove(rival as usize);
-                self.turns.remove(|older| *older == rival, |older| updates.bytes(*older));
+            same_name = updates.metas.as_slice()[same_name as usize].next_same_name;
+            if self.set.contains(same_name as usize) {
+                self.set.remove(same_name as usize);
+                self.retransmits.remove(|older| *older == same_name, |older| updates.bytes(*older));
             }
-            if rival == number {
+            if same_name == number {
                 return;
             }
         }
     }
 
-    /// Queues a message that was `sent` so often, and makes none obsolete.
-    pub(super) fn put(&mut self, number: u32, bytes: usize, sent: u32) {
-        self.turns.push(number, bytes, sent);
+    /// Queues a message that has already been sent `times_sent` times, without dropping any other.
+    pub(super) fn insert(&mut self, number: u32, bytes: usize, times_sent: u32) {
+        self.retransmits.push(number, bytes, times_sent);
         self.set.insert(number as usize);
-        self.forget_pick();
+        self.clear_cached_payload();
     }
 
     #[inline(always)]
-    pub(super) fn forget_pick(&mut self) {
-        if self.picked.is_some() {
-            self.picked = None;
+    pub(super) fn clear_cached_payload(&mut self) {
+        if self.cached_payload.is_some() {
+            self.cached_payload = None;
         }
     }
 
-    fn drop_covered(&mut self, message: &KvMessage, updates: &Updates) {
-        // Most are about another instance, which a few bits of its hash show.
+    fn drop_covered(&mut self, message: &KvMessage, updates: &MessageRegistry) {
+        // Most queued messages are about other instances, which one byte of the ID hash rules out.
         let mut instances = [false; 1 << 8];
-        message.parts.iter().for_each(|part| instances[usize::from(sign(part.head.tag))] = true);
+        message
+            .entries
+            .iter()
+            .for_each(|entry| instances[usize::from(id_hash_byte(entry.shared.id_hash))] = true);
         let is_covered = |older: &u32| {
-            instances[usize::from(updates.briefs[*older as usize].sign)]
+            instances[usize::from(updates.metas[*older as usize].id_hash_byte)]
                 && updates.table.get(*older).is_some_and(|older| message.covers(older))
         };
         let size = |older: &u32| {
             self.set.remove(*older as usize);
             updates.bytes(*older)
         };
-        self.turns.remove(is_covered, size);
+        self.retransmits.remove(is_covered, size);
     }
 
-    /// See [`super::MemberlistKv::fetch`].
+    /// See [`super::MemberlistKv::prefetch`].
     #[inline(always)]
-    pub(super) fn fetch(&self, depth: u8, sends: bool) -> usize {
-        let numbers = self.turns.messages();
+    pub(super) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
+        let numbers = self.retransmits.messages();
         match depth {
-            0 => numbers.len() ^ self.turns.bytes() ^ self.set.words() ^ usize::from(self.picked.is_some()),
-            1 if sends => self.turns.fetch_runs() ^ each_line(numbers, |number| number as usize),
-            1 => self.turns.fetch_runs() ^ self.set.fetch() ^ numbers.last().map_or(0, |last| *last as usize),
+            0 => {
+                numbers.len()
+                    ^ self.retransmits.bytes()
+                    ^ self.set.word_count()
+                    ^ usize::from(self.cached_payload.is_some())
+            }
+            1 if is_sender => {
+                self.retransmits.prefetch_runs() ^ touch_cache_lines(numbers, |number| number as usize)
+            }
+            1 => {
+                self.retransmits.prefetch_runs()
+                    ^ self.set.prefetch()
+                    ^ numbers.last().map_or(0, |last| *last as usize)
+            }
             _ => 0,
         }
     }
 
-    /// Gives its messages other numbers.
-    pub(super) fn renumber(&mut self, mut new: impl FnMut(u32) -> u32) {
-        self.turns.messages_mut().iter_mut().for_each(|number| *number = new(*number));
-        self.picked = None;
-        self.set = set_of(self.turns.messages());
+    /// Translates every queued message number.
+    pub(super) fn renumber(&mut self, mut translate: impl FnMut(u32) -> u32) {
+        self.retransmits.messages_mut().iter_mut().for_each(|number| *number = translate(*number));
+        self.cached_payload = None;
+        self.set = set_of(self.retransmits.messages());
     }
 
-    /// Adds the numbers of its messages.
-    pub(super) fn mark(&mut self, needed: &mut Bits) {
+    /// Adds the numbers of the queued messages to `needed`.
+    pub(super) fn mark(&mut self, needed: &mut BitSet) {
         self.set.shrink();
-        needed.add(&self.set);
+        needed.union_with(&self.set);
     }
 
-    /// Takes messages that fit into `limit` bytes, each with an `overhead`, and counts them as sent once. Drops those that a
-    /// cluster of `nodes` has been sent often enough.
+    /// Takes the messages that fit into `limit` bytes, at `overhead` extra bytes each, and counts one
+    /// transmission for them. Drops those that reach the retransmit limit for a cluster of `nodes`.
     #[inline(always)]
-    pub(super) fn pick(
+    pub(super) fn take_broadcasts(
         &mut self,
         nodes: usize,
         overhead: usize,
         limit: usize,
-        updates: &mut Updates,
-    ) -> Option<Sent> {
-        if self.turns.len() == 0 {
+        updates: &mut MessageRegistry,
+    ) -> Option<QueueSlice> {
+        if self.retransmits.len() == 0 {
             return None;
         }
-        let Self { turns, picked, set } = self;
-        if !turns.fits(overhead, limit) || picked.is_none() && !turns.is_in_turn() {
-            return self.pick_fitting(nodes, overhead, limit, updates);
+        let Self { retransmits, cached_payload, set } = self;
+        if !retransmits.fits(overhead, limit) || cached_payload.is_none() && !retransmits.are_runs_ordered() {
+            return self.take_fitting(nodes, overhead, limit, updates);
         }
-        let (pick, from) = match picked {
-            Some(picked) => picked,
-            None => picked.insert((updates.scratch.picks.all_of(turns, set, &updates.table), 0)),
+        let (payload, start) = match cached_payload {
+            Some(cached_payload) => cached_payload,
+            None => cached_payload
+                .insert((updates.scratch.payloads.payload_of(retransmits, set, &updates.table), 0)),
         };
-        let (len, bytes) = (turns.len() as u32, turns.bytes() as u32);
-        let sent = Sent { pick: Arc::clone(pick), from: *from as u32, len, bytes };
-        let (numbers, end) = (pick.numbers.as_slice(), *from + turns.send_all(nodes));
-        while *from < end {
-            set.remove(numbers[*from] as usize);
-            *from += 1;
+        let (len, bytes) = (retransmits.len() as u32, retransmits.bytes() as u32);
+        let slice = QueueSlice { payload: Arc::clone(payload), start: *start as u32, len, bytes };
+        let (numbers, end) = (payload.numbers.as_slice(), *start + retransmits.send_all(nodes));
+        while *start < end {
+            set.remove(numbers[*start] as usize);
+            *start += 1;
         }
-        if turns.len() == 0 {
-            *picked = None;
+        if retransmits.len() == 0 {
+            *cached_payload = None;
         }
-        Some(sent)
+        Some(slice)
     }
 
     #[cold]
-    fn pick_fitting(
+    fn take_fitting(
         &mut self,
         nodes: usize,
         overhead: usize,
         limit: usize,
-        updates: &Updates,
-    ) -> Option<Sent> {
-        self.picked = None;
+        updates: &MessageRegistry,
+    ) -> Option<QueueSlice> {
+        self.cached_payload = None;
         let size = |number: &u32| updates.bytes(*number);
-        let numbers = self.turns.send_fitting(nodes, overhead, limit, size);
+        let numbers = self.retransmits.send_fitting(nodes, overhead, limit, size);
         let (len, bytes) = (numbers.len() as u32, numbers.iter().map(size).sum::<usize>() as u32);
         let is_end =
             |end: &u32| *end == len || size(&numbers[*end as usize - 1]) > size(&numbers[*end as usize]);
-        let ends = (1..=len).filter(is_end).collect();
-        self.set = set_of(self.turns.messages());
-        let pick = Pick { set: set_of(&numbers), numbers, ends, table: Arc::clone(&updates.table) };
-        (len > 0).then(|| Sent { pick: Arc::new(pick), from: 0, len, bytes })
+        let segment_ends = (1..=len).filter(is_end).collect();
+        self.set = set_of(self.retransmits.messages());
+        let payload =
+            RoundPayload { set: set_of(&numbers), numbers, segment_ends, table: Arc::clone(&updates.table) };
+        (len > 0).then(|| QueueSlice { payload: Arc::new(payload), start: 0, len, bytes })
     }
 }
 
-fn set_of(numbers: &[u32]) -> Bits {
-    let mut set = Bits::default();
+fn set_of(numbers: &[u32]) -> BitSet {
+    let mut set = BitSet::default();
     numbers.iter().for_each(|number| set.insert(*number as usize));
     set
 }

@@ -1,177 +1,192 @@
-//! Numbers for the messages about rings. Queues and packets have only these, and a node remembers by them what it knows.
+//! Assigns numbers to ring messages. Queues and packets hold only these numbers, and nodes use them to
+//! remember which messages they have seen.
 
 use std::sync::{Arc, OnceLock};
 
 use litemap::LiteMap;
 
 use super::message::{Key, KvMessage};
-use super::round_payload::Picks;
-use super::shared_entry::sign;
-use super::table::Table;
-use crate::base::bit_set::Bits;
+use super::round_payload::PayloadPool;
+use super::shared_entry::id_hash_byte;
+use super::table::MessageTable;
+use crate::base::bit_set::BitSet;
 
-/// Gives numbers to messages, and takes them back. All nodes of a simulated cluster share one, and each borrows it while it
-/// acts; any other node has its own.
+/// Allocates and recycles message numbers. All nodes of a simulated cluster share one registry, which each
+/// borrows while it handles an event. A standalone node has its own.
 #[derive(Debug, Clone)]
-pub struct Updates {
-    pub(super) table: Arc<Table>,
-    /// The lowest stands last.
+pub struct MessageRegistry {
+    pub(super) table: Arc<MessageTable>,
+    /// The unused numbers, with the lowest last.
     free: Vec<u32>,
-    /// What most receivers need of each message, by its number.
-    pub(super) briefs: Vec<Brief>,
-    /// For each name, the number of one message that has it.
-    named: LiteMap<u64, u32>,
-    /// Whether nodes look at every copy of a message, one after the other. That is slower and changes nothing else.
+    /// The metadata of each message, by number. Most receivers need nothing else.
+    pub(super) metas: Vec<MessageMeta>,
+    /// For each message name, the number of one message with that name.
+    by_name: LiteMap<u64, u32>,
+    /// Disables deduplication, so that nodes handle every copy of a message in turn. This is slower and gives
+    /// the same results.
     pub looks_at_all: bool,
-    pub(super) scratch: Scratch,
+    pub(super) scratch: ScratchBuffers,
 }
 
-/// Room for the node that acts, which is in the cache because all of them use it.
+/// Buffers for the active node. They stay in the CPU cache because all nodes use them.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Scratch {
+pub(super) struct ScratchBuffers {
     pub(super) unknown: Vec<u32>,
-    pub(super) picks: Picks,
+    pub(super) payloads: PayloadPool,
 }
 
-/// A message in a few bytes, so that those of all messages stay in the processor's cache.
+/// A few bytes of metadata about a message, so that the metadata of all messages fits in the CPU cache.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Brief {
-    /// If it has one entry, which has not left: the address of its head. The table keeps that alive. Otherwise 0.
-    pub(super) head: usize,
-    /// The position of that entry in the sender's ring.
-    pub(super) place: u32,
-    /// Its heartbeat, in seconds after that of the head.
-    pub(super) seconds: i16,
+pub(super) struct MessageMeta {
+    /// The address of the `SharedEntry` if the message has a single entry that has not left, and otherwise 0.
+    /// The table keeps that entry alive.
+    pub(super) entry_addr: usize,
+    /// The entry's index in the sender's ring.
+    pub(super) index_hint: u32,
+    /// The entry's heartbeat, in seconds after the shared entry's base heartbeat.
+    pub(super) heartbeat_offset: i16,
     pub(super) key: Key,
-    /// Of its first instance.
-    pub(super) sign: u8,
+    /// One byte of the first instance's ID hash.
+    pub(super) id_hash_byte: u8,
     pub(super) bytes: u32,
-    /// The next message with the same name. They form a circle, so this is its own number if there is no other.
-    pub(super) rival: u32,
+    /// The next message with the same name, in a circular list. If there is no other, this is the message's
+    /// own number.
+    pub(super) next_same_name: u32,
 }
 
 /// A number that no message has.
 pub(super) const NO_MESSAGE: u32 = 0;
 
-/// A table is renewed before it is full, since a node may need several numbers at once.
-const SPARE: usize = 8;
+/// A table is replaced before it is completely full, because a node may need several numbers at once.
+const MIN_FREE: usize = 8;
 
-impl Brief {
-    const NONE: Self =
-        Self { head: 0, place: 0, seconds: 0, key: Key(0), sign: 0, bytes: 0, rival: NO_MESSAGE };
+impl MessageMeta {
+    const NONE: Self = Self {
+        entry_addr: 0,
+        index_hint: 0,
+        heartbeat_offset: 0,
+        key: Key(0),
+        id_hash_byte: 0,
+        bytes: 0,
+        next_same_name: NO_MESSAGE,
+    };
 
-    fn of(message: &KvMessage) -> Self {
+    fn from_message(message: &KvMessage) -> Self {
         let bytes = u32::try_from(message.bytes).unwrap_or(u32::MAX);
-        let sign = message.parts.first().map_or(0, |part| sign(part.head.tag));
-        let mut brief = Self { key: message.key, sign, bytes, ..Self::NONE };
-        if let [part] = &*message.parts
-            && !part.head.has_left()
-            && let Some(seconds) = part.head.seconds_until(part.heartbeat)
+        let id_byte = message.entries.first().map_or(0, |update| id_hash_byte(update.shared.id_hash));
+        let mut meta = Self { key: message.key, id_hash_byte: id_byte, bytes, ..Self::NONE };
+        if let [update] = &*message.entries
+            && !update.shared.has_left()
+            && let Some(heartbeat_offset) = update.shared.heartbeat_offset(update.heartbeat)
         {
-            (brief.head, brief.place, brief.seconds) =
-                (Arc::as_ptr(&part.head).addr(), part.place as u32, seconds);
+            (meta.entry_addr, meta.index_hint, meta.heartbeat_offset) =
+                (Arc::as_ptr(&update.shared).addr(), update.index_hint as u32, heartbeat_offset);
         }
-        brief
+        meta
     }
 }
 
-impl Updates {
-    /// Numbers for all nodes of a cluster.
-    pub(crate) fn common() -> Self {
+impl MessageRegistry {
+    /// Creates the registry that all nodes of a cluster share.
+    pub(crate) fn shared() -> Self {
         Self::new(true)
     }
 
-    pub(super) fn new(is_common: bool) -> Self {
+    pub(super) fn new(is_shared: bool) -> Self {
         Self {
-            table: Arc::new(Table { places: Box::default(), is_common }),
+            table: Arc::new(MessageTable { slots: Box::default(), is_shared }),
             free: Vec::new(),
-            briefs: Vec::new(),
-            named: LiteMap::new_vec(),
+            metas: Vec::new(),
+            by_name: LiteMap::new_vec(),
             looks_at_all: false,
-            scratch: Scratch::default(),
+            scratch: ScratchBuffers::default(),
         }
     }
 
-    /// Returns the number of a message, which is new unless a heartbeat has come this way before: full exchanges and partial
-    /// news make many equal messages.
+    /// Returns a message's number, reusing that of an equal message if there is one. Full state exchanges and
+    /// partial merges produce many equal messages.
     pub(crate) fn add(&mut self, mut message: Arc<KvMessage>) -> u32 {
         let name = message.digest.name();
-        let is_equal =
-            |number: &u32| self.table.get(*number).is_some_and(|it| it.digest.is_like(&message.digest));
-        if let Some(&one) = name.and_then(|name| self.named.get(&name)).filter(|_| !self.looks_at_all)
-            && let Some(equal) = self.rivals(one).chain([one]).find(is_equal)
+        let is_equal = |number: &u32| {
+            self.table.get(*number).is_some_and(|existing| existing.digest.is_same_update(&message.digest))
+        };
+        if let Some(&first) = name.and_then(|name| self.by_name.get(&name)).filter(|_| !self.looks_at_all)
+            && let Some(equal) = self.same_name_numbers(first).chain([first]).find(is_equal)
         {
             return equal;
         }
-        let mut brief = Brief::of(&message);
+        let mut meta = MessageMeta::from_message(&message);
         let number = loop {
             if let Some(&number) = self.free.last() {
-                match self.table.places[number as usize].set(message) {
+                match self.table.slots[number as usize].set(message) {
                     Ok(()) => break number,
-                    // A copy of the cluster, which shares the table, was here first.
+                    // A clone of the cluster, which shares the table, has already filled this slot.
                     Err(refused) => message = refused,
                 }
             }
-            let mut taken = Bits::default();
+            let mut taken = BitSet::default();
             (0..self.table.len()).for_each(|number| taken.insert(number));
             self.free.iter().for_each(|number| taken.remove(*number as usize));
-            self.keep(&taken);
+            self.retain(&taken);
         };
         self.free.pop();
-        brief.rival = match name.and_then(|name| self.named.insert(name, number)) {
-            Some(other) => std::mem::replace(&mut self.briefs[other as usize].rival, number),
+        meta.next_same_name = match name.and_then(|name| self.by_name.insert(name, number)) {
+            Some(other) => std::mem::replace(&mut self.metas[other as usize].next_same_name, number),
             None => number,
         };
-        self.briefs[number as usize] = brief;
+        self.metas[number as usize] = meta;
         number
     }
 
-    /// The numbers of the other messages with the name of this one.
-    fn rivals(&self, number: u32) -> impl Iterator<Item = u32> {
-        let mut rival = number;
+    /// The numbers of the other messages with the same name as `number`.
+    fn same_name_numbers(&self, number: u32) -> impl Iterator<Item = u32> {
+        let mut current = number;
         std::iter::from_fn(move || {
-            rival = self.briefs[rival as usize].rival;
-            (rival != number).then_some(rival)
+            current = self.metas[current as usize].next_same_name;
+            (current != number).then_some(current)
         })
     }
 
-    /// The size of a message.
+    /// The wire size of a message.
     #[inline]
     pub(super) fn bytes(&self, number: u32) -> usize {
-        self.briefs[number as usize].bytes as usize
+        self.metas[number as usize].bytes as usize
     }
 
-    /// Whether it is time for [`Self::keep`].
+    /// Whether it is time to call [`Self::retain`].
     #[inline]
     pub(crate) fn is_full(&self) -> bool {
-        self.free.len() < SPARE
+        self.free.len() < MIN_FREE
     }
 
-    /// Forgets all messages but those that are needed, and makes room for more.
-    pub(crate) fn keep(&mut self, needed: &Bits) {
-        let kept = |number: usize| self.table.get(number as u32).filter(|_| needed.has(number));
-        let numbers = || (0..self.table.len()).filter(|number| kept(*number).is_some());
+    /// Frees all messages that are not in `needed`, and makes room for more.
+    pub(crate) fn retain(&mut self, needed: &BitSet) {
+        let retained = |number: usize| self.table.get(number as u32).filter(|_| needed.contains(number));
+        let numbers = || (0..self.table.len()).filter(|number| retained(*number).is_some());
         let count = numbers().count();
-        let room = count / 2 + 16 * SPARE;
-        let len = (1 + count + room).max(numbers().next_back().unwrap_or_default() + 1);
-        let place = |number| kept(number).cloned().map_or_else(OnceLock::new, OnceLock::from);
-        let table = Table { places: (0..len).map(place).collect(), is_common: self.table.is_common };
-        // Only the lowest numbers are given, so that the table shrinks again after a busy time.
+        let headroom = count / 2 + 16 * MIN_FREE;
+        let len = (1 + count + headroom).max(numbers().next_back().unwrap_or_default() + 1);
+        let slot = |number| retained(number).cloned().map_or_else(OnceLock::new, OnceLock::from);
+        let table = MessageTable { slots: (0..len).map(slot).collect(), is_shared: self.table.is_shared };
+        // Only the lowest numbers are handed out, so that the table shrinks again after a burst.
         self.free.clear();
-        self.free
-            .extend((NO_MESSAGE + 1..len as u32).filter(|number| table.get(*number).is_none()).take(room));
+        self.free.extend(
+            (NO_MESSAGE + 1..len as u32).filter(|number| table.get(*number).is_none()).take(headroom),
+        );
         self.free.reverse();
-        let mut named = LiteMap::new_vec();
-        for (&name, &one) in self.named.iter() {
-            let same = Vec::from_iter(self.rivals(one).chain([one]).filter(|it| table.get(*it).is_some()));
-            let Some(mut before) = same.last().copied() else { continue };
-            named.insert(name, before);
-            for number in same {
-                self.briefs[std::mem::replace(&mut before, number) as usize].rival = number;
+        let mut by_name = LiteMap::new_vec();
+        for (&name, &first) in self.by_name.iter() {
+            let same_name = Vec::from_iter(
+                self.same_name_numbers(first).chain([first]).filter(|number| table.get(*number).is_some()),
+            );
+            let Some(mut previous) = same_name.last().copied() else { continue };
+            by_name.insert(name, previous);
+            for number in same_name {
+                self.metas[std::mem::replace(&mut previous, number) as usize].next_same_name = number;
             }
         }
-        self.named = named;
-        self.briefs.resize(len, Brief::NONE);
+        self.by_name = by_name;
+        self.metas.resize(len, MessageMeta::NONE);
         self.table = Arc::new(table);
     }
 }
@@ -186,50 +201,51 @@ mod tests {
         Arc::new(KvMessage::new(Key(0), [(id, entry)].into_iter().collect(), 0))
     }
 
-    fn heartbeat(updates: &Updates, number: u32) -> Option<i64> {
-        updates.table.get(number).map(|message| message.digest.precedence / 2)
+    fn heartbeat(registry: &MessageRegistry, number: u32) -> Option<i64> {
+        registry.table.get(number).map(|message| message.digest.precedence / 2)
     }
 
     #[test]
-    fn a_number_is_given_again_when_its_message_is_not_needed() {
-        let mut updates = Updates::common();
-        let numbers = [("a", 1), ("b", 2), ("a", 3)].map(|(id, at)| updates.add(message(id, at)));
+    fn numbers_of_unneeded_messages_are_reused() {
+        let mut registry = MessageRegistry::shared();
+        let numbers =
+            [("a", 1), ("b", 2), ("a", 3)].map(|(id, timestamp)| registry.add(message(id, timestamp)));
         assert_eq!(numbers, [1, 2, 3]);
-        assert_eq!(numbers.map(|number| updates.rivals(number).next()), [Some(3), None, Some(1)]);
-        assert_eq!(updates.add(message("a", 1)), 1);
-        let mut needed = Bits::default();
+        assert_eq!(numbers.map(|number| registry.same_name_numbers(number).next()), [Some(3), None, Some(1)]);
+        assert_eq!(registry.add(message("a", 1)), 1);
+        let mut needed = BitSet::default();
         [2, 3].into_iter().for_each(|number| needed.insert(number));
-        let before = updates.clone();
-        updates.keep(&needed);
-        assert_eq!([2, 3].map(|number| updates.rivals(number).next()), [None; 2]);
-        assert_eq!(updates.add(message("b", 4)), 1);
-        assert_eq!((heartbeat(&updates, 1), heartbeat(&before, 1)), (Some(4), Some(1)));
-        assert!(updates.rivals(1).eq([2]));
+        let before = registry.clone();
+        registry.retain(&needed);
+        assert_eq!([2, 3].map(|number| registry.same_name_numbers(number).next()), [None; 2]);
+        assert_eq!(registry.add(message("b", 4)), 1);
+        assert_eq!((heartbeat(&registry, 1), heartbeat(&before, 1)), (Some(4), Some(1)));
+        assert!(registry.same_name_numbers(1).eq([2]));
     }
 
     #[test]
     fn copies_of_a_cluster_give_the_same_number_to_different_messages() {
-        let mut one = Updates::common();
-        one.add(message("a", 1));
-        let mut other = one.clone();
-        assert_eq!((one.add(message("b", 2)), other.add(message("c", 3))), (2, 2));
-        assert_eq!([1, 2].map(|number| heartbeat(&one, number)), [Some(1), Some(2)]);
-        assert_eq!([1, 2].map(|number| heartbeat(&other, number)), [Some(1), Some(3)]);
+        let mut original = MessageRegistry::shared();
+        original.add(message("a", 1));
+        let mut clone = original.clone();
+        assert_eq!((original.add(message("b", 2)), clone.add(message("c", 3))), (2, 2));
+        assert_eq!([1, 2].map(|number| heartbeat(&original, number)), [Some(1), Some(2)]);
+        assert_eq!([1, 2].map(|number| heartbeat(&clone, number)), [Some(1), Some(3)]);
     }
 
     #[test]
     fn a_table_grows_while_all_its_messages_are_needed_and_shrinks_afterwards() {
-        let mut updates = Updates::common();
-        let numbers = Vec::from_iter((1..500).map(|at| updates.add(message("a", at))));
-        assert!(numbers.iter().map(|number| heartbeat(&updates, *number)).eq((1..500).map(Some)));
-        // Afterwards only the newest one is.
-        for at in 500..1_000 {
-            let mut needed = Bits::default();
-            needed.insert(updates.add(message("a", at)) as usize);
-            if updates.is_full() {
-                updates.keep(&needed);
+        let mut registry = MessageRegistry::shared();
+        let numbers = Vec::from_iter((1..500).map(|timestamp| registry.add(message("a", timestamp))));
+        assert!(numbers.iter().map(|number| heartbeat(&registry, *number)).eq((1..500).map(Some)));
+        // From here on, only the newest message is needed.
+        for timestamp in 500..1_000 {
+            let mut needed = BitSet::default();
+            needed.insert(registry.add(message("a", timestamp)) as usize);
+            if registry.is_full() {
+                registry.retain(&needed);
             }
         }
-        assert!(updates.table.len() < 200, "{}", updates.table.len());
+        assert!(registry.table.len() < 200, "{}", registry.table.len());
     }
 }

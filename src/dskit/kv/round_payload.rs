@@ -1,58 +1,69 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::table::Table;
-use crate::base::bit_set::Bits;
-use crate::dskit::memberlist::retransmit_queue::Turns;
+use super::table::MessageTable;
+use crate::base::bit_set::BitSet;
+use crate::dskit::memberlist::retransmit_queue::RetransmitQueue;
 
-/// What the packets of one round share.
+/// The message numbers that all packets of one gossip round share.
 #[derive(Debug, Clone)]
-pub(super) struct Pick {
+pub(super) struct RoundPayload {
     pub(super) numbers: Vec<u32>,
-    /// Where each stretch of them ends. A receiver handles one stretch after the other; in each, shorter messages come first, and
-    /// equally long ones as they stand.
-    pub(super) ends: Vec<u32>,
-    /// The same numbers as a set.
-    pub(super) set: Bits,
-    pub(super) table: Arc<Table>,
+    /// Where each segment of `numbers` ends. A receiver handles the segments in order. Within a segment,
+    /// shorter messages come first, and messages of equal size keep their order.
+    pub(super) segment_ends: Vec<u32>,
+    /// `numbers` as a set.
+    pub(super) set: BitSet,
+    pub(super) table: Arc<MessageTable>,
 }
 
-/// The latest picks of all nodes, oldest first. Once the packets of one have arrived, its memory serves for another.
+/// The latest payloads of all nodes, oldest first. A payload's memory is reused once its packets have
+/// arrived.
 #[derive(Debug, Default)]
-pub(super) struct Picks(VecDeque<Arc<Pick>>);
+pub(super) struct PayloadPool(VecDeque<Arc<RoundPayload>>);
 
-impl Clone for Picks {
+impl Clone for PayloadPool {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-impl Picks {
-    /// More are under way only on a slow network.
-    const MOST: usize = 64;
+impl PayloadPool {
+    /// More payloads than this are only in flight on a slow network.
+    const MAX_LEN: usize = 64;
 
-    /// A pick of everything that waits.
-    pub(super) fn all_of(&mut self, turns: &Turns<u32>, set: &Bits, table: &Arc<Table>) -> Arc<Pick> {
-        let is_spare =
-            self.0.len() == Self::MOST || self.0.front().is_some_and(|it| Arc::strong_count(it) == 1);
-        let oldest = if is_spare { self.0.pop_front() } else { None };
-        let mut shared = oldest.unwrap_or_else(|| Arc::new(Pick::new(table)));
-        let pick = Arc::make_mut(&mut shared);
-        if !Arc::ptr_eq(&pick.table, table) {
-            pick.table = Arc::clone(table);
+    /// Creates a payload of all messages in `queue`.
+    pub(super) fn payload_of(
+        &mut self,
+        queue: &RetransmitQueue<u32>,
+        set: &BitSet,
+        table: &Arc<MessageTable>,
+    ) -> Arc<RoundPayload> {
+        let can_recycle = self.0.len() == Self::MAX_LEN
+            || self.0.front().is_some_and(|payload| Arc::strong_count(payload) == 1);
+        let oldest = if can_recycle { self.0.pop_front() } else { None };
+        let mut shared = oldest.unwrap_or_else(|| Arc::new(RoundPayload::new(table)));
+        let payload = Arc::make_mut(&mut shared);
+        if !Arc::ptr_eq(&payload.table, table) {
+            payload.table = Arc::clone(table);
         }
-        pick.numbers.clear();
-        pick.numbers.extend_from_slice(turns.messages());
-        pick.set.copy(set);
-        pick.ends.clear();
-        turns.note_ends(&mut pick.ends);
+        payload.numbers.clear();
+        payload.numbers.extend_from_slice(queue.messages());
+        payload.set.copy_from(set);
+        payload.segment_ends.clear();
+        queue.push_run_ends(&mut payload.segment_ends);
         self.0.push_back(Arc::clone(&shared));
         shared
     }
 }
 
-impl Pick {
-    fn new(table: &Arc<Table>) -> Self {
-        Self { numbers: Vec::new(), ends: Vec::new(), set: Bits::default(), table: Arc::clone(table) }
+impl RoundPayload {
+    fn new(table: &Arc<MessageTable>) -> Self {
+        Self {
+            numbers: Vec::new(),
+            segment_ends: Vec::new(),
+            set: BitSet::default(),
+            table: Arc::clone(table),
+        }
     }
 }

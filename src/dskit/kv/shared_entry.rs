@@ -1,4 +1,5 @@
-//! Entries of rings as nodes keep and compare them: all nodes share an entry, and each has its own heartbeat of it.
+//! The internal representation of ring entries: all nodes share one entry, and each node stores only its own
+//! heartbeat for it.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -7,86 +8,87 @@ use xxhash_rust::xxh64::Xxh64;
 
 use crate::dskit::ring::{InstanceDesc, InstanceState};
 
-/// An entry of a ring, with any of its heartbeats. What every heartbeat compares stands first, in one line of the cache.
+/// A ring entry that is shared between nodes whatever their heartbeat for it. The fields that every heartbeat
+/// compares come first, in one cache line.
 #[derive(Debug, PartialEq)]
 #[repr(C)]
-pub(super) struct Head {
+pub(super) struct SharedEntry {
     /// Hash of everything but the heartbeat.
     pub(super) content_hash: u64,
-    /// That heartbeat. Nodes store theirs as the seconds since.
-    heartbeat: i64,
+    /// The heartbeat at the time this entry was created. Nodes store theirs as an offset in seconds from it.
+    base_heartbeat: i64,
     /// Hash of the instance's ID.
-    pub(super) tag: u64,
-    /// Hash of its zone, and its state: each heartbeat counts all instances by them.
-    pub(super) zone: u64,
+    pub(super) id_hash: u64,
+    /// The hash of the zone, and the state. Every heartbeat counts all instances by these two.
+    pub(super) zone_hash: u64,
     pub(super) state: InstanceState,
-    /// The first bytes of the ID, which mostly decide its order.
-    prefix: [u64; 2],
-    /// Its size on the wire, without the heartbeat.
+    /// The first 16 bytes of the ID, which usually decide the order.
+    id_prefix: [u64; 2],
+    /// The size on the wire, without the heartbeat.
     bytes: usize,
     pub(super) entry: InstanceDesc,
     pub(super) id: Arc<str>,
 }
 
-/// An entry with one heartbeat, as a message has it.
+/// A shared entry with one specific heartbeat, as carried in a message.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) struct Part {
-    pub(super) head: Arc<Head>,
+pub(super) struct EntryUpdate {
+    pub(super) shared: Arc<SharedEntry>,
     /// In Unix seconds.
     pub(super) heartbeat: i64,
-    /// Its position in the sender's ring. Readers look there first.
-    pub(super) place: usize,
+    /// The entry's index in the sender's ring, where receivers look first.
+    pub(super) index_hint: usize,
 }
 
-impl Head {
+impl SharedEntry {
     pub(super) fn new(id: &Arc<str>, entry: &InstanceDesc) -> Arc<Self> {
         let mut bytes = [0; 16];
-        bytes.iter_mut().zip(id.bytes()).for_each(|(place, byte)| *place = byte);
+        bytes.iter_mut().zip(id.bytes()).for_each(|(slot, byte)| *slot = byte);
         let prefix = u128::from_be_bytes(bytes);
         Arc::new(Self {
             content_hash: content_hash(id, entry),
-            heartbeat: entry.timestamp,
-            tag: tag(id),
-            zone: tag(&entry.zone),
+            base_heartbeat: entry.timestamp,
+            id_hash: hash_name(id),
+            zone_hash: hash_name(&entry.zone),
             state: entry.state,
-            prefix: [(prefix >> 64) as u64, prefix as u64],
+            id_prefix: [(prefix >> 64) as u64, prefix as u64],
             bytes: entry_bytes(id, entry),
             entry: entry.clone(),
             id: Arc::clone(id),
         })
     }
 
-    /// This head if it can stand for `entry` of the same instance, or else a new one.
-    pub(super) fn with(self: &Arc<Self>, entry: &InstanceDesc) -> Arc<Self> {
+    /// Returns `self` if it can represent `entry` (of the same instance), and otherwise a new shared entry.
+    pub(super) fn reuse_for(self: &Arc<Self>, entry: &InstanceDesc) -> Arc<Self> {
         let is_same =
-            self.entry.is_same_but_heartbeat(entry) && self.seconds_until(entry.timestamp).is_some();
+            self.entry.eq_ignoring_heartbeat(entry) && self.heartbeat_offset(entry.timestamp).is_some();
         if is_same { Arc::clone(self) } else { Self::new(&self.id, entry) }
     }
 
-    /// The order of the IDs.
     #[inline]
-    pub(super) fn order(&self, other: &Self) -> Ordering {
-        if std::ptr::eq(self, other) || self.tag == other.tag {
+    pub(super) fn cmp_id(&self, other: &Self) -> Ordering {
+        if std::ptr::eq(self, other) || self.id_hash == other.id_hash {
             return Ordering::Equal;
         }
-        let [ours, theirs] = [self.prefix, other.prefix].map(|[high, low]| (high, low));
+        let [ours, theirs] = [self.id_prefix, other.id_prefix].map(|[high, low]| (high, low));
         ours.cmp(&theirs).then_with(|| self.id.cmp(&other.id))
     }
 
-    /// How much later than its own a heartbeat is, unless that is many hours.
+    /// The offset of `heartbeat` from the base heartbeat, or `None` if it doesn't fit in an `i16` (about 9
+    /// hours).
     #[inline]
-    pub(super) fn seconds_until(&self, heartbeat: i64) -> Option<i16> {
-        heartbeat.checked_sub(self.heartbeat)?.try_into().ok()
+    pub(super) fn heartbeat_offset(&self, heartbeat: i64) -> Option<i16> {
+        heartbeat.checked_sub(self.base_heartbeat)?.try_into().ok()
     }
 
-    /// The heartbeat so many seconds after its own.
+    /// The inverse of `heartbeat_offset`.
     #[inline]
-    pub(super) const fn after(&self, seconds: i16) -> i64 {
-        self.heartbeat + seconds as i64
+    pub(super) const fn heartbeat_at(&self, offset: i16) -> i64 {
+        self.base_heartbeat + offset as i64
     }
 
-    /// The entry with a heartbeat.
-    pub(super) fn at(&self, timestamp: i64) -> (Arc<str>, InstanceDesc) {
+    /// The ID and the full entry, with `timestamp` as its heartbeat.
+    pub(super) fn with_timestamp(&self, timestamp: i64) -> (Arc<str>, InstanceDesc) {
         (Arc::clone(&self.id), InstanceDesc { timestamp, ..self.entry.clone() })
     }
 
@@ -95,39 +97,40 @@ impl Head {
     }
 }
 
-impl Part {
-    pub(super) fn new(id: &Arc<str>, entry: &InstanceDesc, place: usize) -> Self {
-        Self { head: Head::new(id, entry), heartbeat: entry.timestamp, place }
+impl EntryUpdate {
+    pub(super) fn new(id: &Arc<str>, entry: &InstanceDesc, index_hint: usize) -> Self {
+        Self { shared: SharedEntry::new(id, entry), heartbeat: entry.timestamp, index_hint }
     }
 
-    /// Whether it replaces an entry of the same instance, which has this heartbeat and may have left.
+    /// Whether this update replaces an existing entry of the same instance, given that entry's heartbeat and
+    /// whether it has left.
     #[inline]
     pub(super) fn supersedes(&self, heartbeat: i64, has_left: impl Fn() -> bool) -> bool {
-        self.heartbeat > heartbeat || self.heartbeat == heartbeat && self.head.has_left() && !has_left()
+        self.heartbeat > heartbeat || self.heartbeat == heartbeat && self.shared.has_left() && !has_left()
     }
 
-    /// The entry as a ring has it.
+    /// The ID and the full entry, as a `Desc` stores them.
     pub(super) fn entry(&self) -> (Arc<str>, InstanceDesc) {
-        self.head.at(self.heartbeat)
+        self.shared.with_timestamp(self.heartbeat)
     }
 
-    /// Its size on the wire.
+    /// The size on the wire.
     pub(super) fn bytes(&self) -> usize {
-        self.head.bytes + number_bytes(self.heartbeat)
+        self.shared.bytes + number_bytes(self.heartbeat)
     }
 }
 
-/// Hash of an instance's ID, or of a zone; never 0.
-pub(super) fn tag(id: &str) -> u64 {
-    xxhash_rust::xxh64::xxh64(id.as_bytes(), 0) | 1
+/// Hashes an instance ID or a zone. Never returns 0.
+pub(super) fn hash_name(name: &str) -> u64 {
+    xxhash_rust::xxh64::xxh64(name.as_bytes(), 0) | 1
 }
 
-/// A few bits of such a hash.
-pub(super) const fn sign(tag: u64) -> u8 {
-    (tag >> 56) as u8
+/// The top byte of an ID's hash.
+pub(super) const fn id_hash_byte(hash: u64) -> u8 {
+    (hash >> 56) as u8
 }
 
-/// Hash of an instance without its heartbeat; never 0.
+/// Hashes an instance without its heartbeat. Never returns 0.
 fn content_hash(id: &str, entry: &InstanceDesc) -> u64 {
     let mut hash = Xxh64::new(0);
     for text in [id, &entry.addr, &entry.zone] {
@@ -137,27 +140,27 @@ fn content_hash(id: &str, entry: &InstanceDesc) -> u64 {
     hash.update(&[entry.state as u8, entry.read_only.into()]);
     hash.update(&entry.registered_timestamp.to_le_bytes());
     hash.update(&entry.read_only_updated_timestamp.to_le_bytes());
-    // Many at once, as each update has its price.
+    // Hash the tokens in chunks, because each `update` call has a fixed cost.
     for tokens in entry.tokens.chunks(64) {
         let mut bytes = [0; 256];
         bytes
             .chunks_exact_mut(4)
             .zip(tokens)
-            .for_each(|(four, token)| four.copy_from_slice(&token.to_le_bytes()));
+            .for_each(|(chunk, token)| chunk.copy_from_slice(&token.to_le_bytes()));
         hash.update(&bytes[..4 * tokens.len()]);
     }
     hash.digest() | 1
 }
 
-/// The size of an entry without its heartbeat.
+/// The wire size of an entry without its heartbeat.
 fn entry_bytes(id: &str, entry: &InstanceDesc) -> usize {
     let text = |text: &str| if text.is_empty() { 0 } else { 2 + text.len() };
-    // One byte per seven bits started, without branches, as rings are mostly tokens.
-    let longer = |token: &u32, bits: u32| usize::from(token >> bits > 0);
+    // A varint takes one byte per seven bits. This is branch-free because rings are mostly tokens.
+    let extra_byte = |token: &u32, bits: u32| usize::from(token >> bits > 0);
     let tokens: usize = entry
         .tokens
         .iter()
-        .map(|token| (7..32).step_by(7).map(|bits| longer(token, bits)).sum::<usize>())
+        .map(|token| (7..32).step_by(7).map(|bits| extra_byte(token, bits)).sum::<usize>())
         .sum();
     let tokens = tokens + entry.tokens.len();
     let state = if entry.state == InstanceState::Active { 0 } else { 2 };
@@ -169,7 +172,7 @@ fn entry_bytes(id: &str, entry: &InstanceDesc) -> usize {
         + tokens
 }
 
-/// The size of a field with a number, such as a heartbeat.
+/// The wire size of a numeric field, such as a heartbeat.
 fn number_bytes(number: i64) -> usize {
     if number == 0 { 0 } else { 1 + varint_bytes(number.unsigned_abs()) }
 }

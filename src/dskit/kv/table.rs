@@ -2,29 +2,29 @@ use std::sync::{Arc, OnceLock};
 
 use super::message::KvMessage;
 
-/// Messages by their numbers. A place is filled once, so queues and packets can read their messages at any later time; to
-/// give a number again takes a new table.
+/// Maps numbers to messages. Each slot is written once, so queues and packets can read their messages at any
+/// later time. Reusing a number requires a new table.
 #[derive(Debug)]
-pub(super) struct Table {
-    pub(super) places: Box<[OnceLock<Arc<KvMessage>>]>,
-    /// Whether its numbers mean the same to all nodes.
-    pub(super) is_common: bool,
+pub(super) struct MessageTable {
+    pub(super) slots: Box<[OnceLock<Arc<KvMessage>>]>,
+    /// Whether the table is shared by all nodes, so that its numbers mean the same everywhere.
+    pub(super) is_shared: bool,
 }
 
-impl Table {
+impl MessageTable {
     #[inline]
     pub(super) fn get(&self, number: u32) -> Option<&Arc<KvMessage>> {
-        self.places.get(number as usize)?.get()
+        self.slots.get(number as usize)?.get()
     }
 
-    /// The size of a message.
+    /// The wire size of a message.
     #[inline]
     pub(super) fn bytes(&self, number: u32) -> usize {
         self.get(number).map_or(0, |message| message.bytes)
     }
 
-    /// All numbers are below this.
+    /// An exclusive upper bound on the message numbers.
     pub(super) fn len(&self) -> usize {
-        self.places.len()
+        self.slots.len()
     }
 }

@@ -1,157 +1,164 @@
 use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
-use super::instance_counter::Census;
-use super::message::Digest;
-use super::registry::Brief;
-use super::shared_entry::{Head, Part};
-use crate::base::prefetch::each_line;
+use super::instance_counter::InstanceCounter;
+use super::message::MessageDigest;
+use super::registry::MessageMeta;
+use super::shared_entry::{EntryUpdate, SharedEntry};
+use crate::base::prefetch::touch_cache_lines;
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
 /// One node's copy of one key.
 ///
-/// Nearly all changes to a ring are heartbeats, and nodes agree on the rest. So a node has 2 bytes for each entry, and shares
-/// everything else. The ring as a whole is only put together when it is read.
+/// Nearly all changes to a ring are heartbeats, and nodes agree on the rest. So a node stores 2 bytes per
+/// entry and shares everything else. The whole ring is only assembled when it is read.
 #[derive(Debug, Clone)]
-pub struct Value {
-    /// Number of changes accepted here. Only meaningful on this node.
+pub struct StoredRing {
+    /// The number of changes that this node has accepted. Versions of different nodes are not comparable.
     pub version: u64,
     /// Tombstones dropped so far.
     pub tombstones_removed: u64,
-    /// When it changed last.
     pub(super) changed_at: Instant,
-    /// The entries, in the order of their IDs. Nodes that agree on all of them may share the list.
-    heads: Arc<Vec<Arc<Head>>>,
-    /// The latest heartbeat of each entry, in seconds after that of its head.
-    seconds: Vec<i16>,
-    /// The ring, if it was read since the last change.
-    seen: OnceLock<Desc>,
-    /// The ring with older heartbeats, kept for a reader that comes again and again.
-    kept: Option<Desc>,
-    /// Heartbeat of the oldest tombstone, or the end of time. Until it expires there is nothing to clean up.
-    oldest_left: i64,
+    /// The entries, sorted by ID. Nodes that agree on all of them may share the list.
+    shared_list: Arc<Vec<Arc<SharedEntry>>>,
+    /// The latest heartbeat of each entry, in seconds after the shared entry's base heartbeat.
+    heartbeat_offsets: Vec<i16>,
+    /// The assembled ring, if it has been read since the last change.
+    cached_desc: OnceLock<Desc>,
+    /// An assembled ring whose heartbeats may be out of date, kept for frequent readers.
+    stale_desc: Option<Desc>,
+    /// The heartbeat of the oldest tombstone, or `i64::MAX` if there is none. Until that tombstone expires,
+    /// there is nothing to clean up.
+    oldest_tombstone: i64,
 }
 
-/// An entry of a message that a merge accepts, and where it belongs: the place of the one that it replaces, or the gap for it.
-pub(super) type News<'a> = (&'a Part, Result<usize, usize>);
+/// An update that a merge accepts, with the index of the entry that it replaces (`Ok`) or its insertion point
+/// (`Err`).
+pub(super) type AcceptedUpdate<'a> = (&'a EntryUpdate, Result<usize, usize>);
 
-impl Value {
-    /// A new value with these entries.
-    pub(super) fn new(parts: &[Part]) -> Self {
+impl StoredRing {
+    pub(super) fn new(updates: &[EntryUpdate]) -> Self {
         let mut value = Self {
             version: 0,
             tombstones_removed: 0,
             changed_at: Instant::START,
-            heads: Arc::new(parts.iter().map(|part| Arc::clone(&part.head)).collect()),
-            seconds: vec![0; parts.len()],
-            seen: OnceLock::new(),
-            kept: None,
-            oldest_left: i64::MAX,
+            shared_list: Arc::new(updates.iter().map(|update| Arc::clone(&update.shared)).collect()),
+            heartbeat_offsets: vec![0; updates.len()],
+            cached_desc: OnceLock::new(),
+            stale_desc: None,
+            oldest_tombstone: i64::MAX,
         };
-        for (place, part) in parts.iter().enumerate() {
-            value.set_heartbeat(place, part.heartbeat);
-            value.note_tombstone(part);
+        for (index, update) in updates.iter().enumerate() {
+            value.set_heartbeat(index, update.heartbeat);
+            value.track_tombstone(update);
         }
         value
     }
 
-    /// A ring that came about by so many changes.
+    /// Creates a ring as if `version` changes had produced it.
     pub fn settled(desc: Desc, version: u64) -> Self {
         let entries = desc.ingesters.iter().enumerate();
-        let parts = entries.map(|(place, (id, it))| Part::new(id, it, place));
-        Self { version, ..Self::new(&Vec::from_iter(parts)) }
+        let updates = entries.map(|(index, (id, entry))| EntryUpdate::new(id, entry, index));
+        Self { version, ..Self::new(&Vec::from_iter(updates)) }
     }
 
-    /// The same ring on a node that some heartbeats have not reached yet. For each of these: the place of its instance,
-    /// which has not left, and the one before.
+    /// The same ring on a node that has missed some heartbeats. Each item is the index of an instance that
+    /// has not left, and its previous heartbeat.
     #[must_use]
-    pub fn behind(&self, heartbeats: impl Iterator<Item = (usize, i64)>) -> Self {
-        let mut value = Self { seen: OnceLock::new(), ..self.clone() };
-        for (place, timestamp) in heartbeats {
-            value.set_heartbeat(place, timestamp.min(value.heartbeat_at(place)));
+    pub fn with_older_heartbeats(&self, heartbeats: impl Iterator<Item = (usize, i64)>) -> Self {
+        let mut value = Self { cached_desc: OnceLock::new(), ..self.clone() };
+        for (index, timestamp) in heartbeats {
+            value.set_heartbeat(index, timestamp.min(value.heartbeat_at(index)));
         }
         value
     }
 
     /// The ring, including tombstones.
     pub fn desc(&self) -> &Desc {
-        self.seen.get_or_init(|| {
-            (0..self.len()).map(|place| self.heads[place].at(self.heartbeat_at(place))).collect()
+        self.cached_desc.get_or_init(|| {
+            (0..self.len())
+                .map(|index| self.shared_list[index].with_timestamp(self.heartbeat_at(index)))
+                .collect()
         })
     }
 
-    /// The ring with its tombstones; heartbeats may be older than those of [`Self::desc`].
-    pub fn desc_but_heartbeats(&self) -> &Desc {
-        self.kept.as_ref().unwrap_or_else(|| self.desc())
+    /// The ring, including tombstones. Its heartbeats may be older than those of [`Self::desc`].
+    pub fn desc_ignoring_heartbeats(&self) -> &Desc {
+        self.stale_desc.as_ref().unwrap_or_else(|| self.desc())
     }
 
-    /// All entries with state and heartbeat (Unix seconds), by ID. Free to call.
+    /// All entries in ID order, with their state and heartbeat (Unix seconds). This doesn't assemble the
+    /// ring.
     pub fn heartbeats(&self) -> impl Iterator<Item = (&Arc<str>, InstanceState, i64)> {
         self.entries().map(|(id, entry, heartbeat)| (id, entry.state, heartbeat))
     }
 
-    /// All entries by ID, each with its latest heartbeat, which the entry itself may not have.
+    /// All entries in ID order, each with its latest heartbeat. The entry's own `timestamp` may be older.
     pub(super) fn entries(&self) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
-        let all = self.heads.iter().zip(&self.seconds);
-        all.map(|(head, seconds)| (&head.id, &head.entry, head.after(*seconds)))
+        let all = self.shared_list.iter().zip(&self.heartbeat_offsets);
+        all.map(|(shared, offset)| (&shared.id, &shared.entry, shared.heartbeat_at(*offset)))
     }
 
-    /// Counts all entries.
-    pub(super) fn count(&self, census: &mut Census) {
-        let (heads, seconds) = (self.heads.as_slice(), self.seconds.as_slice());
-        let mut place = 0;
-        while place < heads.len() && place < seconds.len() {
-            let head = &*heads[place];
-            census.count_other(head.tag, head.zone, head.state, head.after(seconds[place]));
-            place += 1;
+    /// Adds all entries to `counter`.
+    pub(super) fn count(&self, counter: &mut InstanceCounter) {
+        let (shared_list, offsets) = (self.shared_list.as_slice(), self.heartbeat_offsets.as_slice());
+        let mut index = 0;
+        while index < shared_list.len() && index < offsets.len() {
+            let shared = &*shared_list[index];
+            counter.count_other(
+                shared.id_hash,
+                shared.zone_hash,
+                shared.state,
+                shared.heartbeat_at(offsets[index]),
+            );
+            index += 1;
         }
     }
 
-    /// How many entries there are, with tombstones.
+    /// The number of entries, including tombstones.
     pub(super) fn len(&self) -> usize {
-        self.seconds.len()
+        self.heartbeat_offsets.len()
     }
 
-    /// Whether there is an entry.
-    pub fn has(&self, id: &str) -> bool {
-        self.place(id).is_ok()
+    pub fn contains(&self, id: &str) -> bool {
+        self.search(id).is_ok()
     }
 
     /// The latest heartbeat of an entry, in Unix seconds.
     pub fn heartbeat(&self, id: &str) -> Option<i64> {
-        self.place(id).ok().map(|place| self.heartbeat_at(place))
+        self.search(id).ok().map(|index| self.heartbeat_at(index))
     }
 
     /// One entry with its latest heartbeat.
     pub fn entry(&self, id: &str) -> Option<InstanceDesc> {
-        self.place(id).ok().map(|place| self.heads[place].at(self.heartbeat_at(place)).1)
+        self.search(id).ok().map(|index| self.shared_list[index].with_timestamp(self.heartbeat_at(index)).1)
     }
 
-    /// One entry with any of its heartbeats.
-    pub(crate) fn entry_but_heartbeat(&self, id: &str) -> Option<&InstanceDesc> {
-        self.place(id).ok().map(|place| &self.heads[place].entry)
+    /// One entry, whose heartbeat may be out of date.
+    pub(crate) fn entry_ignoring_heartbeat(&self, id: &str) -> Option<&InstanceDesc> {
+        self.search(id).ok().map(|index| &self.shared_list[index].entry)
     }
 
-    /// The place of an instance, or the gap for it.
-    fn place(&self, id: &str) -> Result<usize, usize> {
-        self.heads.binary_search_by(|head| (*head.id).cmp(id))
+    /// The index of an instance, or its insertion point.
+    fn search(&self, id: &str) -> Result<usize, usize> {
+        self.shared_list.binary_search_by(|shared| (*shared.id).cmp(id))
     }
 
-    /// The same for an entry that is likely to be `near` a place.
-    fn find(&self, head: &Head, near: usize) -> Result<usize, usize> {
-        let heads = self.heads.as_slice();
-        let near = near.min(heads.len().saturating_sub(1));
-        let order = |place: usize| heads[place].order(head);
+    /// Like `search`, but gallops outward from `near`, where the entry is likely to be.
+    fn search_near(&self, shared: &SharedEntry, near: usize) -> Result<usize, usize> {
+        let shared_list = self.shared_list.as_slice();
+        let near = near.min(shared_list.len().saturating_sub(1));
+        let order = |index: usize| shared_list[index].cmp_id(shared);
         let mut step = 1;
-        let (from, to) = match heads.get(near).map(|known| known.order(head)) {
+        let (from, to) = match shared_list.get(near).map(|existing| existing.cmp_id(shared)) {
             None => return Err(0),
             Some(Ordering::Equal) => return Ok(near),
             Some(Ordering::Less) => {
-                while near + step < heads.len() && order(near + step).is_lt() {
+                while near + step < shared_list.len() && order(near + step).is_lt() {
                     step *= 2;
                 }
-                (near + step / 2 + 1, heads.len().min(near + step + 1))
+                (near + step / 2 + 1, shared_list.len().min(near + step + 1))
             }
             Some(Ordering::Greater) => {
                 while step <= near && order(near - step).is_gt() {
@@ -160,106 +167,133 @@ impl Value {
                 (near.saturating_sub(step), near - step / 2)
             }
         };
-        heads[from..to]
-            .binary_search_by(|known| known.order(head))
-            .map(|at| from + at)
-            .map_err(|at| from + at)
+        shared_list[from..to]
+            .binary_search_by(|existing| existing.cmp_id(shared))
+            .map(|position| from + position)
+            .map_err(|position| from + position)
     }
 
-    /// The entry at a place, for a message.
-    pub(super) fn part(&self, place: usize) -> Part {
-        Part { head: Arc::clone(&self.heads[place]), heartbeat: self.heartbeat_at(place), place }
-    }
-
-    /// An entry that this node writes, for a message.
-    pub(super) fn written(&self, id: &Arc<str>, entry: &InstanceDesc) -> Part {
-        match self.place(id) {
-            Ok(place) => Part { head: self.heads[place].with(entry), heartbeat: entry.timestamp, place },
-            Err(gap) => Part::new(id, entry, gap),
+    /// The entry at `index`, for a message.
+    pub(super) fn update_at(&self, index: usize) -> EntryUpdate {
+        EntryUpdate {
+            shared: Arc::clone(&self.shared_list[index]),
+            heartbeat: self.heartbeat_at(index),
+            index_hint: index,
         }
     }
 
-    /// The entry at a place, with any of its heartbeats.
-    pub(super) fn entry_at(&self, place: usize) -> &InstanceDesc {
-        &self.heads[place].entry
+    /// Converts an entry that this node writes into an update, reusing the shared entry if possible.
+    pub(super) fn update_for(&self, id: &Arc<str>, entry: &InstanceDesc) -> EntryUpdate {
+        match self.search(id) {
+            Ok(index) => EntryUpdate {
+                shared: self.shared_list[index].reuse_for(entry),
+                heartbeat: entry.timestamp,
+                index_hint: index,
+            },
+            Err(gap) => EntryUpdate::new(id, entry, gap),
+        }
     }
 
-    /// The entries of a message that a merge would accept.
+    /// The entry at `index`, whose heartbeat may be out of date.
+    pub(super) fn entry_at(&self, index: usize) -> &InstanceDesc {
+        &self.shared_list[index].entry
+    }
+
+    /// The updates of a message that a merge would accept.
     #[inline]
-    pub(super) fn news_in<'a>(&self, parts: &'a [Part]) -> impl Iterator<Item = News<'a>> {
-        // What this ring has more than the sender's, so far.
+    pub(super) fn new_updates<'a>(
+        &self,
+        updates: &'a [EntryUpdate],
+    ) -> impl Iterator<Item = AcceptedUpdate<'a>> {
+        // How many more entries this ring has than the sender's, up to this point.
         let mut shift = 0;
-        parts.iter().filter_map(move |part| {
-            let near = part.place.saturating_add_signed(shift);
-            let is_there = self.heads.get(near).is_some_and(|head| Arc::ptr_eq(head, &part.head));
-            let found = if is_there { Ok(near) } else { self.find(&part.head, near) };
-            let (Ok(place) | Err(place)) = found;
-            shift = place as isize - part.place as isize;
+        updates.iter().filter_map(move |update| {
+            let near = update.index_hint.saturating_add_signed(shift);
+            let is_there =
+                self.shared_list.get(near).is_some_and(|shared| Arc::ptr_eq(shared, &update.shared));
+            let found = if is_there { Ok(near) } else { self.search_near(&update.shared, near) };
+            let (Ok(index) | Err(index)) = found;
+            shift = index as isize - update.index_hint as isize;
             let is_new = match found {
-                Ok(place) => part.supersedes(self.heartbeat_at(place), || self.heads[place].has_left()),
+                Ok(index) => {
+                    update.supersedes(self.heartbeat_at(index), || self.shared_list[index].has_left())
+                }
                 // An entry that is missing counts as one with heartbeat 0.
-                Err(_) => part.supersedes(0, || false),
+                Err(_) => update.supersedes(0, || false),
             };
-            is_new.then_some((part, found))
+            is_new.then_some((update, found))
         })
     }
 
-    /// Takes entries as they are, in the order of their IDs. Returns them with their places here.
-    pub(super) fn take(&mut self, news: &[News<'_>]) -> Vec<Part> {
-        let new = news.iter().filter(|(_, found)| found.is_err()).count();
-        if new > 0 {
-            // Each node has a list of its own while a cluster joins, so it grows by no more than it needs.
-            Arc::make_mut(&mut self.heads).reserve_exact(new);
-            self.seconds.reserve_exact(new);
+    /// Applies accepted updates, which are sorted by ID, without further checks. Returns them with their
+    /// indices in this ring.
+    pub(super) fn apply(&mut self, accepted: &[AcceptedUpdate<'_>]) -> Vec<EntryUpdate> {
+        let new_count = accepted.iter().filter(|(_, found)| found.is_err()).count();
+        if new_count > 0 {
+            // Each node has its own list while a cluster joins, so avoid spare capacity.
+            Arc::make_mut(&mut self.shared_list).reserve_exact(new_count);
+            self.heartbeat_offsets.reserve_exact(new_count);
         }
         let mut added = 0;
-        let take = |&(part, found): &News<'_>| {
-            let (Ok(place) | Err(place)) = found;
-            let place = place + added;
+        let apply_one = |&(update, found): &AcceptedUpdate<'_>| {
+            let (Ok(index) | Err(index)) = found;
+            let index = index + added;
             if found.is_err() {
-                Arc::make_mut(&mut self.heads).insert(place, Arc::clone(&part.head));
-                self.seconds.insert(place, 0);
-                self.kept = None;
+                Arc::make_mut(&mut self.shared_list).insert(index, Arc::clone(&update.shared));
+                self.heartbeat_offsets.insert(index, 0);
+                self.stale_desc = None;
                 added += 1;
-            } else if self.heads[place].content_hash != part.head.content_hash {
-                Arc::make_mut(&mut self.heads)[place] = Arc::clone(&part.head);
-                self.kept = None;
+            } else if self.shared_list[index].content_hash != update.shared.content_hash {
+                Arc::make_mut(&mut self.shared_list)[index] = Arc::clone(&update.shared);
+                self.stale_desc = None;
             }
-            self.set_heartbeat(place, part.heartbeat);
-            self.note_tombstone(part);
-            Part { place, ..part.clone() }
+            self.set_heartbeat(index, update.heartbeat);
+            self.track_tombstone(update);
+            EntryUpdate { index_hint: index, ..update.clone() }
         };
-        let taken = news.iter().map(take).collect();
-        self.seen = OnceLock::new();
-        taken
+        let applied = accepted.iter().map(apply_one).collect();
+        self.cached_desc = OnceLock::new();
+        applied
     }
 
-    /// Becomes a ring that a merge has made of [`Self::desc`]. Returns the entries of the `change`.
-    pub(super) fn take_ring(&mut self, desc: &Desc, change: &Desc) -> Vec<Part> {
-        let parts = Vec::from_iter(desc.ingesters.iter().map(|(id, entry)| self.written(id, entry)));
-        let oldest_left = self.oldest_left;
-        self.replace(&parts);
-        self.oldest_left = self.oldest_left.min(oldest_left);
-        change.ingesters.keys().filter_map(|id| self.place(id).ok()).map(|place| self.part(place)).collect()
+    /// Replaces the ring with `desc`, the result of merging into [`Self::desc`]. Returns the entries of
+    /// `change`.
+    pub(super) fn replace_with_merged(&mut self, desc: &Desc, change: &Desc) -> Vec<EntryUpdate> {
+        let updates = Vec::from_iter(desc.ingesters.iter().map(|(id, entry)| self.update_for(id, entry)));
+        let oldest_tombstone = self.oldest_tombstone;
+        self.replace(&updates);
+        self.oldest_tombstone = self.oldest_tombstone.min(oldest_tombstone);
+        change
+            .ingesters
+            .keys()
+            .filter_map(|id| self.search(id).ok())
+            .map(|index| self.update_at(index))
+            .collect()
     }
 
-    fn replace(&mut self, parts: &[Part]) {
+    fn replace(&mut self, updates: &[EntryUpdate]) {
         let Self { version, tombstones_removed, changed_at, .. } = *self;
-        *self = Self { version, tombstones_removed, changed_at, ..Self::new(parts) };
+        *self = Self { version, tombstones_removed, changed_at, ..Self::new(updates) };
     }
 
-    /// Ends a merge that took these entries: drops expired tombstones, also from the change, and counts it. Returns the rest
-    /// of it, if anything is left.
-    pub(super) fn accepted(&mut self, mut change: Vec<Part>, limit: WallTime) -> Option<Vec<Part>> {
+    /// Finishes a merge: drops the tombstones older than `limit` from both the ring and `change`, and
+    /// increments the version. Returns what is left of `change`, if anything.
+    pub(super) fn finish_merge(
+        &mut self,
+        mut change: Vec<EntryUpdate>,
+        limit: WallTime,
+    ) -> Option<Vec<EntryUpdate>> {
         if self.has_expired(limit) {
-            let stays =
-                |part: &Part| !part.head.has_left() || WallTime::from_unix_secs(part.heartbeat) >= limit;
-            let parts = Vec::from_iter((0..self.len()).map(|place| self.part(place)).filter(stays));
-            self.tombstones_removed += (self.len() - parts.len()) as u64;
-            self.replace(&parts);
-            change.retain(stays);
-            for part in &mut change {
-                part.place = self.find(&part.head, part.place).unwrap_or_default();
+            let is_retained = |update: &EntryUpdate| {
+                !update.shared.has_left() || WallTime::from_unix_secs(update.heartbeat) >= limit
+            };
+            let updates =
+                Vec::from_iter((0..self.len()).map(|index| self.update_at(index)).filter(is_retained));
+            self.tombstones_removed += (self.len() - updates.len()) as u64;
+            self.replace(&updates);
+            change.retain(is_retained);
+            for update in &mut change {
+                update.index_hint = self.search_near(&update.shared, update.index_hint).unwrap_or_default();
             }
         }
         self.version += u64::from(!change.is_empty());
@@ -268,130 +302,136 @@ impl Value {
 
     /// Whether a tombstone is older than `limit`, so that the next change drops it.
     fn has_expired(&self, limit: WallTime) -> bool {
-        WallTime::from_unix_secs(self.oldest_left) < limit
+        WallTime::from_unix_secs(self.oldest_tombstone) < limit
     }
 
-    fn note_tombstone(&mut self, part: &Part) {
-        if part.head.has_left() {
-            self.oldest_left = self.oldest_left.min(part.heartbeat);
+    fn track_tombstone(&mut self, update: &EntryUpdate) {
+        if update.shared.has_left() {
+            self.oldest_tombstone = self.oldest_tombstone.min(update.heartbeat);
         }
     }
 
     #[inline]
-    fn heartbeat_at(&self, place: usize) -> i64 {
-        self.heads[place].after(self.seconds[place])
+    fn heartbeat_at(&self, index: usize) -> i64 {
+        self.shared_list[index].heartbeat_at(self.heartbeat_offsets[index])
     }
 
     #[inline]
-    fn set_heartbeat(&mut self, place: usize, heartbeat: i64) {
-        self.seconds[place] = self.heads[place].seconds_until(heartbeat).unwrap_or_else(|| {
-            self.renew_head(place, heartbeat);
-            0
-        });
+    fn set_heartbeat(&mut self, index: usize, heartbeat: i64) {
+        self.heartbeat_offsets[index] =
+            self.shared_list[index].heartbeat_offset(heartbeat).unwrap_or_else(|| {
+                self.rebase_entry(index, heartbeat);
+                0
+            });
     }
 
     #[cold]
-    fn renew_head(&mut self, place: usize, heartbeat: i64) {
-        let (id, entry) = self.heads[place].at(heartbeat);
-        Arc::make_mut(&mut self.heads)[place] = Head::new(&id, &entry);
+    fn rebase_entry(&mut self, index: usize, heartbeat: i64) {
+        let (id, entry) = self.shared_list[index].with_timestamp(heartbeat);
+        Arc::make_mut(&mut self.shared_list)[index] = SharedEntry::new(&id, &entry);
     }
 
     /// Makes reading the ring free until the next heartbeat, and cheap after it.
-    pub(super) fn catch_up(&mut self) {
-        if self.seen.get().is_none()
-            && let Some(mut desc) = self.kept.take()
+    pub(super) fn materialize(&mut self) {
+        if self.cached_desc.get().is_none()
+            && let Some(mut desc) = self.stale_desc.take()
         {
             let entries = desc.ingesters.values_mut().zip(self.entries());
             entries.for_each(|(entry, (.., heartbeat))| entry.timestamp = heartbeat);
-            self.seen = desc.into();
+            self.cached_desc = desc.into();
         }
-        self.kept = Some(self.desc().clone());
+        self.stale_desc = Some(self.desc().clone());
     }
 
-    /// Whether a message is only a heartbeat here, and if so whether it is later than the known one.
+    /// Whether a heartbeat is later than the stored one, or `None` if the message is more than a heartbeat
+    /// for this node.
     #[inline]
-    pub(super) fn compare_heartbeat(&self, digest: &Digest) -> Option<bool> {
-        let place = digest.place as usize;
-        let head = self.heads.get(place).filter(|head| head.content_hash == digest.content_hash)?;
-        Some(digest.precedence >> 1 > head.after(*self.seconds.get(place)?))
+    pub(super) fn compare_heartbeat(&self, digest: &MessageDigest) -> Option<bool> {
+        let index = digest.index_hint as usize;
+        let shared =
+            self.shared_list.get(index).filter(|shared| shared.content_hash == digest.content_hash)?;
+        Some(digest.precedence >> 1 > shared.heartbeat_at(*self.heartbeat_offsets.get(index)?))
     }
 
-    /// Takes a heartbeat that [`Self::compare_heartbeat`] has found to be later.
+    /// Applies a heartbeat that [`Self::compare_heartbeat`] has found to be later.
     #[inline]
-    pub(super) fn take_heartbeat(&mut self, digest: &Digest) {
-        self.set_heartbeat(digest.place as usize, digest.precedence >> 1);
-        self.count_heartbeat();
+    pub(super) fn apply_heartbeat(&mut self, digest: &MessageDigest) {
+        self.set_heartbeat(digest.index_hint as usize, digest.precedence >> 1);
+        self.mark_changed();
     }
 
-    /// The same as [`Self::compare_heartbeat`] for an entry whose head this ring shares, which it need not fetch then.
+    /// Like [`Self::compare_heartbeat`], but compares the shared entry by address, so that it needn't be
+    /// loaded.
     #[inline(always)]
-    pub(super) fn compare_brief(&self, brief: &Brief) -> Option<bool> {
-        let (heads, seconds, place) = (self.heads.as_slice(), self.seconds.as_slice(), brief.place as usize);
-        if place < heads.len() && Arc::as_ptr(&heads[place]).addr() == brief.head {
-            Some(brief.seconds > seconds[place])
+    pub(super) fn compare_meta(&self, meta: &MessageMeta) -> Option<bool> {
+        let (shared_list, offsets, index) =
+            (self.shared_list.as_slice(), self.heartbeat_offsets.as_slice(), meta.index_hint as usize);
+        if index < shared_list.len() && Arc::as_ptr(&shared_list[index]).addr() == meta.entry_addr {
+            Some(meta.heartbeat_offset > offsets[index])
         } else {
             None
         }
     }
 
-    /// Takes a heartbeat that [`Self::compare_brief`] has found to be later.
+    /// Applies a heartbeat that [`Self::compare_meta`] has found to be later.
     #[inline(always)]
-    pub(super) fn take_brief(&mut self, brief: &Brief) {
-        self.seconds.as_mut_slice()[brief.place as usize] = brief.seconds;
-        self.count_heartbeat();
+    pub(super) fn apply_meta(&mut self, meta: &MessageMeta) {
+        self.heartbeat_offsets.as_mut_slice()[meta.index_hint as usize] = meta.heartbeat_offset;
+        self.mark_changed();
     }
 
     #[inline(always)]
-    fn count_heartbeat(&mut self) {
-        if self.seen.get().is_some() {
-            self.seen = OnceLock::new();
+    fn mark_changed(&mut self) {
+        if self.cached_desc.get().is_some() {
+            self.cached_desc = OnceLock::new();
         }
         self.version += 1;
     }
 
-    /// See [`super::MemberlistKv::fetch`].
+    /// See [`super::MemberlistKv::prefetch`].
     #[inline(always)]
-    pub(super) fn fetch(&self, depth: u8) -> usize {
+    pub(super) fn prefetch(&self, depth: u8) -> usize {
         match depth {
             1 => {
                 self.len()
                     ^ self.version as usize
-                    ^ usize::from(self.seen.get().is_some())
-                    ^ Arc::as_ptr(&self.heads).addr()
+                    ^ usize::from(self.cached_desc.get().is_some())
+                    ^ Arc::as_ptr(&self.shared_list).addr()
             }
-            _ => each_line(&self.seconds, |seconds| seconds as usize),
+            _ => touch_cache_lines(&self.heartbeat_offsets, |offset| offset as usize),
         }
     }
 
-    /// Shares the memory of another copy's entries if both say the same but for heartbeats, which stay as they are. Returns
-    /// whether they do.
+    /// Shares `other`'s list of entries if the two differ only in heartbeats, which are preserved. Returns
+    /// whether the list is now shared.
     pub(super) fn share(&mut self, other: &Self) -> bool {
         if self.shares_entries(other) {
             return true;
         }
-        let rebased = |(place, theirs): (usize, &Arc<Head>)| match self.heads.get(place)? {
-            ours if Arc::ptr_eq(ours, theirs) => Some(self.seconds[place]),
+        let rebased = |(index, theirs): (usize, &Arc<SharedEntry>)| match self.shared_list.get(index)? {
+            ours if Arc::ptr_eq(ours, theirs) => Some(self.heartbeat_offsets[index]),
             ours if ours.content_hash == theirs.content_hash => {
-                theirs.seconds_until(self.heartbeat_at(place))
+                theirs.heartbeat_offset(self.heartbeat_at(index))
             }
             _ => None,
         };
-        let seconds = || other.heads.iter().enumerate().map(rebased);
-        let is_same = self.len() == other.len() && seconds().all(|seconds| seconds.is_some());
+        let offsets = || other.shared_list.iter().enumerate().map(rebased);
+        let is_same = self.len() == other.len() && offsets().all(|offset| offset.is_some());
         if is_same {
-            self.seconds = seconds().map(Option::unwrap_or_default).collect();
-            self.heads.clone_from(&other.heads);
+            self.heartbeat_offsets = offsets().map(Option::unwrap_or_default).collect();
+            self.shared_list.clone_from(&other.shared_list);
         }
         is_same
     }
 
-    /// Whether both have the same list of entries. If so, only heartbeats differ; if not, that may still be so.
+    /// Whether both use the same list of entries. If so, they differ at most in heartbeats; the converse
+    /// doesn't hold.
     pub(crate) fn shares_entries(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.heads, &other.heads)
+        Arc::ptr_eq(&self.shared_list, &other.shared_list)
     }
 
-    /// Drops what it has only put together for readers.
+    /// Drops the rings that were assembled for readers.
     pub(super) fn shrink(&mut self) {
-        (self.seen, self.kept) = (OnceLock::new(), None);
+        (self.cached_desc, self.stale_desc) = (OnceLock::new(), None);
     }
 }

@@ -1,12 +1,12 @@
 use std::time::Duration;
 
-use super::{Effect, Timer};
+use super::{Effect, LifecyclerTimer};
 use crate::base::time::Instant;
 
 /// A Go timer or ticker. Its channel holds one tick until it is read, and missed ticks do not shift later ones.
 #[derive(Debug, Clone)]
 pub(super) struct Alarm {
-    timer: Timer,
+    timer: LifecyclerTimer,
     /// Zero for a timer that fires once.
     period: Duration,
     next: Option<Instant>,
@@ -15,48 +15,69 @@ pub(super) struct Alarm {
 
 impl Alarm {
     /// A timer that never fires.
-    pub(super) const fn off(timer: Timer) -> Self {
+    pub(super) const fn off(timer: LifecyclerTimer) -> Self {
         Self { timer, period: Duration::ZERO, next: None, fired: false }
     }
 
     /// `time.After`.
-    pub(super) fn after(timer: Timer, delay: Duration, now: Instant, fx: &mut Vec<Effect>) -> Self {
+    pub(super) fn after(
+        timer: LifecyclerTimer,
+        delay: Duration,
+        now: Instant,
+        effects: &mut Vec<Effect>,
+    ) -> Self {
         let mut alarm = Self::off(timer);
-        alarm.arm(now + delay, fx);
+        alarm.arm(now + delay, effects);
         alarm
     }
 
     /// `time.Sleep`. Fires at once if there is nothing to wait for.
-    pub(super) fn sleep(timer: Timer, delay: Duration, now: Instant, fx: &mut Vec<Effect>) -> Self {
+    pub(super) fn sleep(
+        timer: LifecyclerTimer,
+        delay: Duration,
+        now: Instant,
+        effects: &mut Vec<Effect>,
+    ) -> Self {
         match delay {
             Duration::ZERO => Self { fired: true, ..Self::off(timer) },
-            _ => Self::after(timer, delay, now, fx),
+            _ => Self::after(timer, delay, now, effects),
         }
     }
 
     /// `newDisableableTicker` (dskit ring/ticker.go): never fires when the period is zero.
-    pub(super) fn every(timer: Timer, period: Duration, now: Instant, fx: &mut Vec<Effect>) -> Self {
-        Self::ticking(timer, period, now + period, fx)
+    pub(super) fn every(
+        timer: LifecyclerTimer,
+        period: Duration,
+        now: Instant,
+        effects: &mut Vec<Effect>,
+    ) -> Self {
+        Self::every_from(timer, period, now + period, effects)
     }
 
-    /// The same, with its first tick at this instant.
-    pub(super) fn ticking(timer: Timer, period: Duration, first: Instant, fx: &mut Vec<Effect>) -> Self {
+    /// Like `every`, with the first tick at `first`.
+    pub(super) fn every_from(
+        timer: LifecyclerTimer,
+        period: Duration,
+        first: Instant,
+        effects: &mut Vec<Effect>,
+    ) -> Self {
         let mut alarm = Self { period, ..Self::off(timer) };
         if !period.is_zero() {
-            alarm.arm(first, fx);
+            alarm.arm(first, effects);
         }
         alarm
     }
 
-    /// Called when a timer with this name fires, which may be this one.
-    pub(super) fn arrive(&mut self, now: Instant, fx: &mut Vec<Effect>) {
+    /// Handles a timer event of this kind. The event is ignored if it belongs to a replaced alarm and this
+    /// one isn't due yet.
+    pub(super) fn on_timer(&mut self, now: Instant, effects: &mut Vec<Effect>) {
         let Some(due) = self.next.filter(|due| *due <= now) else { return };
         self.fired = true;
         self.next = None;
         if !self.period.is_zero() {
             let missed = now.since(due).as_nanos() / self.period.as_nanos();
             let periods = u32::try_from(missed).unwrap_or(u32::MAX).saturating_add(1);
-            self.arm(due + self.period.saturating_mul(periods), fx);
+            self.arm(due + self.period.saturating_mul(periods), effects);
         }
     }
 
@@ -70,9 +91,9 @@ impl Alarm {
         std::mem::take(&mut self.fired)
     }
 
-    fn arm(&mut self, at: Instant, fx: &mut Vec<Effect>) {
+    fn arm(&mut self, at: Instant, effects: &mut Vec<Effect>) {
         self.next = Some(at);
-        fx.push(Effect::Timer { at, timer: self.timer });
+        effects.push(Effect::Timer { at, timer: self.timer });
     }
 }
 
@@ -87,28 +108,29 @@ mod tests {
     }
 
     #[test]
-    fn a_ticker_without_a_listener_holds_one_firing_and_keeps_its_grid() {
-        let mut fx = Vec::new();
-        let mut ticker = Alarm::every(Timer::Heartbeat, 5 * SECOND, at(2), &mut fx);
-        ticker.arrive(at(7), &mut fx);
-        ticker.arrive(at(12), &mut fx);
+    fn an_unread_ticker_holds_one_tick_and_keeps_its_phase() {
+        let mut effects = Vec::new();
+        let mut ticker = Alarm::every(LifecyclerTimer::Heartbeat, 5 * SECOND, at(2), &mut effects);
+        ticker.on_timer(at(7), &mut effects);
+        ticker.on_timer(at(12), &mut effects);
         assert!(ticker.take());
         assert!(!ticker.take());
-        ticker.arrive(at(24), &mut fx);
-        let armed = [7, 12, 17, 27].map(|seconds| Effect::Timer { at: at(seconds), timer: Timer::Heartbeat });
-        assert_eq!(fx, armed);
+        ticker.on_timer(at(24), &mut effects);
+        let armed = [7, 12, 17, 27]
+            .map(|seconds| Effect::Timer { at: at(seconds), timer: LifecyclerTimer::Heartbeat });
+        assert_eq!(effects, armed);
     }
 
     #[test]
     fn a_timer_that_was_replaced_does_not_fire() {
-        let mut fx = Vec::new();
-        let mut alarm = Alarm::after(Timer::Observe, SECOND, at(0), &mut fx);
-        alarm.arrive(at(1), &mut fx);
+        let mut effects = Vec::new();
+        let mut alarm = Alarm::after(LifecyclerTimer::Observe, SECOND, at(0), &mut effects);
+        alarm.on_timer(at(1), &mut effects);
         assert!(alarm.take());
-        alarm.arrive(at(1), &mut fx);
+        alarm.on_timer(at(1), &mut effects);
         assert!(!alarm.has_fired());
-        alarm = Alarm::after(Timer::Observe, 2 * SECOND, at(1), &mut fx);
-        alarm.arrive(at(2), &mut fx);
+        alarm = Alarm::after(LifecyclerTimer::Observe, 2 * SECOND, at(1), &mut effects);
+        alarm.on_timer(at(2), &mut effects);
         assert!(!alarm.has_fired());
     }
 }

@@ -1,13 +1,13 @@
-//! How an instance enters a ring, stays in it and leaves it.
+//! Lifecyclers, which add an instance to a ring, send its heartbeats, and remove it.
 //!
 //! Models dskit ring/{lifecycler,basic_lifecycler,basic_lifecycler_delegates}.go, Loki's
 //! pkg/util/ring/ringmanager.go, the ring part of pkg/compactor/compactor.go and the auto-forget of
-//! pkg/ingester/ingester.go. These are state machines without a clock or a store: the owner calls them when something
-//! happens and carries out the [`Effect`]s they return. If several cases of a Go `select` are ready, one is picked at
-//! random, as in Go.
+//! pkg/ingester/ingester.go. These are state machines without a clock or a store: the owner calls them on
+//! each event and applies the [`Effect`]s that they return. If several cases of a Go `select` are ready, one
+//! is picked at random, as in Go.
 //!
-//! Differs: tokens are always random (Loki's default); basic lifecyclers have no observe period and always leave the
-//! ring when they stop (as in Loki); a token file is complete or missing.
+//! Differs: tokens are always random (Loki's default); basic lifecyclers have no observe period and always
+//! leave the ring when they stop (as in Loki); a token file is either complete or missing.
 
 mod alarm;
 mod basic;
@@ -23,17 +23,17 @@ use std::time::Duration;
 
 pub use basic::{BasicLifecycler, BasicLifecyclerConfig};
 pub use ingester::{IngesterLifecycler, IngesterLifecyclerConfig, RingCounts};
-pub use ring_kind::{LifecyclerKind, RingKind, RingPreset, Starter};
+pub use ring_kind::{LifecyclerKind, RingKind, RingPreset, StartMode};
 
 use crate::base::logfmt::LogLine;
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
-use crate::dskit::kv::{Answer, View};
+use crate::dskit::kv::{CasDecision, DescView};
 use crate::dskit::ring::{InstanceDesc, InstanceState, Tokens};
 
 /// The context in which a lifecycler handles an event.
 #[derive(Debug)]
-pub struct Context<'a> {
+pub struct LifecyclerContext<'a> {
     /// Virtual time.
     pub now: Instant,
     /// The process's own clock.
@@ -41,21 +41,21 @@ pub struct Context<'a> {
     /// Random numbers for tokens, jitter and `select`.
     pub prng: &'a mut Prng,
     /// The ring as the process's own ring client sees it.
-    pub watched: View<'a>,
+    pub watched: DescView<'a>,
     /// Whether the ring's key exists in that view.
     pub known: bool,
 }
 
-/// The outputs of a lifecycler, for its process to carry out.
+/// An action that a lifecycler asks its process to take.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
     /// Run this compare-and-swap on the ring's key: call `attempt` for every attempt, then `cas_done` once.
-    Cas(Cas),
-    /// Its context was cancelled. Instead of waiting between two attempts, now or later, this compare-and-swap fails
-    /// with `failed to CAS-update key K: context canceled`.
-    CancelCas(Cas),
-    /// Call `timer` at this time. Timers are never cancelled; obsolete ones are ignored.
-    Timer { at: Instant, timer: Timer },
+    Cas(CasKind),
+    /// The context of this compare-and-swap was cancelled. Instead of waiting between two attempts, now or
+    /// later, it fails with `failed to CAS-update key K: context canceled`.
+    CancelCas(CasKind),
+    /// Call `on_timer` at this time. Timers are never cancelled; obsolete ones are ignored.
+    Timer { at: Instant, timer: LifecyclerTimer },
     /// Write a line to the process's log.
     Log(LogLine),
     /// The service is Running.
@@ -64,20 +64,20 @@ pub enum Effect {
     Stopped,
     /// The service is Failed with this error. This is the last effect.
     Failed(String),
-    /// The token file was written or deleted.
+    /// Write the token file, or delete it if `None`.
     SaveTokens(Option<Tokens>),
-    /// Flush all chunks, then call `flushed`.
+    /// Flush all chunks, then call `on_flushed`.
     Flush,
 }
 
 /// The compare-and-swaps of lifecyclers. A lifecycler runs at most one of each kind at a time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Cas {
+pub enum CasKind {
     Register,
     /// An ingester writes its tokens.
     AutoJoin,
     Heartbeat,
-    /// After the observe period: checks that the tokens are still its own.
+    /// After the observe period, checks that the instance still owns its tokens.
     VerifyTokens,
     ChangeState(InstanceState),
     Unregister,
@@ -85,9 +85,8 @@ pub enum Cas {
     AutoForget,
 }
 
-/// The timers of lifecyclers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Timer {
+pub enum LifecyclerTimer {
     /// `join_after` is over.
     JoinAfter,
     /// The observe period is over.
@@ -102,10 +101,10 @@ pub enum Timer {
     Poll,
 }
 
-/// What an instance has behind it that was in its ring before the run began.
+/// The state of an instance that joined its ring before the run began.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Past {
-    /// Its entry; it is ACTIVE.
+pub struct ResumeState {
+    /// The instance's entry, which is ACTIVE.
     pub entry: InstanceDesc,
     pub heartbeats: u64,
     pub next_heartbeat: Instant,
@@ -113,10 +112,10 @@ pub struct Past {
 
 /// The identity of an instance in its ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Identity {
-    /// Its key in the ring.
+pub struct InstanceIdentity {
+    /// The instance's key in the ring.
     pub id: Arc<str>,
-    /// `host:port` of gRPC.
+    /// The gRPC address, as `host:port`.
     pub addr: Arc<str>,
     /// Availability zone; may be empty.
     pub zone: Arc<str>,
@@ -127,7 +126,7 @@ pub struct Identity {
 pub enum Lifecycler {
     /// `ring.Lifecycler`.
     Ingester(IngesterLifecycler),
-    /// `ring.BasicLifecycler`, with what Loki puts around it.
+    /// `ring.BasicLifecycler`, with Loki's delegates and ring manager.
     Basic(BasicLifecycler),
 }
 
@@ -143,61 +142,64 @@ macro_rules! either {
 
 impl Lifecycler {
     /// Starts the service. Further calls do nothing.
-    pub fn start(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        either!(self, lifecycler => lifecycler.start(ctx, fx));
+    pub fn start(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        either!(self, lifecycler => lifecycler.start(ctx, effects));
     }
 
-    /// Goes on from what was before the run began, instead of starting.
-    pub fn resume(&mut self, past: Past, ctx: &Context<'_>, fx: &mut Vec<Effect>) {
-        either!(self, lifecycler => lifecycler.resume(past, ctx, fx));
+    /// Continues from a state that predates the run, instead of starting.
+    pub fn resume(&mut self, state: ResumeState, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        either!(self, lifecycler => lifecycler.resume(state, ctx, effects));
     }
 
-    /// Called when one of its timers fires.
-    pub fn timer(&mut self, timer: Timer, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        either!(self, lifecycler => lifecycler.timer(timer, ctx, fx));
+    pub fn on_timer(
+        &mut self,
+        on_timer: LifecyclerTimer,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) {
+        either!(self, lifecycler => lifecycler.on_timer(on_timer, ctx, effects));
     }
 
     /// One attempt of a compare-and-swap: returns what to do with the current ring, which is `None` if the key does
     /// not exist.
     pub fn attempt(
         &mut self,
-        cas: Cas,
-        view: Option<View<'_>>,
-        ctx: &mut Context<'_>,
-        fx: &mut Vec<Effect>,
-    ) -> Answer {
-        either!(self, lifecycler => lifecycler.attempt(cas, view, ctx, fx))
+        cas: CasKind,
+        view: Option<DescView<'_>>,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) -> CasDecision {
+        either!(self, lifecycler => lifecycler.attempt(cas, view, ctx, effects))
     }
 
     /// Called when a compare-and-swap ends, with the store's error if it failed.
     pub fn cas_done(
         &mut self,
-        cas: Cas,
+        cas: CasKind,
         result: Result<(), String>,
-        ctx: &mut Context<'_>,
-        fx: &mut Vec<Effect>,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
     ) {
-        either!(self, lifecycler => lifecycler.cas_done(cas, result, ctx, fx));
+        either!(self, lifecycler => lifecycler.cas_done(cas, result, ctx, effects));
     }
 
     /// Asks the service to stop; [`Effect::Stopped`] or [`Effect::Failed`] follows, perhaps much later.
-    pub fn stop(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        either!(self, lifecycler => lifecycler.stop(ctx, fx));
+    pub fn stop(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        either!(self, lifecycler => lifecycler.stop(ctx, effects));
     }
 
-    /// Called when the flush is done.
-    pub fn flushed(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub fn on_flushed(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if let Self::Ingester(lifecycler) = self {
-            lifecycler.flushed(ctx, fx);
+            lifecycler.on_flushed(ctx, effects);
         }
     }
 
-    /// Its state as far as it knows.
+    /// The instance's state as the lifecycler knows it, which may differ from the ring's.
     pub fn state(&self) -> InstanceState {
         either!(self, lifecycler => lifecycler.state())
     }
 
-    /// The tokens it thinks it owns.
+    /// The tokens that the lifecycler remembers, which may differ from the ring's.
     pub fn tokens(&self) -> &Tokens {
         either!(self, lifecycler => lifecycler.tokens())
     }
@@ -212,8 +214,7 @@ impl Lifecycler {
         either!(self, lifecycler => lifecycler.is_done())
     }
 
-    /// Its identity in the ring.
-    pub fn identity(&self) -> &Identity {
+    pub fn identity(&self) -> &InstanceIdentity {
         either!(self, lifecycler => lifecycler.identity())
     }
 
@@ -221,12 +222,11 @@ impl Lifecycler {
         either!(self, lifecycler => lifecycler.kind())
     }
 
-    /// Time between its heartbeats.
     pub fn heartbeat_period(&self) -> Duration {
         either!(self, lifecycler => lifecycler.config().heartbeat_period)
     }
 
-    /// How many tokens it is meant to have.
+    /// The configured number of tokens.
     pub fn num_tokens(&self) -> usize {
         either!(self, lifecycler => lifecycler.config().num_tokens)
     }
@@ -243,3 +243,6 @@ impl From<LogLine> for Effect {
         Self::Log(line)
     }
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_dskit_lifecycle::*;

@@ -2,18 +2,18 @@ use std::time::Duration;
 
 use crate::base::logfmt::{Level, LogLine};
 use crate::dskit::ring::{InstanceState, ReplicationStrategy};
-use crate::dskit::settings::{count, span};
+use crate::dskit::settings::{default_count, default_duration};
 
 /// All rings of Loki that instances join with a lifecycler.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RingKind {
-    /// Ingesters: decides which ones store a stream.
+    /// Decides which ingesters store a stream.
     Ingester,
-    /// Distributors: their number divides global rate limits.
+    /// Counts the distributors, whose number divides global rate limits.
     Distributor,
     /// Elects the compactor that does the work.
     Compactor,
-    /// Query schedulers: decides which two are active.
+    /// Decides which two query schedulers are active.
     Scheduler,
     /// Index gateways, in mode `ring`.
     IndexGateway,
@@ -38,7 +38,7 @@ pub enum LifecyclerKind {
     Ingester,
     /// `ring.BasicLifecycler` with Loki's delegates.
     Basic {
-        starter: Starter,
+        starter: StartMode,
         /// Entries are forgotten after this many heartbeat timeouts.
         forget_periods: u32,
     },
@@ -46,22 +46,22 @@ pub enum LifecyclerKind {
 
 /// How a basic lifecycler's instance becomes ACTIVE.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Starter {
-    /// It registers as ACTIVE.
+pub enum StartMode {
+    /// The instance registers as ACTIVE.
     Direct,
-    /// It registers as JOINING and keeps tokens in a file. It becomes ACTIVE once its own ring client sees it (loki
-    /// pkg/util/ring/ringmanager.go:162-206).
+    /// The instance registers as JOINING and keeps its tokens in a file. It becomes ACTIVE once its own ring
+    /// client sees the entry (loki pkg/util/ring/ringmanager.go:162-206).
     RingManager,
-    /// The same, with the compactor's log messages (loki pkg/compactor/compactor.go:391-437).
+    /// Like `RingManager`, with the compactor's log messages (loki pkg/compactor/compactor.go:391-437).
     Compactor,
 }
 
-/// A ring with Loki's default configuration.
+/// Loki's default configuration of a ring.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct RingPreset {
-    /// `name` label of its metrics and `ring` field of its log lines.
+    /// The `name` label of the ring's metrics, and the `ring` field of its log lines.
     pub name: &'static str,
-    /// Its key in the store, with prefix.
+    /// The ring's key in the store, including the prefix.
     pub key: &'static str,
     pub lifecycler: LifecyclerKind,
     /// Number of tokens per instance.
@@ -69,11 +69,10 @@ pub struct RingPreset {
     pub replication_factor: usize,
     /// How many of a key's instances must be healthy.
     pub strategy: ReplicationStrategy,
-    /// Time between heartbeats.
     pub heartbeat_period: Duration,
-    /// Heartbeats older than this are too old.
+    /// An instance whose last heartbeat is older than this is unhealthy.
     pub heartbeat_timeout: Duration,
-    /// Path of its ring page.
+    /// The path of the ring's status endpoint.
     pub page: &'static str,
 }
 
@@ -97,31 +96,31 @@ impl RingKind {
     pub const fn preset(self, common_ring: bool) -> RingPreset {
         use ReplicationStrategy::{Default, IgnoreUnhealthy};
 
-        const fn basic(starter: Starter, forget_periods: u32) -> LifecyclerKind {
+        const fn basic(starter: StartMode, forget_periods: u32) -> LifecyclerKind {
             LifecyclerKind::Basic { starter, forget_periods }
         }
         const INGESTER: LifecyclerKind = LifecyclerKind::Ingester;
-        const PERIOD: Duration = span("ingester.lifecycler.heartbeat_period");
-        const TOKENS: usize = count("ingester.lifecycler.num_tokens");
-        const REPLICAS: usize = count("ingester.lifecycler.ring.replication_factor");
-        const RING_PERIOD: Duration = span("common.ring.heartbeat_period");
-        const RING_TOKENS: usize = count("common.ring.num_tokens");
-        const RING_REPLICAS: usize = count("common.ring.replication_factor");
-        let (name, key, page) = self.names(common_ring);
+        const PERIOD: Duration = default_duration("ingester.lifecycler.heartbeat_period");
+        const TOKENS: usize = default_count("ingester.lifecycler.num_tokens");
+        const REPLICAS: usize = default_count("ingester.lifecycler.ring.replication_factor");
+        const RING_PERIOD: Duration = default_duration("common.ring.heartbeat_period");
+        const RING_TOKENS: usize = default_count("common.ring.num_tokens");
+        const RING_REPLICAS: usize = default_count("common.ring.replication_factor");
+        let (name, key, page) = self.name_key_and_path(common_ring);
         let (lifecycler, num_tokens, replication_factor, strategy, heartbeat_period) = match self {
             Self::Ingester => (INGESTER, TOKENS, REPLICAS, Default, PERIOD),
-            Self::Distributor => (basic(Starter::Direct, 2), 1, 1, Default, PERIOD),
-            Self::Compactor => (basic(Starter::Compactor, 10), 1, 1, IgnoreUnhealthy, RING_PERIOD),
-            Self::Scheduler => (basic(Starter::RingManager, 10), 1, 2, IgnoreUnhealthy, RING_PERIOD),
+            Self::Distributor => (basic(StartMode::Direct, 2), 1, 1, Default, PERIOD),
+            Self::Compactor => (basic(StartMode::Compactor, 10), 1, 1, IgnoreUnhealthy, RING_PERIOD),
+            Self::Scheduler => (basic(StartMode::RingManager, 10), 1, 2, IgnoreUnhealthy, RING_PERIOD),
             Self::IndexGateway => {
-                (basic(Starter::RingManager, 10), RING_TOKENS, RING_REPLICAS, IgnoreUnhealthy, RING_PERIOD)
+                (basic(StartMode::RingManager, 10), RING_TOKENS, RING_REPLICAS, IgnoreUnhealthy, RING_PERIOD)
             }
-            Self::Ruler => (basic(Starter::Direct, 2), RING_TOKENS, 1, IgnoreUnhealthy, PERIOD),
+            Self::Ruler => (basic(StartMode::Direct, 2), RING_TOKENS, 1, IgnoreUnhealthy, PERIOD),
             Self::PatternIngester => (INGESTER, TOKENS, 1, Default, PERIOD),
             Self::IngestLimits | Self::IngestLimitsFrontend | Self::DataobjConsumer => {
                 (INGESTER, TOKENS, REPLICAS, Default, PERIOD)
             }
-            Self::Ui => (basic(Starter::RingManager, 10), 1, 1, IgnoreUnhealthy, RING_PERIOD),
+            Self::Ui => (basic(StartMode::RingManager, 10), 1, 1, IgnoreUnhealthy, RING_PERIOD),
         };
         RingPreset {
             name,
@@ -131,17 +130,17 @@ impl RingKind {
             replication_factor,
             strategy,
             heartbeat_period: if common_ring { RING_PERIOD } else { heartbeat_period },
-            heartbeat_timeout: const { span("common.ring.heartbeat_timeout") },
+            heartbeat_timeout: const { default_duration("common.ring.heartbeat_timeout") },
             page,
         }
     }
 
-    /// `name` label of its metrics and `ring` field of its log lines.
+    /// The `name` label of the ring's metrics, and the `ring` field of its log lines.
     pub const fn name(self) -> &'static str {
-        self.names(false).0
+        self.name_key_and_path(false).0
     }
 
-    const fn names(self, common_ring: bool) -> (&'static str, &'static str, &'static str) {
+    const fn name_key_and_path(self, common_ring: bool) -> (&'static str, &'static str, &'static str) {
         match self {
             Self::Ingester => ("ingester", "collectors/ring", "/ring"),
             Self::Distributor => ("distributor", "collectors/distributor", "/distributor/ring"),
@@ -164,7 +163,7 @@ impl RingKind {
         }
     }
 
-    /// `component` field of its log lines, if they have one.
+    /// The `component` field of the ring's log lines, if they have one.
     pub const fn component(self) -> Option<&'static str> {
         match self {
             Self::Ingester
@@ -181,13 +180,13 @@ impl RingKind {
         }
     }
 
-    /// Whether its instances transfer data when they stop. None really does: ingesters log that transfers are
-    /// disabled, the others that they are done (`FlushTransferer.TransferOut`).
+    /// Whether instances log "transfers are disabled" when they stop, as ingesters do. The others report the
+    /// transfer as done, although none of them transfers data (`FlushTransferer.TransferOut`).
     pub(super) const fn disables_transfers(self) -> bool {
         matches!(self, Self::Ingester | Self::PatternIngester)
     }
 
-    pub(super) fn line(
+    pub(super) fn log_line(
         self,
         level: Level,
         caller: &'static str,
@@ -195,13 +194,13 @@ impl RingKind {
     ) -> LogLine {
         let line = LogLine::new(level, caller, message);
         match self.component() {
-            Some(component) => line.within("component", component),
+            Some(component) => line.with_context("component", component),
             None => line,
         }
     }
 }
 
-impl Starter {
+impl StartMode {
     /// The state that an instance registers with.
     pub const fn register_state(self) -> InstanceState {
         match self {

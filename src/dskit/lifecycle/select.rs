@@ -1,9 +1,9 @@
 use crate::base::prng::Prng;
 
-/// Go's `select`: picks one of the ready cases at random, or none if none is ready.
+/// Go's `select`: picks one of the ready cases at random. Returns `None` if no case is ready.
 pub(super) fn select<T: Copy, const N: usize>(cases: [(bool, T); N], prng: &mut Prng) -> Option<T> {
-    let ready = cases.iter().filter(|(is_ready, _)| *is_ready).count();
-    let chosen = if ready > 1 { prng.index(ready) } else { 0 };
+    let ready_count = cases.iter().filter(|(is_ready, _)| *is_ready).count();
+    let chosen = if ready_count > 1 { prng.index(ready_count) } else { 0 };
     cases.iter().filter(|(is_ready, _)| *is_ready).nth(chosen).map(|(_, case)| *case)
 }
 
@@ -12,7 +12,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_ready_is_chosen_and_all_of_it_is_sometimes() {
+    fn picks_randomly_among_the_ready_cases() {
         let mut prng = Prng::stream(1, "test", 0);
         assert_eq!(select([(false, 'a'), (false, 'b')], &mut prng), None);
         assert_eq!(select([(false, 'a'), (true, 'b')], &mut prng), Some('b'));

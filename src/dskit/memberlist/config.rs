@@ -1,7 +1,7 @@
 use std::time::Duration;
 
-use super::message::{Meta, NodeRole, Zone};
-use crate::dskit::settings::{count, span};
+use super::message::{NodeMeta, NodeRole, Zone};
+use crate::dskit::settings::{default_count, default_duration};
 
 /// A node's settings (`memberlist.Config`), with the library's field names.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,26 +59,26 @@ impl Config {
             awareness_max_multiplier: 8,
             suspicion_mult: 4,
             suspicion_max_timeout_mult: 6,
-            retransmit_mult: const { count("memberlist.retransmit_factor") as u32 },
-            gossip_interval: const { span("memberlist.gossip_interval") },
-            gossip_nodes: const { count("memberlist.gossip_nodes") },
-            gossip_to_the_dead_time: const { span("memberlist.gossip_to_dead_nodes_time") },
-            push_pull_interval: const { span("memberlist.pull_push_interval") },
+            retransmit_mult: const { default_count("memberlist.retransmit_factor") as u32 },
+            gossip_interval: const { default_duration("memberlist.gossip_interval") },
+            gossip_nodes: const { default_count("memberlist.gossip_nodes") },
+            gossip_to_the_dead_time: const { default_duration("memberlist.gossip_to_dead_nodes_time") },
+            push_pull_interval: const { default_duration("memberlist.pull_push_interval") },
             push_pull_nodes: 1,
-            dead_node_reclaim_time: const { span("memberlist.dead_node_reclaim_time") },
-            tcp_timeout: const { span("memberlist.stream_timeout") },
+            dead_node_reclaim_time: const { default_duration("memberlist.dead_node_reclaim_time") },
+            tcp_timeout: const { default_duration("memberlist.stream_timeout") },
             udp_buffer_size: 10 << 20,
             zone_aware_routing: None,
         }
     }
 
-    /// What a node tells the others of itself.
-    pub fn meta(&self) -> Meta {
-        let meta = self.zone_aware_routing.map(|routing| Meta { zone: routing.zone, role: routing.role });
+    /// The metadata that the node advertises.
+    pub fn meta(&self) -> NodeMeta {
+        let meta = self.zone_aware_routing.map(|routing| NodeMeta { zone: routing.zone, role: routing.role });
         meta.unwrap_or_default()
     }
 
-    /// With zone-aware routing. A bridge exchanges full state with two peers per round.
+    /// Enables zone-aware routing. A bridge exchanges full state with two peers per round.
     pub fn with_zone_aware_routing(self, routing: ZoneAwareRouting) -> Self {
         let push_pull_nodes = if routing.role == NodeRole::Bridge { 2 } else { self.push_pull_nodes };
         Self { push_pull_nodes, zone_aware_routing: Some(routing), ..self }

@@ -1,6 +1,6 @@
 use crate::base::time::Instant;
 
-/// Sends its own messages over memberlist (`memberlist.Delegate`).
+/// An application that sends its own messages over memberlist (`memberlist.Delegate`).
 pub trait Delegate {
     /// Messages on their way to one peer; cheap to clone.
     type Batch: Clone;

@@ -1,7 +1,7 @@
-//! How times and counts grow with the cluster (ml util.go:119-160, suspicion.go:86-104).
+//! How timeouts and counts scale with the cluster's size (ml util.go:119-160, suspicion.go:86-104).
 //!
-//! The results are integers. Logarithms use only the four exact operations, in the order of Go's `math.Log` (taken
-//! from FreeBSD), so that every machine gets the same bits as Go.
+//! The results are integers. Logarithms use only the four exactly rounded operations, in the same order as
+//! Go's `math.Log` (taken from FreeBSD), so that every machine gets the same bits as Go.
 
 use std::time::Duration;
 
@@ -43,8 +43,8 @@ pub fn push_pull_scale(interval: Duration, n: usize) -> Duration {
     }
 }
 
-/// The time a suspect has left, in nanoseconds, after `n` of `k` wanted confirmations and `elapsed` time
-/// (`remainingSuspicionTime`); negative if it is over.
+/// The time that a suspect has left, in nanoseconds, after `n` of `k` expected confirmations and `elapsed`
+/// time (`remainingSuspicionTime`). Negative if the timeout has passed.
 pub fn remaining_suspicion_time(n: u32, k: u32, elapsed: Duration, min: Duration, max: Duration) -> i64 {
     let (min_secs, max_secs) = (seconds(min), seconds(max));
     let fraction = log(f64::from(n) + 1.0) / log(f64::from(k) + 1.0);
@@ -65,7 +65,7 @@ fn nanos(duration: Duration) -> i64 {
 /// `math.Log10` for positive numbers.
 pub fn log10(x: f64) -> f64 {
     use std::f64::consts::{LOG2_E, LOG10_2};
-    let (fraction, exponent) = split(x);
+    let (fraction, exponent) = frexp(x);
     let log2 = if fraction == 0.5 { exponent - 1.0 } else { log(fraction) * LOG2_E + exponent };
     log2 * LOG10_2
 }
@@ -83,7 +83,7 @@ fn log(x: f64) -> f64 {
     ];
     const EVEN: [f64; 3] = [3.999_999_999_940_942e-1, 2.222_219_843_214_978_4e-1, 1.531_383_769_920_937_3e-1];
 
-    let (mut fraction, mut k) = split(x);
+    let (mut fraction, mut k) = frexp(x);
     if fraction < std::f64::consts::FRAC_1_SQRT_2 {
         (fraction, k) = (fraction * 2.0, k - 1.0);
     }
@@ -98,7 +98,7 @@ fn log(x: f64) -> f64 {
 }
 
 /// `math.Frexp` for positive normal numbers: x = fraction · 2^exponent with ½ ≤ fraction < 1.
-fn split(x: f64) -> (f64, f64) {
+fn frexp(x: f64) -> (f64, f64) {
     const EXPONENT: u64 = 0x7ff << 52;
     const HALF: u64 = 1022;
     let bits = x.to_bits();
@@ -119,7 +119,7 @@ mod tests {
     #[test]
     fn a_message_is_sent_four_times_for_each_digit_of_the_cluster() {
         assert_eq!([0, 1, 9, 10, 99, 100].map(|n| retransmit_limit(4, n)), [0, 4, 4, 8, 8, 12]);
-        // Where Go's logarithm has to be exact for that.
+        // The digit count only matches Go if its logarithm is exact at powers of ten.
         assert!((1..=15).all(|digits| log10(10_u64.pow(digits) as f64).ceil() == f64::from(digits)));
         assert_eq!(retransmit_limit(u32::MAX, usize::MAX), u32::MAX);
     }
@@ -131,11 +131,11 @@ mod tests {
     }
 
     #[test]
-    fn times_without_end_stay_without_end() {
+    fn huge_durations_saturate() {
         assert!(suspicion_timeout(u32::MAX, usize::MAX, Duration::MAX) > Duration::from_secs(1 << 34));
         assert_eq!(push_pull_scale(Duration::MAX, 33), Duration::MAX);
-        let over = remaining_suspicion_time(1, 2, Duration::MAX, Duration::MAX, Duration::MAX);
-        assert_eq!(over, 0);
+        let remaining = remaining_suspicion_time(1, 2, Duration::MAX, Duration::MAX, Duration::MAX);
+        assert_eq!(remaining, 0);
     }
 
     #[test]

@@ -1,11 +1,12 @@
 use std::fmt;
 use std::sync::Arc;
 
-/// A node's name. Names are numbered by the simulated world, as only equality matters here; the wire has text.
+/// A node's name, interned as a number by the simulated world because only equality matters here. On the wire
+/// it is text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Name(pub u32);
+pub struct NodeName(pub u32);
 
-/// An availability zone's name, numbered by the simulated world; 0 is the empty name.
+/// An availability zone's name, interned by the simulated world. 0 is the empty name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Zone(pub u16);
 
@@ -25,7 +26,7 @@ impl fmt::Display for Address {
 
 /// A node's metadata for zone-aware routing. Nodes without metadata have the default.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Meta {
+pub struct NodeMeta {
     pub zone: Zone,
     pub role: NodeRole,
 }
@@ -42,7 +43,7 @@ pub enum NodeRole {
 
 /// The states of a member (ml state.go).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum State {
+pub enum MemberState {
     Alive,
     /// Did not answer a probe.
     Suspect,
@@ -52,20 +53,20 @@ pub enum State {
     Left,
 }
 
-/// The part of a packet that is handled at once (ml net.go).
+/// A probe message, which is the part of a packet that is handled immediately (ml net.go).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Head {
-    /// Asks `target` to answer. Nodes with other names ignore it.
+pub enum ProbeMessage {
+    /// Asks `target` for an ack. Nodes with other names ignore it.
     Ping {
         /// Matches an ack to its ping.
         seq_no: u32,
-        target: Name,
+        target: NodeName,
     },
     /// Asks the receiver to ping `target`.
     IndirectPing {
-        /// Sequence number of the node that asks.
+        /// The requesting node's sequence number.
         seq_no: u32,
-        target: Name,
+        target: NodeName,
         address: Address,
     },
     /// The pinged node is alive.
@@ -73,7 +74,7 @@ pub enum Head {
         /// Sequence number of the ping.
         seq_no: u32,
     },
-    /// The receiver has pinged the node, without an answer so far.
+    /// The helper has pinged the target, without a response so far.
     Nack {
         /// Sequence number of the request.
         seq_no: u32,
@@ -85,42 +86,41 @@ pub enum Head {
 pub enum Rumour {
     /// `name` is alive at `address`.
     Alive {
-        name: Name,
+        name: NodeName,
         address: Address,
-        /// Goes up with each of its announcements.
+        /// Increases with each of the node's announcements.
         incarnation: u32,
-        /// Its metadata.
-        meta: Meta,
+        meta: NodeMeta,
     },
     /// `from` got no answer from `name`.
     Suspect {
-        name: Name,
+        name: NodeName,
         /// The incarnation that is suspected.
         incarnation: u32,
         /// The node that suspects it.
-        from: Name,
+        from: NodeName,
     },
-    /// `name` is dead, or has left if it says so itself.
+    /// `name` is dead or, if `from` is `name` itself, has left.
     Dead {
-        name: Name,
+        name: NodeName,
         /// The incarnation that is dead.
         incarnation: u32,
         /// The node that declares it dead.
-        from: Name,
+        from: NodeName,
     },
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Announcement {
-    pub(super) name: Name,
+pub(super) struct AliveMessage {
+    pub(super) name: NodeName,
     pub(super) address: Address,
     pub(super) incarnation: u32,
-    pub(super) meta: Meta,
+    pub(super) meta: NodeMeta,
 }
 
 impl Rumour {
-    /// The member it is about.
-    pub const fn name(&self) -> Name {
+    /// The member that the update is about.
+    pub const fn name(&self) -> NodeName {
         match *self {
             Self::Alive { name, .. } | Self::Suspect { name, .. } | Self::Dead { name, .. } => name,
         }
@@ -135,7 +135,7 @@ impl Rumour {
     }
 }
 
-impl Head {
+impl ProbeMessage {
     /// Approximate size on the wire.
     pub(super) const fn size(&self) -> usize {
         match self {
@@ -147,7 +147,7 @@ impl Head {
     }
 }
 
-impl Meta {
+impl NodeMeta {
     fn size(self) -> usize {
         // A version, a role, a length, and the zone's name.
         if self == Self::default() { 0 } else { 3 + "zone-a".len() }
@@ -164,35 +164,35 @@ const INDIRECT_PING_BYTES: usize = 83 + 2 * NAME_BYTES;
 const ACK_BYTES: usize = 20;
 const NACK_BYTES: usize = 11;
 
-/// Size of a packet's frame, and of each message in it (ml net.go:79-81).
+/// The size of a packet's compound header, and the overhead of each message in it (ml net.go:79-81).
 pub(super) const COMPOUND_HEADER_OVERHEAD: usize = 2;
 pub(super) const COMPOUND_OVERHEAD: usize = 2;
 pub(super) const USER_MSG_OVERHEAD: usize = 1;
 
-/// The member that a queued update is about. The library uses its name, or for refutations the text of its own IP (ml
-/// state.go:947).
+/// The member that a queued update is about. The library uses the member's name or, for refutations, the
+/// node's own IP as text (ml state.go:947).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BroadcastKey {
-    Name(Name),
+    Name(NodeName),
     Ip(u32),
 }
 
 impl BroadcastKey {
-    /// The name under which the queue keeps it.
-    pub(super) fn number(self) -> u64 {
+    /// The message's name in the broadcast queue.
+    pub(super) fn queue_name(self) -> u64 {
         match self {
-            Self::Name(Name(number)) => 1 << 32 | u64::from(number),
+            Self::Name(NodeName(number)) => 1 << 32 | u64::from(number),
             Self::Ip(ip) => 2 << 32 | u64::from(ip),
         }
     }
 }
 
-/// The content of one packet: an optional probe message, then queued messages that fit, memberlist's own before the
-/// delegate's.
+/// The content of one packet: an optional probe message, then the queued messages that fit, with memberlist's
+/// own before the delegate's.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Packet<B> {
-    /// Ping, ack and so on.
-    pub head: Option<Head>,
+    /// The probe message, such as a ping or an ack.
+    pub head: Option<ProbeMessage>,
     /// Updates about members.
     pub rumours: Vec<Rumour>,
     /// Messages of the delegate: ring updates.
@@ -204,14 +204,13 @@ pub struct Packet<B> {
 /// One member in a full state exchange.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PushNodeState {
-    pub name: Name,
+    pub name: NodeName,
     pub address: Address,
-    /// Its metadata.
-    pub meta: Meta,
+    pub meta: NodeMeta,
     /// The incarnation that the state belongs to.
     pub incarnation: u32,
-    /// Its state, as the sender sees it.
-    pub state: State,
+    /// The member's state, as the sender sees it.
+    pub state: MemberState,
 }
 
 /// A node's full state, for an exchange over a stream.

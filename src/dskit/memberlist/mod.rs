@@ -1,8 +1,8 @@
-//! Grafana's fork of HashiCorp's memberlist: membership and the spread of news (SWIM, Lifeguard).
+//! Grafana's fork of HashiCorp's memberlist: cluster membership and gossip (SWIM, Lifeguard).
 //!
 //! Models github.com/grafana/memberlist v0.3.1-0.20260515134459 as dskit configures it. A [`Memberlist`] is
-//! one node and has no clock, network or thread: events come in with their time, and it returns [`Output`]s to carry
-//! out.
+//! one node and has no clock, network or thread: the caller passes in each event with its time, and acts on
+//! the [`NodeOutput`]s.
 //!
 //! ```text
 //!            handle_timer, handle_packet, handle_push_pull
@@ -12,8 +12,9 @@
 //! ```
 //!
 //! Differs: names, zones and versions are numbers, so message sizes are those of typical names; a packet's
-//! messages are handled before the next packet's, so the hand-off queues never overflow; a full exchange
-//! does not hold up the next one; where Go has a race between goroutines, a random number decides (`tickers`).
+//! messages are handled before the next packet's, so the hand-off queues never overflow; a full state
+//! exchange does not delay the next one; where Go has a race between goroutines, a random number decides
+//! (`tickers`).
 
 mod broadcast;
 mod config;
@@ -33,13 +34,17 @@ mod tickers;
 mod transitions;
 mod zones;
 
-pub use broadcast::{Sent, TransmitLimitedQueue};
+pub use broadcast::{BroadcastBatch, TransmitLimitedQueue};
 pub use config::{Config, ZoneAwareRouting};
 pub use delegate::Delegate;
 pub use members::NodeState;
 pub use message::{
-    Address, Head, Meta, Name, NodeRole, Packet, PushNodeState, PushPull, Rumour, State, Zone,
+    Address, MemberState, NodeMeta, NodeName, NodeRole, Packet, ProbeMessage, PushNodeState, PushPull,
+    Rumour, Zone,
 };
 pub use node::Memberlist;
-pub use output::{Note, Output, Timer};
+pub use output::{MemberlistTimer, NodeEvent, NodeOutput};
 pub use probe::Awareness;
+
+#[doc(hidden)]
+pub use crate::compat::in_dskit_memberlist::*;

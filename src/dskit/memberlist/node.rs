@@ -1,14 +1,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::members::Members;
-use super::message::Announcement;
+use super::members::MemberTable;
+use super::message::AliveMessage;
 use super::suspicion::Suspicion;
-use super::tickers::{self, LAG};
-use super::zones::Selection;
+use super::tickers::{self, GOSSIP_TICKER_LAG};
+use super::zones::ZoneSelection;
 use super::{
-    Address, Awareness, Config, Delegate, Name, NodeState, Output, Packet, PushNodeState, PushPull, Rumour,
-    Timer, TransmitLimitedQueue, formula,
+    Address, Awareness, Config, Delegate, MemberlistTimer, NodeName, NodeOutput, NodeState, Packet,
+    PushNodeState, PushPull, Rumour, TransmitLimitedQueue, formula,
 };
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
@@ -17,13 +17,13 @@ use crate::base::time::Instant;
 #[derive(Debug, Clone)]
 pub struct Memberlist {
     pub(super) config: Arc<Config>,
-    pub(super) name: Name,
+    pub(super) name: NodeName,
     pub(super) address: Address,
     pub(super) prng: Prng,
     pub(super) started: Instant,
-    /// How long it had run before that, if the run began later than the node.
-    pub(super) ran: Duration,
-    pub(super) members: Members,
+    /// How long the node had been running before `started`, if it predates the run.
+    pub(super) prior_uptime: Duration,
+    pub(super) members: MemberTable,
     pub(super) incarnation: u32,
     pub(super) awareness: Awareness,
     pub(super) queue: TransmitLimitedQueue<Rumour>,
@@ -31,11 +31,11 @@ pub struct Memberlist {
     pub(super) seq_no: u32,
     pub(super) probe_index: usize,
     pub(super) probe: Option<Probe>,
-    pub(super) relays: Vec<Relay>,
-    pub(super) leave: Leave,
-    /// Kept between calls to reuse the memory.
+    pub(super) relays: Vec<RelayedPing>,
+    pub(super) leave_state: LeaveState,
+    /// A buffer for chosen peers, kept between calls to reuse its memory.
     pub(super) targets: Vec<u32>,
-    pub(super) selection: Selection,
+    pub(super) selection: ZoneSelection,
 }
 
 /// The current probe.
@@ -44,33 +44,32 @@ pub(super) struct Probe {
     pub(super) seq_no: u32,
     pub(super) started: Instant,
     pub(super) deadline: Instant,
-    /// Whom, as known at the start.
+    /// The probed member, as known when the probe started.
     pub(super) target: NodeState,
-    /// How many helpers were asked; `None` before.
-    pub(super) asked: Option<u32>,
+    /// How many helpers were asked for an indirect ping, or `None` before that stage.
+    pub(super) helper_count: Option<u32>,
     pub(super) nacks: u32,
 }
 
 /// A ping on behalf of another node.
 #[derive(Debug, Clone)]
-pub(super) struct Relay {
+pub(super) struct RelayedPing {
     pub(super) seq_no: u32,
-    pub(super) asker: Address,
-    pub(super) asker_seq_no: u32,
+    pub(super) requester: Address,
+    pub(super) requester_seq_no: u32,
 }
 
-/// Progress of leaving.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Leave {
-    Staying,
-    /// Its leave message is queued.
-    Saying,
-    Said,
+pub(super) enum LeaveState {
+    NotLeaving,
+    /// The leave message is queued.
+    Announcing,
+    Announced,
 }
 
 impl Memberlist {
     /// A node that knows no members yet, not even itself. `prng` is its own source of randomness.
-    pub fn new(config: Arc<Config>, name: Name, address: Address, prng: Prng) -> Self {
+    pub fn new(config: Arc<Config>, name: NodeName, address: Address, prng: Prng) -> Self {
         Self {
             awareness: Awareness::new(config.awareness_max_multiplier),
             queue: TransmitLimitedQueue::new(config.retransmit_mult),
@@ -79,94 +78,96 @@ impl Memberlist {
             address,
             prng,
             started: Instant::START,
-            ran: Duration::ZERO,
-            members: Members::default(),
+            prior_uptime: Duration::ZERO,
+            members: MemberTable::default(),
             incarnation: 0,
             suspicions: Vec::new(),
             seq_no: 0,
             probe_index: 0,
             probe: None,
             relays: Vec::new(),
-            leave: Leave::Staying,
+            leave_state: LeaveState::NotLeaving,
             targets: Vec::new(),
-            selection: Selection::default(),
+            selection: ZoneSelection::default(),
         }
     }
 
     /// Adds the node to its own table and sets its timers (`setAlive`, `schedule`). Probes and gossip keep the phase
     /// of this moment, because Go's tickers already run during their first random wait.
-    pub fn start<D: Delegate>(&mut self, now: Instant, out: &mut Vec<Output<D>>) {
+    pub fn start<D: Delegate>(&mut self, now: Instant, out: &mut Vec<NodeOutput<D>>) {
         self.started = now;
         self.incarnation = self.incarnation.wrapping_add(1);
         let (name, address, incarnation, meta) =
             (self.name, self.address, self.incarnation, self.config.meta());
-        self.bootstrap(now, Announcement { name, address, incarnation, meta }, out);
+        self.bootstrap(now, AliveMessage { name, address, incarnation, meta }, out);
 
         let Config { probe_interval, gossip_interval, gossip_nodes, push_pull_interval, .. } = *self.config;
         if !probe_interval.is_zero() {
-            out.push(Output::Timer { at: now + probe_interval, timer: Timer::Probe });
+            out.push(NodeOutput::Timer { at: now + probe_interval, timer: MemberlistTimer::Probe });
         }
         if !gossip_interval.is_zero() && gossip_nodes > 0 {
-            out.push(Output::Timer { at: now + LAG + gossip_interval, timer: Timer::Gossip });
+            out.push(NodeOutput::Timer {
+                at: now + GOSSIP_TICKER_LAG + gossip_interval,
+                timer: MemberlistTimer::Gossip,
+            });
         }
         if !push_pull_interval.is_zero() {
             let stagger = self.prng.between(Duration::ZERO, push_pull_interval);
-            out.push(Output::Timer { at: now + stagger, timer: Timer::PushPullStagger });
+            out.push(NodeOutput::Timer { at: now + stagger, timer: MemberlistTimer::PushPullStagger });
         }
     }
 
-    /// A node that had run for a while when the run began, in a cluster of these members; it is one of them. None is
-    /// suspected, and no news about members is on its way.
+    /// Creates a node that predates the run, in a cluster of `members` that includes it. No member is
+    /// suspect, and no member updates are in flight.
     pub fn settled<D: Delegate>(
         config: Arc<Config>,
-        name: Name,
+        name: NodeName,
         address: Address,
         prng: Prng,
         members: &[NodeState],
-        ran: Duration,
-        out: &mut Vec<Output<D>>,
+        prior_uptime: Duration,
+        out: &mut Vec<NodeOutput<D>>,
     ) -> Self {
-        let mut node = Self { ran, incarnation: 1, ..Self::new(config, name, address, prng) };
-        node.members = Members::of(members, &mut node.prng);
+        let mut node = Self { prior_uptime, incarnation: 1, ..Self::new(config, name, address, prng) };
+        node.members = MemberTable::shuffled(members, &mut node.prng);
         node.probe_index = node.prng.index(members.len() + 1);
         let Config { probe_interval, gossip_interval, gossip_nodes, push_pull_interval, .. } = *node.config;
         let now = node.started;
         if !probe_interval.is_zero() {
-            node.seq_no = (ran.as_nanos() / probe_interval.as_nanos()) as u32;
-            let at = tickers::next_tick(now, ran, now, probe_interval);
-            out.push(Output::Timer { at, timer: Timer::Probe });
+            node.seq_no = (prior_uptime.as_nanos() / probe_interval.as_nanos()) as u32;
+            let at = tickers::next_tick(now, prior_uptime, now, probe_interval);
+            out.push(NodeOutput::Timer { at, timer: MemberlistTimer::Probe });
         }
         if !gossip_interval.is_zero() && gossip_nodes > 0 {
-            let at = tickers::next_tick(now + LAG, ran, now, gossip_interval);
-            out.push(Output::Timer { at, timer: Timer::Gossip });
+            let at = tickers::next_tick(now + GOSSIP_TICKER_LAG, prior_uptime, now, gossip_interval);
+            out.push(NodeOutput::Timer { at, timer: MemberlistTimer::Gossip });
         }
         if !push_pull_interval.is_zero() {
             let wait = formula::push_pull_scale(push_pull_interval, members.len());
             let at = now + node.prng.between(Duration::ZERO, wait);
-            out.push(Output::Timer { at, timer: Timer::PushPull });
+            out.push(NodeOutput::Timer { at, timer: MemberlistTimer::PushPull });
         }
         node
     }
 
-    /// Called when one of its timers fires.
     pub fn handle_timer<D: Delegate>(
         &mut self,
         now: Instant,
-        timer: Timer,
+        timer: MemberlistTimer,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         match timer {
-            Timer::Probe => self.probe_tick(now, delegate, out),
-            Timer::ProbeTimeout { seq_no } => self.probe_timeout(now, seq_no, delegate, out),
-            Timer::ProbeVerdict { seq_no } => self.probe_verdict(now, seq_no, delegate, out),
-            Timer::NackTimeout { seq_no } => self.nack_timeout(seq_no, delegate, out),
-            Timer::Gossip => self.gossip_tick(now, delegate, out),
-            Timer::PushPullStagger => self.push_pull_wait(now, out),
-            Timer::PushPull => self.push_pull_tick(now, out),
-            Timer::Suspicion { name, since } => self.suspicion_timeout(now, name, since, out),
+            MemberlistTimer::Probe => self.probe_tick(now, delegate, out),
+            MemberlistTimer::ProbeTimeout { seq_no } => self.probe_timeout(now, seq_no, delegate, out),
+            MemberlistTimer::ProbeVerdict { seq_no } => self.probe_verdict(now, seq_no, delegate, out),
+            MemberlistTimer::NackTimeout { seq_no } => self.nack_timeout(seq_no, delegate, out),
+            MemberlistTimer::Gossip => self.gossip_tick(now, delegate, out),
+            MemberlistTimer::PushPullStagger => self.schedule_push_pull(now, out),
+            MemberlistTimer::PushPull => self.push_pull_tick(now, out),
+            MemberlistTimer::Suspicion { name, since } => self.suspicion_timeout(now, name, since, out),
         }
-        self.tell_left(out);
+        self.check_leave_done(out);
     }
 
     /// Handles a packet from the node at `from`. Probe messages are handled at once, then the rest in the order of
@@ -177,17 +178,17 @@ impl Memberlist {
         from: Address,
         packet: &Packet<D::Batch>,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         if let Some(head) = packet.head {
-            self.handle_head(now, from, head, delegate, out);
+            self.handle_probe_message(now, from, head, delegate, out);
         }
         if !packet.rumours.is_empty() {
             self.handle_rumours(now, packet, delegate, out);
         } else if let Some(batch) = &packet.batch {
             delegate.notify_msg(now, batch);
         }
-        self.tell_left(out);
+        self.check_leave_done(out);
     }
 
     #[inline(never)]
@@ -196,14 +197,15 @@ impl Memberlist {
         now: Instant,
         packet: &Packet<D::Batch>,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        // While a large cluster joins, most of the work is to wait for these entries. This fetches all of them at once.
+        // While a large cluster joins, most of the time goes to cache misses on these entries, so prefetch
+        // them all at once.
         let entries = packet.rumours.iter().filter_map(|rumour| self.members.get(rumour.name()));
         std::hint::black_box(entries.fold(0, |sum, node| sum ^ node.incarnation));
         for rumour in packet.rumours.iter().rev() {
             if let Rumour::Alive { name, address, incarnation, meta } = *rumour {
-                self.alive_node(now, Announcement { name, address, incarnation, meta }, out);
+                self.alive_node(now, AliveMessage { name, address, incarnation, meta }, out);
             }
         }
         if let Some(batch) = &packet.batch {
@@ -222,24 +224,24 @@ impl Memberlist {
 
     /// The request of a full state exchange, from the node that opens the stream; `join` if it is joining.
     pub fn local_push_pull<D: Delegate>(&mut self, delegate: &mut D, join: bool) -> PushPull<D::State> {
-        let state = |node: &NodeState| {
+        let to_push_state = |node: &NodeState| {
             let NodeState { name, address, meta, incarnation, state, .. } = *node;
             PushNodeState { name, address, meta, incarnation, state }
         };
         PushPull {
-            nodes: self.members.as_slice().iter().map(state).collect(),
+            nodes: self.members.as_slice().iter().map(to_push_state).collect(),
             user_state: delegate.local_state(join),
             join,
         }
     }
 
-    /// Handles the request of an exchange. Returns what this node knew before.
+    /// Handles the request of an exchange. Returns this node's state from before the merge.
     pub fn handle_push_pull<D: Delegate>(
         &mut self,
         now: Instant,
         remote: &PushPull<D::State>,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) -> PushPull<D::State> {
         let local = self.local_push_pull(delegate, remote.join);
         self.handle_push_pull_reply(now, remote, delegate, out);
@@ -252,33 +254,33 @@ impl Memberlist {
         now: Instant,
         remote: &PushPull<D::State>,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         self.merge_state(now, &remote.nodes, out);
         if let Some(state) = &remote.user_state {
             delegate.merge_remote_state(now, state, remote.join);
         }
-        self.tell_left(out);
+        self.check_leave_done(out);
     }
 
-    /// Announces that the node is leaving. [`Output::LeaveDone`] follows when the message was sent often enough, or
-    /// at once if there is no other node. The caller is responsible for the timeout. The node keeps running until the
-    /// caller drops it.
-    pub fn leave<D: Delegate>(&mut self, now: Instant, out: &mut Vec<Output<D>>) {
-        if self.leave != Leave::Staying {
+    /// Announces that the node is leaving. [`NodeOutput::LeaveDone`] follows when the message reaches its
+    /// retransmit limit, or at once if there is no other node. The caller is responsible for the timeout. The
+    /// node keeps running until the caller drops it.
+    pub fn leave<D: Delegate>(&mut self, now: Instant, out: &mut Vec<NodeOutput<D>>) {
+        if self.leave_state != LeaveState::NotLeaving {
             return;
         }
-        self.leave = Leave::Saying;
-        if let Some(me) = self.members.get(self.name) {
-            self.dead_node(now, self.name, me.incarnation, self.name, out);
+        self.leave_state = LeaveState::Announcing;
+        if let Some(local) = self.members.get(self.name) {
+            self.dead_node(now, self.name, local.incarnation, self.name, out);
         }
         if !self.members.as_slice().iter().any(|node| !node.dead_or_left() && node.name != self.name) {
-            self.leave = Leave::Said;
-            out.push(Output::LeaveDone);
+            self.leave_state = LeaveState::Announced;
+            out.push(NodeOutput::LeaveDone);
         }
     }
 
-    pub fn name(&self) -> Name {
+    pub fn name(&self) -> NodeName {
         self.name
     }
 
@@ -286,7 +288,7 @@ impl Memberlist {
         self.address
     }
 
-    /// Its latest incarnation; 0 before the start.
+    /// The node's latest incarnation, or 0 before it starts.
     pub fn incarnation(&self) -> u32 {
         self.incarnation
     }
@@ -295,24 +297,23 @@ impl Memberlist {
         &self.config
     }
 
-    /// The whole table in probing order, including itself and members that are gone.
+    /// The whole table in probing order, including this node and members that are dead or have left.
     pub fn members(&self) -> &[NodeState] {
         self.members.as_slice()
     }
 
-    /// Whether a copy of the node still shares its table.
+    /// Whether both nodes share the same member table allocation.
     pub(crate) fn shares_members(&self, other: &Self) -> bool {
         self.members.shares_storage(&other.members)
     }
 
-    /// What it knows about `name`.
-    pub fn member(&self, name: Name) -> Option<&NodeState> {
+    pub fn member(&self, name: NodeName) -> Option<&NodeState> {
         self.members.get(name)
     }
 
     /// Number of alive and suspect members (`NumMembers`).
     pub fn num_members(&self) -> usize {
-        self.members.not_gone()
+        self.members.live_count()
     }
 
     /// Size of the table. The library scales its timeouts and counts by it (`estNumNodes`).
@@ -320,18 +321,18 @@ impl Memberlist {
         self.members.len()
     }
 
-    /// Its own health score; 0 is healthy (`GetHealthScore`).
+    /// The node's health score, where 0 is healthy (`GetHealthScore`).
     pub fn health_score(&self) -> u32 {
         self.awareness.health_score()
     }
 
-    /// The member it is probing, and when it gives up; `None` between probes.
-    pub fn probing(&self) -> Option<(Name, Instant)> {
+    /// The member being probed and the probe's deadline, or `None` between probes.
+    pub fn current_probe(&self) -> Option<(NodeName, Instant)> {
         self.probe.as_ref().map(|probe| (probe.target.name, probe.deadline))
     }
 
     /// When a suspect will be declared dead, unless it refutes.
-    pub fn suspicion_ends(&self, name: Name) -> Option<Instant> {
+    pub fn suspicion_deadline(&self, name: NodeName) -> Option<Instant> {
         self.suspicions.iter().find(|suspicion| suspicion.name == name).map(|suspicion| suspicion.deadline)
     }
 
@@ -345,21 +346,23 @@ impl Memberlist {
         !self.queue.is_empty()
     }
 
-    /// When a timeout set now will expire.
-    pub(super) fn after(&mut self, now: Instant, timeout: Duration) -> Instant {
-        now + timeout + tickers::lag(&mut self.prng)
+    /// When a timeout that starts at `now` expires, including the timer's random lag.
+    pub(super) fn deadline_after(&mut self, now: Instant, timeout: Duration) -> Instant {
+        now + timeout + tickers::random_lag(&mut self.prng)
     }
 
-    /// Reports once that the leave message has left the queue.
+    /// Emits `LeaveDone` once, when the leave message has left the queue.
     #[inline]
-    fn tell_left<D: Delegate>(&mut self, out: &mut Vec<Output<D>>) {
-        let is_goodbye = |rumour: &Rumour| match *rumour {
+    fn check_leave_done<D: Delegate>(&mut self, out: &mut Vec<NodeOutput<D>>) {
+        let is_leave_message = |rumour: &Rumour| match *rumour {
             Rumour::Dead { name, from, .. } => name == self.name && from == self.name,
             _ => false,
         };
-        if self.leave == Leave::Saying && !self.queued_rumours().any(|(rumour, _)| is_goodbye(rumour)) {
-            self.leave = Leave::Said;
-            out.push(Output::LeaveDone);
+        if self.leave_state == LeaveState::Announcing
+            && !self.queued_rumours().any(|(rumour, _)| is_leave_message(rumour))
+        {
+            self.leave_state = LeaveState::Announced;
+            out.push(NodeOutput::LeaveDone);
         }
     }
 }

@@ -1,9 +1,9 @@
-use super::{Address, Delegate, Name, Packet, State, Zone};
+use super::{Address, Delegate, MemberState, NodeName, Packet, Zone};
 use crate::base::time::Instant;
 
 /// The timers of a node. They are never cancelled; an obsolete one is recognised by its fields.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Timer {
+pub enum MemberlistTimer {
     /// Time for the next probe.
     Probe,
     /// The direct ping took too long.
@@ -26,14 +26,14 @@ pub enum Timer {
     PushPull,
     /// A suspect's timeout may have expired.
     Suspicion {
-        name: Name,
-        /// Since when it is suspect.
+        name: NodeName,
+        /// When the member became suspect.
         since: Instant,
     },
 }
 
-/// The outputs of a node, for its process to carry out.
-pub enum Output<D: Delegate> {
+/// An action or event that a node hands to its process.
+pub enum NodeOutput<D: Delegate> {
     Packet {
         to: Address,
         packet: Packet<D::Batch>,
@@ -43,49 +43,49 @@ pub enum Output<D: Delegate> {
     /// [`Memberlist::handle_push_pull_reply`](super::Memberlist::handle_push_pull_reply).
     PushPull {
         to: Address,
-        name: Name,
+        name: NodeName,
     },
     /// Call [`Memberlist::handle_timer`](super::Memberlist::handle_timer) at this time.
     Timer {
         at: Instant,
-        timer: Timer,
+        timer: MemberlistTimer,
     },
     /// The leave message was sent, or there is no other node.
     LeaveDone,
-    Note(Note),
+    Note(NodeEvent),
 }
 
-/// Log lines of the library, and state changes for pictures.
+/// The library's log lines, and state changes for diagrams.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Note {
+pub enum NodeEvent {
     /// Logged as `Suspect {name} has failed, no acks received`.
-    ProbeFailed { name: Name },
+    ProbeFailed { name: NodeName },
     /// Logged as `Marking {name} as failed, suspect timeout reached ({confirmations} peer confirmations)`.
-    MarkingFailed { name: Name, confirmations: u32 },
+    MarkingFailed { name: NodeName, confirmations: u32 },
     /// Logged as `Refuting a suspect message (from: {from})`.
-    RefutingSuspect { from: Name },
+    RefutingSuspect { from: NodeName },
     /// Logged as `Refuting a dead message (from: {from})`.
-    RefutingDead { from: Name },
+    RefutingDead { from: NodeName },
     /// Logged as `Refuting an alive message for {name}`: a message had wrong details about this node.
     RefutingAlive {
-        name: Name,
+        name: NodeName,
         /// The address in that message.
         theirs: Address,
     },
     /// Logged as `Conflicting address for {name}. Mine: {mine} Theirs: {theirs} Old state: {old_state}`: the message was dropped.
-    ConflictingAddress { name: Name, mine: Address, theirs: Address, old_state: State },
+    ConflictingAddress { name: NodeName, mine: Address, theirs: Address, old_state: MemberState },
     /// Logged as `Updating address for left or failed node {name} from {from} to {to}`.
-    UpdatingAddress { name: Name, from: Address, to: Address },
+    UpdatingAddress { name: NodeName, from: Address, to: Address },
     /// Logged as `Got ping for unexpected node '{target}'`.
     UnexpectedPing {
-        target: Name,
+        target: NodeName,
         /// Sender of the ping.
         from: Address,
     },
     /// A member's state changed; a new member has no `from`. Not logged.
-    StateChanged { name: Name, from: Option<State>, to: State },
+    StateChanged { name: NodeName, from: Option<MemberState>, to: MemberState },
     /// A dead member, or one that left, was dropped from the table. Not logged.
-    Reaped { name: Name },
+    Reaped { name: NodeName },
     /// `memberlist zone-aware routing is skipped because a zone has no alive bridge`.
     ZoneWithoutBridge {
         /// The first such zone.
@@ -99,6 +99,6 @@ mod tests {
 
     #[test]
     fn timers_are_small_enough_to_be_kept_by_the_thousand() {
-        assert_eq!(size_of::<Timer>(), 16);
+        assert_eq!(size_of::<MemberlistTimer>(), 16);
     }
 }

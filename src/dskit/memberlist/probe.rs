@@ -3,16 +3,19 @@
 //! ```text
 //! 0 s   prober ── ping ──────────► target          an ack ends the probe, at any time
 //! 2 s   prober ── indirect ping ─► 3 helpers ── ping ──► target
-//! 4 s   prober ◄─ nack ─────────── helpers         they heard nothing: then it is not the prober's fault
+//! 4 s   prober ◄─ nack ─────────── helpers         no ack for them either, so the prober isn't at fault
 //! 5 s   verdict: suspect
 //! ```
 
 use std::time::Duration;
 
 use super::members::k_random_nodes;
-use super::node::{Probe, Relay};
+use super::node::{Probe, RelayedPing};
 use super::tickers::next_tick;
-use super::{Address, Delegate, Head, Memberlist, NodeState, Note, Output, Rumour, State, Timer};
+use super::{
+    Address, Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeOutput, NodeState,
+    ProbeMessage, Rumour,
+};
 use crate::base::time::Instant;
 
 impl Memberlist {
@@ -20,40 +23,43 @@ impl Memberlist {
         &mut self,
         now: Instant,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         if self.probe.is_none() {
             self.probe_next(now, delegate, out);
         }
     }
 
-    /// The direct ping took too long, so it asks other nodes.
+    /// The direct ping timed out, so other nodes are asked to ping the target.
     pub(super) fn probe_timeout<D: Delegate>(
         &mut self,
         now: Instant,
         seq_no: u32,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        let under_way = |probe: &&mut Probe| probe.seq_no == seq_no && probe.asked.is_none();
-        let Some(probe) = self.probe.as_mut().filter(under_way) else { return };
+        let is_current = |probe: &&mut Probe| probe.seq_no == seq_no && probe.helper_count.is_none();
+        let Some(probe) = self.probe.as_mut().filter(is_current) else { return };
         let NodeState { name: target, address, .. } = probe.target;
         // A process that was paused may get here late.
-        out.push(Output::Timer { at: probe.deadline.max(now), timer: Timer::ProbeVerdict { seq_no } });
+        out.push(NodeOutput::Timer {
+            at: probe.deadline.max(now),
+            timer: MemberlistTimer::ProbeVerdict { seq_no },
+        });
 
         let mut helpers = std::mem::take(&mut self.targets);
         helpers.clear();
         let nodes = self.members.as_slice();
-        let excluded = |place| {
-            let node: &NodeState = &nodes[place as usize];
-            node.name == self.name || node.name == target || node.state != State::Alive
+        let is_excluded = |index| {
+            let node: &NodeState = &nodes[index as usize];
+            node.name == self.name || node.name == target || node.state != MemberState::Alive
         };
         let k = self.config.indirect_checks;
-        k_random_nodes(&mut self.prng, &mut helpers, k, nodes.len(), |drawn| drawn as u32, excluded);
-        probe.asked = Some(helpers.len() as u32);
-        for place in helpers.drain(..) {
-            let to = self.members.as_slice()[place as usize].address;
-            self.send(to, Head::IndirectPing { seq_no, target, address }, delegate, out);
+        k_random_nodes(&mut self.prng, &mut helpers, k, nodes.len(), |i| i as u32, is_excluded);
+        probe.helper_count = Some(helpers.len() as u32);
+        for index in helpers.drain(..) {
+            let to = self.members.as_slice()[index as usize].address;
+            self.send(to, ProbeMessage::IndirectPing { seq_no, target, address }, delegate, out);
         }
         self.targets = helpers;
     }
@@ -64,18 +70,18 @@ impl Memberlist {
         now: Instant,
         seq_no: u32,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         let Some(probe) = self.probe.take_if(|probe| probe.seq_no == seq_no) else { return };
-        let delta = match probe.asked {
+        let delta = match probe.helper_count {
             None | Some(0) => 1,
-            Some(asked) => asked.saturating_sub(probe.nacks) as i32,
+            Some(helper_count) => helper_count.saturating_sub(probe.nacks) as i32,
         };
         let NodeState { name, incarnation, .. } = probe.target;
-        out.push(Output::Note(Note::ProbeFailed { name }));
+        out.push(NodeOutput::Note(NodeEvent::ProbeFailed { name }));
         self.suspect_node(now, name, incarnation, self.name, out);
         self.awareness.apply_delta(delta);
-        self.probe_ended(now, &probe, delegate, out);
+        self.finish_probe(now, &probe, delegate, out);
     }
 
     /// The ping on behalf of another node took too long.
@@ -83,43 +89,45 @@ impl Memberlist {
         &mut self,
         seq_no: u32,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        if let Some(Relay { asker, asker_seq_no, .. }) = self.take_relay(seq_no) {
-            self.send(asker, Head::Nack { seq_no: asker_seq_no }, delegate, out);
+        if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relay(seq_no) {
+            self.send(requester, ProbeMessage::Nack { seq_no: requester_seq_no }, delegate, out);
         }
     }
 
-    /// Handles a probe message.
-    pub(super) fn handle_head<D: Delegate>(
+    pub(super) fn handle_probe_message<D: Delegate>(
         &mut self,
         now: Instant,
         from: Address,
-        head: Head,
+        message: ProbeMessage,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        match head {
-            Head::Ping { seq_no, target } if target == self.name => {
-                self.send(from, Head::Ack { seq_no }, delegate, out);
+        match message {
+            ProbeMessage::Ping { seq_no, target } if target == self.name => {
+                self.send(from, ProbeMessage::Ack { seq_no }, delegate, out);
             }
-            Head::Ping { target, .. } => out.push(Output::Note(Note::UnexpectedPing { target, from })),
-            Head::IndirectPing { seq_no: asker_seq_no, target, address } => {
+            ProbeMessage::Ping { target, .. } => {
+                out.push(NodeOutput::Note(NodeEvent::UnexpectedPing { target, from }))
+            }
+            ProbeMessage::IndirectPing { seq_no: requester_seq_no, target, address } => {
                 let seq_no = self.next_seq_no();
-                self.relays.push(Relay { seq_no, asker: from, asker_seq_no });
-                self.send(address, Head::Ping { seq_no, target }, delegate, out);
-                let at = self.after(now, self.config.probe_timeout);
-                out.push(Output::Timer { at, timer: Timer::NackTimeout { seq_no } });
+                self.relays.push(RelayedPing { seq_no, requester: from, requester_seq_no });
+                self.send(address, ProbeMessage::Ping { seq_no, target }, delegate, out);
+                let at = self.deadline_after(now, self.config.probe_timeout);
+                out.push(NodeOutput::Timer { at, timer: MemberlistTimer::NackTimeout { seq_no } });
             }
-            Head::Ack { seq_no } => {
+            ProbeMessage::Ack { seq_no } => {
                 if let Some(probe) = self.probe.take_if(|probe| probe.seq_no == seq_no) {
                     self.awareness.apply_delta(-1);
-                    self.probe_ended(now, &probe, delegate, out);
-                } else if let Some(Relay { asker, asker_seq_no, .. }) = self.take_relay(seq_no) {
-                    self.send(asker, Head::Ack { seq_no: asker_seq_no }, delegate, out);
+                    self.finish_probe(now, &probe, delegate, out);
+                } else if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relay(seq_no)
+                {
+                    self.send(requester, ProbeMessage::Ack { seq_no: requester_seq_no }, delegate, out);
                 }
             }
-            Head::Nack { seq_no } => {
+            ProbeMessage::Nack { seq_no } => {
                 if let Some(probe) = self.probe.as_mut().filter(|probe| probe.seq_no == seq_no) {
                     probe.nacks += 1;
                 }
@@ -127,23 +135,24 @@ impl Memberlist {
         }
     }
 
-    /// Probes the next member that is not gone. If there is none, waits for the next tick.
-    fn probe_next<D: Delegate>(&mut self, now: Instant, delegate: &mut D, out: &mut Vec<Output<D>>) {
+    /// Probes the next member that is alive or suspect. If there is none, waits for the next tick.
+    fn probe_next<D: Delegate>(&mut self, now: Instant, delegate: &mut D, out: &mut Vec<NodeOutput<D>>) {
         match self.next_target(now, out) {
             Some(target) => self.probe_node(now, target, delegate, out),
-            None => self.wait_for_probe(now, out),
+            None => self.schedule_probe(now, out),
         }
     }
 
-    /// Walks through the table. At its end, drops members that are long gone and shuffles (`probe`).
-    fn next_target<D: Delegate>(&mut self, now: Instant, out: &mut Vec<Output<D>>) -> Option<NodeState> {
+    /// Advances through the table. At its end, drops members that have long been dead or left, and shuffles
+    /// (`probe`).
+    fn next_target<D: Delegate>(&mut self, now: Instant, out: &mut Vec<NodeOutput<D>>) -> Option<NodeState> {
         let mut checked = 0;
         while checked < self.members.len() {
             checked += 1;
             let Some(&node) = self.members.as_slice().get(self.probe_index) else {
-                let keep = self.config.gossip_to_the_dead_time;
-                let reaped = |name| out.push(Output::Note(Note::Reaped { name }));
-                self.members.reset(now, keep, &mut self.prng, reaped);
+                let retention = self.config.gossip_to_the_dead_time;
+                let on_reaped = |name| out.push(NodeOutput::Note(NodeEvent::Reaped { name }));
+                self.members.reset(now, retention, &mut self.prng, on_reaped);
                 self.probe_index = 0;
                 continue;
             };
@@ -161,47 +170,48 @@ impl Memberlist {
         now: Instant,
         target: NodeState,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         let seq_no = self.next_seq_no();
         let interval = self.awareness.scale_timeout(self.config.probe_interval);
         let timeout = self.config.probe_timeout.min(interval);
-        let deadline = self.after(now, interval);
-        self.probe = Some(Probe { seq_no, started: now, deadline, target, asked: None, nacks: 0 });
+        let deadline = self.deadline_after(now, interval);
+        self.probe = Some(Probe { seq_no, started: now, deadline, target, helper_count: None, nacks: 0 });
 
         let NodeState { name, incarnation, .. } = target;
-        let ping = Head::Ping { seq_no, target: name };
-        if target.state == State::Alive {
+        let ping = ProbeMessage::Ping { seq_no, target: name };
+        if target.state == MemberState::Alive {
             self.send(target.address, ping, delegate, out);
         } else {
-            // It should hear of the suspicion at once, so that it can refute.
+            // Tell the target about the suspicion at once, so that it can refute.
             let suspect = Rumour::Suspect { name, incarnation, from: self.name };
-            out.push(Output::Packet { to: target.address, packet: self.compound(ping, suspect) });
+            out.push(NodeOutput::Packet { to: target.address, packet: self.compound(ping, suspect) });
         }
-        let at = self.after(now, timeout).min(deadline);
-        out.push(Output::Timer { at, timer: Timer::ProbeTimeout { seq_no } });
+        let at = self.deadline_after(now, timeout).min(deadline);
+        out.push(NodeOutput::Timer { at, timer: MemberlistTimer::ProbeTimeout { seq_no } });
     }
 
-    /// A tick during the probe is handled now. The ticker keeps one and drops the others.
-    fn probe_ended<D: Delegate>(
+    /// Starts the next probe at once if a tick fell during this one. Go's ticker holds one tick and drops the
+    /// others.
+    fn finish_probe<D: Delegate>(
         &mut self,
         now: Instant,
         probe: &Probe,
         delegate: &mut D,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         let interval = self.config.probe_interval;
-        if next_tick(self.started, self.ran, probe.started, interval) <= now {
+        if next_tick(self.started, self.prior_uptime, probe.started, interval) <= now {
             self.probe_next(now, delegate, out);
         } else {
-            self.wait_for_probe(now, out);
+            self.schedule_probe(now, out);
         }
     }
 
-    fn wait_for_probe<D: Delegate>(&self, now: Instant, out: &mut Vec<Output<D>>) {
-        out.push(Output::Timer {
-            at: next_tick(self.started, self.ran, now, self.config.probe_interval),
-            timer: Timer::Probe,
+    fn schedule_probe<D: Delegate>(&self, now: Instant, out: &mut Vec<NodeOutput<D>>) {
+        out.push(NodeOutput::Timer {
+            at: next_tick(self.started, self.prior_uptime, now, self.config.probe_interval),
+            timer: MemberlistTimer::Probe,
         });
     }
 
@@ -210,9 +220,9 @@ impl Memberlist {
         self.seq_no
     }
 
-    fn take_relay(&mut self, seq_no: u32) -> Option<Relay> {
-        let place = self.relays.iter().position(|relay| relay.seq_no == seq_no)?;
-        Some(self.relays.swap_remove(place))
+    fn take_relay(&mut self, seq_no: u32) -> Option<RelayedPing> {
+        let index = self.relays.iter().position(|relay| relay.seq_no == seq_no)?;
+        Some(self.relays.swap_remove(index))
     }
 }
 
@@ -238,7 +248,7 @@ impl Awareness {
         self.score
     }
 
-    /// `timeout`, plus the same again for each point.
+    /// `timeout` multiplied by the score plus one.
     pub fn scale_timeout(self, timeout: Duration) -> Duration {
         timeout.saturating_mul(self.score.saturating_add(1))
     }

@@ -1,26 +1,28 @@
-//! Whose turn it is among messages that are each sent a limited number of times.
+//! Decides the sending order of messages that are each sent a limited number of times.
 //!
-//! Models ml queue.go. Differs: uses a list instead of a tree, and doesn't sort it. A pick usually takes everything, and
-//! then only a counter grows.
+//! Models ml queue.go. Differs: uses an unsorted list instead of a tree. A packet usually takes the whole
+//! queue, and then only a counter has to be incremented.
 
 use std::cmp::Reverse;
 
 use super::formula::retransmit_limit;
-use crate::base::prefetch::each_line;
+use crate::base::prefetch::touch_cache_lines;
 use crate::base::sort;
 
-/// Messages that wait to be sent. Least sent ones go first, then longer ones, then newer ones. A receiver handles them in
-/// the opposite order.
+/// Messages waiting to be sent. Those with the fewest transmissions go first, then longer ones, then newer
+/// ones. A receiver handles them in the opposite order.
 ///
-/// It doesn't keep the size of each message: the few functions that need them ask the caller.
+/// The queue doesn't store each message's size; the few methods that need sizes get them from the caller.
 #[derive(Debug, Clone)]
-pub(crate) struct Turns<M> {
-    /// Of two equally long messages, the older one stands first. The first `gone` have left.
+pub(crate) struct RetransmitQueue<M> {
+    /// Of two messages of equal size, the older one comes first. The first `expired` messages are not in the
+    /// queue any more, and are removed lazily.
     messages: Vec<M>,
-    gone: usize,
-    /// Stretches of messages that were sent equally often, in the same order.
+    expired: usize,
+    /// Consecutive runs of `messages` that have the same number of transmissions.
     runs: Vec<Run>,
-    /// How many times everything has been sent. Runs store their count relative to this, so that raising it counts for all.
+    /// How many times the whole queue has been sent. Runs store their count relative to this, so one
+    /// increment covers all of them.
     rounds: u32,
     retransmit_mult: u32,
     bytes: usize,
@@ -28,78 +30,79 @@ pub(crate) struct Turns<M> {
 
 #[derive(Debug, Clone, Copy)]
 struct Run {
-    unsent_at: u32,
+    base_round: u32,
     len: u32,
     bytes: usize,
 }
 
-impl<M: Clone> Turns<M> {
-    /// An empty list. The limit is `retransmit_mult` times the number of digits of the cluster's size.
+impl<M: Clone> RetransmitQueue<M> {
+    /// Creates an empty queue. The retransmit limit is `retransmit_mult` times the number of digits of the
+    /// cluster's size.
     pub(crate) fn new(retransmit_mult: u32) -> Self {
-        Self { messages: Vec::new(), gone: 0, runs: Vec::new(), rounds: 0, retransmit_mult, bytes: 0 }
+        Self { messages: Vec::new(), expired: 0, runs: Vec::new(), rounds: 0, retransmit_mult, bytes: 0 }
     }
 
-    /// Adds the newest message, which was `sent` so often before.
+    /// Appends a message that has already been sent `transmits` times.
     #[inline]
-    pub(crate) fn push(&mut self, message: M, bytes: usize, sent: u32) {
+    pub(crate) fn push(&mut self, message: M, bytes: usize, transmits: u32) {
         // While a large cluster joins, these lists are a fifth of its memory, so they grow in small steps.
         if self.messages.len() == self.messages.capacity() {
             self.messages.reserve_exact(self.messages.len() / 4 + 4);
         }
         self.messages.push(message);
-        self.count(1, bytes, sent);
+        self.extend_runs(1, bytes, transmits);
     }
 
-    /// Adds the newest messages, which have so many `bytes` together.
+    /// Appends new messages whose total size is `bytes`.
     #[inline(always)]
     pub(crate) fn push_all(&mut self, messages: &[M], bytes: usize) {
         match messages {
             [only] => self.messages.push(only.clone()),
             _ => self.messages.extend_from_slice(messages),
         }
-        self.count(messages.len() as u32, bytes, 0);
+        self.extend_runs(messages.len() as u32, bytes, 0);
     }
 
     #[inline(always)]
-    fn count(&mut self, len: u32, bytes: usize, sent: u32) {
-        let unsent_at = self.rounds.wrapping_sub(sent);
+    fn extend_runs(&mut self, len: u32, bytes: usize, transmits: u32) {
+        let base_round = self.rounds.wrapping_sub(transmits);
         match self.runs.as_mut_slice() {
-            [.., run] if run.unsent_at == unsent_at => {
+            [.., run] if run.base_round == base_round => {
                 run.len += len;
                 run.bytes += bytes;
             }
-            _ => self.runs.push(Run { unsent_at, len, bytes }),
+            _ => self.runs.push(Run { base_round, len, bytes }),
         }
         self.bytes += bytes;
     }
 
-    /// Drops the messages that `go`, and asks for the `size` of each of those once.
-    pub(crate) fn remove(&mut self, goes: impl Fn(&M) -> bool, mut size: impl FnMut(&M) -> usize) {
+    /// Drops the messages that match `is_obsolete`, and calls `size` once for each of them.
+    pub(crate) fn remove(&mut self, is_obsolete: impl Fn(&M) -> bool, mut size: impl FnMut(&M) -> usize) {
         let mut end = self.len();
-        while let Some(place) = self.messages()[..end].iter().rposition(&goes) {
-            let bytes = size(&self.messages.remove(self.gone + place));
-            let mut before = 0;
-            let has_it = |run: &&mut Run| {
-                before += run.len as usize;
-                place < before
+        while let Some(index) = self.messages()[..end].iter().rposition(&is_obsolete) {
+            let bytes = size(&self.messages.remove(self.expired + index));
+            let mut run_end = 0;
+            let contains_index = |run: &&mut Run| {
+                run_end += run.len as usize;
+                index < run_end
             };
-            if let Some(run) = self.runs.iter_mut().find(has_it) {
+            if let Some(run) = self.runs.iter_mut().find(contains_index) {
                 run.len -= 1;
                 run.bytes -= bytes;
             }
             self.bytes -= bytes;
-            end = place;
+            end = index;
         }
     }
 
-    /// Gives back the memory that it doesn't need now.
+    /// Frees unused capacity.
     pub(crate) fn shrink(&mut self) {
         self.messages.shrink_to_fit();
     }
 
     #[inline]
     pub(crate) fn len(&self) -> usize {
-        self.messages.len() - self.gone
+        self.messages.len() - self.expired
     }
 
     /// Total size of the waiting messages.
@@ -108,42 +111,42 @@ impl<M: Clone> Turns<M> {
         self.bytes
     }
 
-    /// The waiting messages in no order.
+    /// The waiting messages, in storage order rather than sending order.
     #[inline]
     pub(crate) fn messages(&self) -> &[M] {
-        &self.messages[self.gone..]
+        &self.messages[self.expired..]
     }
 
     pub(crate) fn messages_mut(&mut self) -> &mut [M] {
-        &mut self.messages[self.gone..]
+        &mut self.messages[self.expired..]
     }
 
-    /// Whether the next pick takes everything, and a receiver handles [`Self::runs`] one after the other.
+    /// Whether the next packet takes the whole queue, and a receiver handles the [`Self::runs`] in order.
     #[inline]
-    pub(crate) fn sends_all(&self, overhead: usize, limit: usize) -> bool {
-        self.fits(overhead, limit) && self.is_in_turn()
+    pub(crate) fn can_send_all(&self, overhead: usize, limit: usize) -> bool {
+        self.fits(overhead, limit) && self.are_runs_ordered()
     }
 
-    /// Whether all messages fit into `limit` bytes, each with an `overhead`.
+    /// Whether all messages fit into `limit` bytes, at `overhead` extra bytes each.
     #[inline(always)]
     pub(crate) fn fits(&self, overhead: usize, limit: usize) -> bool {
         self.bytes + overhead * self.len() < limit
     }
 
-    /// Whether older messages were sent more often. Sending all doesn't change that.
+    /// Whether older runs have more transmissions than newer ones. Sending the whole queue preserves this.
     #[inline]
-    pub(crate) fn is_in_turn(&self) -> bool {
-        self.runs.is_sorted_by(|older, newer| self.sent(older) > self.sent(newer))
+    pub(crate) fn are_runs_ordered(&self) -> bool {
+        self.runs.is_sorted_by(|older, newer| self.transmits_of(older) > self.transmits_of(newer))
     }
 
-    /// Reads its runs, so that they are in the cache.
+    /// Loads the runs into the CPU cache.
     #[inline(always)]
-    pub(crate) fn fetch_runs(&self) -> usize {
-        each_line(&self.runs, |run| run.bytes)
+    pub(crate) fn prefetch_runs(&self) -> usize {
+        touch_cache_lines(&self.runs, |run| run.bytes)
     }
 
-    /// Adds the place in [`Self::messages`] at which each run ends.
-    pub(crate) fn note_ends(&self, ends: &mut Vec<u32>) {
+    /// Appends the index in [`Self::messages`] at which each run ends.
+    pub(crate) fn push_run_ends(&self, ends: &mut Vec<u32>) {
         let mut end = 0;
         for run in self.runs.as_slice() {
             end += run.len;
@@ -151,7 +154,7 @@ impl<M: Clone> Turns<M> {
         }
     }
 
-    /// The messages in stretches that were sent equally often.
+    /// The messages of each run.
     #[inline]
     fn runs(&self) -> impl Iterator<Item = &[M]> {
         let mut rest = self.messages();
@@ -162,39 +165,40 @@ impl<M: Clone> Turns<M> {
         })
     }
 
-    /// Sorts each run as a receiver handles it, where [`Self::sends_all`] holds.
+    /// Sorts each run into the order in which a receiver handles it. Requires [`Self::can_send_all`].
     pub(crate) fn sort(&mut self, size: impl Fn(&M) -> usize) {
         if !self.runs().all(|run| run.is_sorted_by_key(&size)) {
             self.messages = self.in_order(size).map(|(message, _)| message.clone()).collect();
             self.messages.reverse();
-            self.gone = 0;
+            self.expired = 0;
         }
     }
 
-    /// Counts all messages as sent once more, where [`Self::sends_all`] holds. Drops those that a cluster of `nodes` has been
-    /// sent often enough, and returns how many.
+    /// Counts one transmission for all messages. Drops those that reach the retransmit limit for a cluster of
+    /// `nodes`, and returns how many. Requires [`Self::can_send_all`].
     #[inline]
     pub(crate) fn send_all(&mut self, nodes: usize) -> usize {
         let limit = retransmit_limit(self.retransmit_mult, nodes);
         self.rounds = self.rounds.wrapping_add(1);
-        let mut left = 0;
+        let mut dropped = 0;
         while let [run, ..] = *self.runs.as_slice()
-            && self.sent(&run) >= limit
+            && self.transmits_of(&run) >= limit
         {
-            left += run.len as usize;
+            dropped += run.len as usize;
             self.bytes -= run.bytes;
             self.runs.remove(0);
         }
-        self.gone += left;
-        if self.gone > self.messages.len() / 4 {
-            self.messages.drain(..self.gone);
-            self.gone = 0;
+        self.expired += dropped;
+        if self.expired > self.messages.len() / 4 {
+            self.messages.drain(..self.expired);
+            self.expired = 0;
         }
-        left
+        dropped
     }
 
-    /// Takes the messages that fit into `limit` bytes, each with an `overhead`, and counts them as sent once more. Returns
-    /// them as a receiver handles them. Room only shrinks, so a message that is too large stays too large.
+    /// Takes the messages that fit into `limit` bytes, at `overhead` extra bytes each, and counts one
+    /// transmission for them. Returns them in the order in which a receiver handles them. The free space only
+    /// shrinks, so a message that is too large once stays too large.
     pub(crate) fn send_fitting(
         &mut self,
         nodes: usize,
@@ -202,24 +206,25 @@ impl<M: Clone> Turns<M> {
         limit: usize,
         size: impl Fn(&M) -> usize,
     ) -> Vec<M> {
-        let most = retransmit_limit(self.retransmit_mult, nodes);
-        let mut counts = Vec::from_iter(self.counts().map(Some));
+        let max_transmits = retransmit_limit(self.retransmit_mult, nodes);
+        let mut counts = Vec::from_iter(self.transmit_counts().map(Some));
         let (mut taken, mut used) = (Vec::new(), 0);
-        for (sent, bytes, place) in self.order(&size) {
+        for (transmits, bytes, index) in self.order(&size) {
             let free = limit.saturating_sub(used + overhead);
             if free == 0 {
                 break;
             }
             if bytes <= free {
                 used += overhead + bytes;
-                taken.push(self.messages()[place].clone());
-                counts[place] = Some(sent.saturating_add(1)).filter(|sent| *sent < most);
+                taken.push(self.messages()[index].clone());
+                counts[index] =
+                    Some(transmits.saturating_add(1)).filter(|transmits| *transmits < max_transmits);
             }
         }
-        let before = std::mem::replace(self, Self::new(self.retransmit_mult));
-        for (message, sent) in before.messages.into_iter().skip(before.gone).zip(counts) {
+        let old = std::mem::replace(self, Self::new(self.retransmit_mult));
+        for (message, transmits) in old.messages.into_iter().skip(old.expired).zip(counts) {
             let bytes = size(&message);
-            sent.into_iter().for_each(|sent| self.push(message.clone(), bytes, sent));
+            transmits.into_iter().for_each(|transmits| self.push(message.clone(), bytes, transmits));
         }
         taken.reverse();
         taken
@@ -230,24 +235,26 @@ impl<M: Clone> Turns<M> {
         &self,
         size: S,
     ) -> impl Iterator<Item = (&M, u32)> + use<'_, M, S> {
-        self.order(size).map(|(sent, _, place)| (&self.messages()[place], sent))
+        self.order(size).map(|(transmits, _, index)| (&self.messages()[index], transmits))
     }
 
-    /// For each message in sending order: how often it was sent, its size, and its place.
+    /// The transmissions, size and index of each message, in sending order.
     fn order<S: Fn(&M) -> usize>(&self, size: S) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
-        let all = self.counts().zip(self.messages()).enumerate();
-        let mut keys = Vec::from_iter(all.map(|(place, (sent, it))| (sent, Reverse((size(it), place)))));
+        let all = self.transmit_counts().zip(self.messages()).enumerate();
+        let mut keys = Vec::from_iter(
+            all.map(|(index, (transmits, message))| (transmits, Reverse((size(message), index)))),
+        );
         sort::by(&mut keys, Ord::cmp);
-        keys.into_iter().map(|(sent, Reverse((bytes, place)))| (sent, bytes, place))
+        keys.into_iter().map(|(transmits, Reverse((bytes, index)))| (transmits, bytes, index))
     }
 
-    /// How often each of [`Self::messages`] was sent.
-    fn counts(&self) -> impl Iterator<Item = u32> {
-        self.runs.iter().flat_map(|run| std::iter::repeat_n(self.sent(run), run.len as usize))
+    /// The number of transmissions of each of [`Self::messages`].
+    fn transmit_counts(&self) -> impl Iterator<Item = u32> {
+        self.runs.iter().flat_map(|run| std::iter::repeat_n(self.transmits_of(run), run.len as usize))
     }
 
     #[inline]
-    fn sent(&self, run: &Run) -> u32 {
-        self.rounds.wrapping_sub(run.unsent_at)
+    fn transmits_of(&self, run: &Run) -> u32 {
+        self.rounds.wrapping_sub(run.base_round)
     }
 }

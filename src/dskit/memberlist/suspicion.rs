@@ -1,28 +1,28 @@
 use std::time::Duration;
 
-use super::Name;
+use super::NodeName;
 use super::formula::remaining_suspicion_time;
 use crate::base::time::Instant;
 
 /// The timeout of a suspect (ml suspicion.go). Each node that confirms the suspicion shortens it.
 #[derive(Debug, Clone)]
 pub(super) struct Suspicion {
-    pub(super) name: Name,
+    pub(super) name: NodeName,
     pub(super) start: Instant,
     pub(super) deadline: Instant,
     k: u32,
     min: Duration,
     max: Duration,
     lag: Duration,
-    /// The nodes that suspect it. The first one does not count as a confirmation.
-    accusers: Vec<Name>,
+    /// The nodes that suspect the member. The first one does not count as a confirmation.
+    accusers: Vec<NodeName>,
 }
 
 impl Suspicion {
     /// `from` suspects `name`. The timeout is `min` after `k` confirmations and `max` without any, plus `lag`.
     pub(super) fn new(
-        name: Name,
-        from: Name,
+        name: NodeName,
+        from: NodeName,
         (k, min, max): (u32, Duration, Duration),
         start: Instant,
         lag: Duration,
@@ -32,7 +32,7 @@ impl Suspicion {
     }
 
     /// Whether `from` is a new confirmation, which shortens the timeout.
-    pub(super) fn confirm(&mut self, from: Name, now: Instant) -> bool {
+    pub(super) fn confirm(&mut self, from: NodeName, now: Instant) -> bool {
         if self.confirmations() >= self.k || self.accusers.contains(&from) {
             return false;
         }

@@ -7,12 +7,12 @@
 //!
 //! An alive message of a higher incarnation wins over everything. Only the member itself announces one.
 
-use super::message::{Announcement, BroadcastKey};
-use super::node::Leave;
+use super::message::{AliveMessage, BroadcastKey};
+use super::node::LeaveState;
 use super::suspicion::Suspicion;
 use super::{
-    Delegate, Memberlist, Name, NodeState, Note, Output, PushNodeState, Rumour, State, Timer, formula,
-    tickers,
+    Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeName, NodeOutput, NodeState,
+    PushNodeState, Rumour, formula, tickers,
 };
 use crate::base::time::Instant;
 
@@ -21,42 +21,42 @@ impl Memberlist {
     pub(super) fn bootstrap<D: Delegate>(
         &mut self,
         now: Instant,
-        alive: Announcement,
-        out: &mut Vec<Output<D>>,
+        alive: AliveMessage,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        let place = self.insert_unknown(alive);
-        self.accept_alive(now, place, alive, out);
+        let index = self.insert_unknown(alive);
+        self.accept_alive(now, index, alive, out);
     }
 
     /// `aliveNode`.
     pub(super) fn alive_node<D: Delegate>(
         &mut self,
         now: Instant,
-        alive: Announcement,
-        out: &mut Vec<Output<D>>,
+        alive: AliveMessage,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        let about_me = alive.name == self.name;
-        if about_me && self.leave != Leave::Staying {
+        let is_about_self = alive.name == self.name;
+        if is_about_self && self.leave_state != LeaveState::NotLeaving {
             return;
         }
-        let (place, moves) = match self.members.place(alive.name) {
+        let (index, changes_address) = match self.members.index_of(alive.name) {
             None => (self.insert_unknown(alive), false),
-            Some(place) => match self.judge_address(now, place, alive, out) {
-                Ok(moves) => (place, moves),
-                Err(Conflict) => return,
+            Some(index) => match self.check_address(now, index, alive, out) {
+                Ok(changes_address) => (index, changes_address),
+                Err(AddressConflict) => return,
             },
         };
-        let known = self.members.as_slice()[place];
-        if about_me {
-            let said_so = alive.incarnation == known.incarnation && alive.meta == known.meta;
-            if alive.incarnation < known.incarnation || said_so {
+        let member = self.members.as_slice()[index];
+        if is_about_self {
+            let matches_own = alive.incarnation == member.incarnation && alive.meta == member.meta;
+            if alive.incarnation < member.incarnation || matches_own {
                 return;
             }
-            self.refute(place, alive.incarnation);
-            out.push(Output::Note(Note::RefutingAlive { name: alive.name, theirs: alive.address }));
-        } else if alive.incarnation > known.incarnation || moves {
+            self.refute(index, alive.incarnation);
+            out.push(NodeOutput::Note(NodeEvent::RefutingAlive { name: alive.name, theirs: alive.address }));
+        } else if alive.incarnation > member.incarnation || changes_address {
             self.suspicions.retain(|suspicion| suspicion.name != alive.name);
-            self.accept_alive(now, place, alive, out);
+            self.accept_alive(now, index, alive, out);
         }
     }
 
@@ -64,14 +64,14 @@ impl Memberlist {
     pub(super) fn suspect_node<D: Delegate>(
         &mut self,
         now: Instant,
-        name: Name,
+        name: NodeName,
         incarnation: u32,
-        from: Name,
-        out: &mut Vec<Output<D>>,
+        from: NodeName,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        let Some(place) = self.members.place(name) else { return };
-        let known = self.members.as_slice()[place];
-        if incarnation < known.incarnation {
+        let Some(index) = self.members.index_of(name) else { return };
+        let member = self.members.as_slice()[index];
+        if incarnation < member.incarnation {
             return;
         }
         let rumour = Rumour::Suspect { name, incarnation, from };
@@ -82,20 +82,20 @@ impl Memberlist {
             }
             return;
         }
-        if known.state != State::Alive {
+        if member.state != MemberState::Alive {
             return;
         }
         if name == self.name {
-            self.refute(place, incarnation);
-            out.push(Output::Note(Note::RefutingSuspect { from }));
+            self.refute(index, incarnation);
+            out.push(NodeOutput::Note(NodeEvent::RefutingSuspect { from }));
             return;
         }
         self.broadcast(rumour);
-        self.members.set_incarnation(place, incarnation);
-        self.set_state(now, place, State::Suspect, out);
+        self.members.set_incarnation(index, incarnation);
+        self.set_state(now, index, MemberState::Suspect, out);
 
         let bounds = formula::suspicion_bounds(&self.config, self.members.len());
-        let suspicion = Suspicion::new(name, from, bounds, now, tickers::lag(&mut self.prng));
+        let suspicion = Suspicion::new(name, from, bounds, now, tickers::random_lag(&mut self.prng));
         out.push(suspicion_timer(&suspicion));
         self.suspicions.push(suspicion);
     }
@@ -104,28 +104,28 @@ impl Memberlist {
     pub(super) fn dead_node<D: Delegate>(
         &mut self,
         now: Instant,
-        name: Name,
+        name: NodeName,
         incarnation: u32,
-        from: Name,
-        out: &mut Vec<Output<D>>,
+        from: NodeName,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        let Some(place) = self.members.place(name) else { return };
-        let known = self.members.as_slice()[place];
-        if incarnation < known.incarnation {
+        let Some(index) = self.members.index_of(name) else { return };
+        let member = self.members.as_slice()[index];
+        if incarnation < member.incarnation {
             return;
         }
         self.suspicions.retain(|suspicion| suspicion.name != name);
-        if known.dead_or_left() {
+        if member.dead_or_left() {
             return;
         }
-        if name == self.name && self.leave == Leave::Staying {
-            self.refute(place, incarnation);
-            out.push(Output::Note(Note::RefutingDead { from }));
+        if name == self.name && self.leave_state == LeaveState::NotLeaving {
+            self.refute(index, incarnation);
+            out.push(NodeOutput::Note(NodeEvent::RefutingDead { from }));
             return;
         }
         self.broadcast(Rumour::Dead { name, incarnation, from });
-        self.members.set_incarnation(place, incarnation);
-        self.set_state(now, place, if name == from { State::Left } else { State::Dead }, out);
+        self.members.set_incarnation(index, incarnation);
+        self.set_state(now, index, if name == from { MemberState::Left } else { MemberState::Dead }, out);
     }
 
     /// `mergeState`: a member that the other side considers dead only becomes suspect here, so that it can refute.
@@ -133,15 +133,17 @@ impl Memberlist {
         &mut self,
         now: Instant,
         remote: &[PushNodeState],
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         for &PushNodeState { name, address, meta, incarnation, state } in remote {
             match state {
-                State::Alive => {
-                    self.alive_node(now, Announcement { name, address, incarnation, meta }, out);
+                MemberState::Alive => {
+                    self.alive_node(now, AliveMessage { name, address, incarnation, meta }, out);
                 }
-                State::Left => self.dead_node(now, name, incarnation, name, out),
-                State::Dead | State::Suspect => self.suspect_node(now, name, incarnation, self.name, out),
+                MemberState::Left => self.dead_node(now, name, incarnation, name, out),
+                MemberState::Dead | MemberState::Suspect => {
+                    self.suspect_node(now, name, incarnation, self.name, out)
+                }
             }
         }
     }
@@ -150,107 +152,114 @@ impl Memberlist {
     pub(super) fn suspicion_timeout<D: Delegate>(
         &mut self,
         now: Instant,
-        name: Name,
+        name: NodeName,
         since: Instant,
-        out: &mut Vec<Output<D>>,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
         let mut suspicions = self.suspicions.iter();
-        let Some(over) = suspicions.find(|suspicion| {
+        let Some(expired) = suspicions.find(|suspicion| {
             suspicion.name == name && suspicion.start == since && suspicion.deadline <= now
         }) else {
             return;
         };
-        let Some(incarnation) = self.members.get(name).map(|known| known.incarnation) else { return };
-        out.push(Output::Note(Note::MarkingFailed { name, confirmations: over.confirmations() }));
+        let Some(incarnation) = self.members.get(name).map(|member| member.incarnation) else { return };
+        out.push(NodeOutput::Note(NodeEvent::MarkingFailed { name, confirmations: expired.confirmations() }));
         self.dead_node(now, name, incarnation, self.name, out);
     }
 
     /// Announces this node with a higher incarnation than the one in the accusation.
-    fn refute(&mut self, place: usize, accused: u32) {
+    fn refute(&mut self, index: usize, accused_incarnation: u32) {
         let next = self.incarnation.wrapping_add(1);
-        let incarnation = if accused >= next { accused.wrapping_add(1) } else { next };
+        let incarnation =
+            if accused_incarnation >= next { accused_incarnation.wrapping_add(1) } else { next };
         self.incarnation = incarnation;
-        self.members.set_incarnation(place, incarnation);
+        self.members.set_incarnation(index, incarnation);
         self.awareness.apply_delta(1);
-        let NodeState { name, address, meta, .. } = self.members.as_slice()[place];
+        let NodeState { name, address, meta, .. } = self.members.as_slice()[index];
         // Not queued under the node's name, so a queued accusation is sent as well.
-        self.push(BroadcastKey::Ip(address.ip), Rumour::Alive { name, address, incarnation, meta });
+        self.enqueue(BroadcastKey::Ip(address.ip), Rumour::Alive { name, address, incarnation, meta });
     }
 
     fn broadcast(&mut self, rumour: Rumour) {
-        self.push(BroadcastKey::Name(rumour.name()), rumour);
+        self.enqueue(BroadcastKey::Name(rumour.name()), rumour);
     }
 
-    fn push(&mut self, key: BroadcastKey, rumour: Rumour) {
-        self.queue.push(rumour, rumour.size(), key.number());
+    fn enqueue(&mut self, key: BroadcastKey, rumour: Rumour) {
+        self.queue.push(rumour, rumour.size(), key.queue_name());
     }
 
-    /// Adds a node to the table as one that has always been dead.
-    fn insert_unknown(&mut self, alive: Announcement) -> usize {
+    /// Adds a node to the table as if it had always been dead.
+    fn insert_unknown(&mut self, alive: AliveMessage) -> usize {
         let node = NodeState {
             name: alive.name,
             address: alive.address,
             meta: alive.meta,
             incarnation: 0,
-            state: State::Dead,
+            state: MemberState::Dead,
             state_change: Instant::START,
         };
         self.members.insert(node, &mut self.prng)
     }
 
-    /// Whether the message moves the member to another address, if that is allowed.
-    fn judge_address<D: Delegate>(
+    /// Whether the message moves the member to another address. Fails if that move is not allowed.
+    fn check_address<D: Delegate>(
         &self,
         now: Instant,
-        place: usize,
-        alive: Announcement,
-        out: &mut Vec<Output<D>>,
-    ) -> Result<bool, Conflict> {
-        let NodeState { name, address, state, state_change, .. } = self.members.as_slice()[place];
+        index: usize,
+        alive: AliveMessage,
+        out: &mut Vec<NodeOutput<D>>,
+    ) -> Result<bool, AddressConflict> {
+        let NodeState { name, address, state, state_change, .. } = self.members.as_slice()[index];
         if address == alive.address {
             return Ok(false);
         }
         let reclaim_time = self.config.dead_node_reclaim_time;
         let can_reclaim = !reclaim_time.is_zero() && now.since(state_change) > reclaim_time;
-        if state == State::Left || state == State::Dead && can_reclaim {
-            out.push(Output::Note(Note::UpdatingAddress { name, from: address, to: alive.address }));
+        if state == MemberState::Left || state == MemberState::Dead && can_reclaim {
+            out.push(NodeOutput::Note(NodeEvent::UpdatingAddress { name, from: address, to: alive.address }));
             return Ok(true);
         }
         let (mine, theirs, old_state) = (address, alive.address, state);
-        out.push(Output::Note(Note::ConflictingAddress { name, mine, theirs, old_state }));
-        Err(Conflict)
+        out.push(NodeOutput::Note(NodeEvent::ConflictingAddress { name, mine, theirs, old_state }));
+        Err(AddressConflict)
     }
 
     fn accept_alive<D: Delegate>(
         &mut self,
         now: Instant,
-        place: usize,
-        alive: Announcement,
-        out: &mut Vec<Output<D>>,
+        index: usize,
+        alive: AliveMessage,
+        out: &mut Vec<NodeOutput<D>>,
     ) {
-        let Announcement { name, address, incarnation, meta } = alive;
+        let AliveMessage { name, address, incarnation, meta } = alive;
         self.broadcast(Rumour::Alive { name, address, incarnation, meta });
-        let is_new = self.members.as_slice()[place].incarnation == 0;
-        self.members.update(place, incarnation, address, meta);
+        let is_new = self.members.as_slice()[index].incarnation == 0;
+        self.members.update(index, incarnation, address, meta);
         if is_new {
-            self.members.set_state(place, State::Alive, now);
-            out.push(Output::Note(Note::StateChanged { name, from: None, to: State::Alive }));
-        } else if self.members.as_slice()[place].state != State::Alive {
-            self.set_state(now, place, State::Alive, out);
+            self.members.set_state(index, MemberState::Alive, now);
+            out.push(NodeOutput::Note(NodeEvent::StateChanged { name, from: None, to: MemberState::Alive }));
+        } else if self.members.as_slice()[index].state != MemberState::Alive {
+            self.set_state(now, index, MemberState::Alive, out);
         }
     }
 
-    fn set_state<D: Delegate>(&mut self, now: Instant, place: usize, state: State, out: &mut Vec<Output<D>>) {
-        let before = self.members.set_state(place, state, now);
-        let name = self.members.as_slice()[place].name;
-        out.push(Output::Note(Note::StateChanged { name, from: Some(before), to: state }));
+    fn set_state<D: Delegate>(
+        &mut self,
+        now: Instant,
+        index: usize,
+        state: MemberState,
+        out: &mut Vec<NodeOutput<D>>,
+    ) {
+        let previous = self.members.set_state(index, state, now);
+        let name = self.members.as_slice()[index].name;
+        out.push(NodeOutput::Note(NodeEvent::StateChanged { name, from: Some(previous), to: state }));
     }
 }
 
 /// The name is in use at another address.
-struct Conflict;
+struct AddressConflict;
 
-fn suspicion_timer<D: Delegate>(suspicion: &Suspicion) -> Output<D> {
+fn suspicion_timer<D: Delegate>(suspicion: &Suspicion) -> NodeOutput<D> {
     let Suspicion { name, start, deadline, .. } = *suspicion;
-    Output::Timer { at: deadline, timer: Timer::Suspicion { name, since: start } }
+    NodeOutput::Timer { at: deadline, timer: MemberlistTimer::Suspicion { name, since: start } }
 }

@@ -1,23 +1,23 @@
 //! Zone-aware choice of peers (dskit kv/memberlist/node_zone_aware_routing.go).
 
-use super::{Meta, NodeRole, NodeState, State, Zone, ZoneAwareRouting};
+use super::{MemberState, NodeMeta, NodeRole, NodeState, Zone, ZoneAwareRouting};
 use crate::base::prng::Prng;
 
-/// Selects which nodes a node talks to.
+/// Selects the peers that a node may talk to.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Selection {
-    /// Positions of the candidates.
+pub(super) struct ZoneSelection {
+    /// The indices of the candidates.
     pub(super) selected: Vec<u32>,
-    /// One that must be selected, unless the caller excludes it.
+    /// A candidate that must be chosen, unless the caller excludes it.
     pub(super) preferred: Option<u32>,
-    with_members: Vec<Zone>,
-    with_alive_bridges: Vec<Zone>,
+    zones_with_members: Vec<Zone>,
+    zones_with_alive_bridges: Vec<Zone>,
 }
 
 /// Selection by zone is off, because this zone would be cut off: it has members but no alive bridge.
 pub(super) struct ZoneWithoutBridge(pub(super) Zone);
 
-impl Selection {
+impl ZoneSelection {
     /// Selects new candidates (`SelectNodes`).
     pub(super) fn select(
         &mut self,
@@ -27,35 +27,38 @@ impl Selection {
     ) -> Result<(), ZoneWithoutBridge> {
         self.selected.clear();
         self.preferred = None;
-        self.with_members.clear();
-        self.with_alive_bridges.clear();
-        let mut preferable = 0;
-        for (node, place) in nodes.iter().zip(0..) {
-            let Meta { zone, role } = node.meta;
+        self.zones_with_members.clear();
+        self.zones_with_alive_bridges.clear();
+        let mut remote_bridges = 0;
+        for (node, index) in nodes.iter().zip(0..) {
+            let NodeMeta { zone, role } = node.meta;
             match role {
                 _ if zone == Zone::default() => {}
-                NodeRole::Member => add(&mut self.with_members, zone),
-                NodeRole::Bridge if node.state == State::Alive => add(&mut self.with_alive_bridges, zone),
+                NodeRole::Member => push_unique(&mut self.zones_with_members, zone),
+                NodeRole::Bridge if node.state == MemberState::Alive => {
+                    push_unique(&mut self.zones_with_alive_bridges, zone)
+                }
                 NodeRole::Bridge => {}
             }
-            let to_other_bridge =
+            let is_remote_bridge =
                 zone != local.zone && local.role == NodeRole::Bridge && role == NodeRole::Bridge;
             if zone == Zone::default() || zone == local.zone {
-                self.selected.push(place);
-            } else if to_other_bridge {
-                self.selected.push(place);
-                preferable += 1;
-                if prng.below(preferable) == 0 {
-                    self.preferred = Some(place);
+                self.selected.push(index);
+            } else if is_remote_bridge {
+                self.selected.push(index);
+                remote_bridges += 1;
+                if prng.below(remote_bridges) == 0 {
+                    self.preferred = Some(index);
                 }
             }
         }
-        let cut_off = self.with_members.iter().filter(|zone| !self.with_alive_bridges.contains(zone)).min();
+        let cut_off =
+            self.zones_with_members.iter().filter(|zone| !self.zones_with_alive_bridges.contains(zone)).min();
         cut_off.map_or(Ok(()), |&zone| Err(ZoneWithoutBridge(zone)))
     }
 }
 
-fn add(zones: &mut Vec<Zone>, zone: Zone) {
+fn push_unique(zones: &mut Vec<Zone>, zone: Zone) {
     if !zones.contains(&zone) {
         zones.push(zone);
     }

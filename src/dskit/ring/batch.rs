@@ -3,9 +3,9 @@
 //! Models dskit ring/batch.go (`DoBatch`). Kept for comparison: Loki counts differently, see
 //! [`crate::loki::PushTracker`].
 
-/// One instance's answer for all keys sent to it.
+/// One instance's response for all keys sent to it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Answer {
+pub enum InstanceResponse {
     Ok,
     Error(ErrorFamily),
 }
@@ -21,26 +21,26 @@ pub enum ErrorFamily {
 
 /// The result of the whole batch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Decision {
+pub enum BatchOutcome {
     /// Every key has reached its quorum.
     Success,
-    /// A key can no longer reach its quorum. The error returned is that of this instance.
+    /// A key cannot reach its quorum any more. This instance's error is returned.
     Failure {
         /// Index of the instance, as passed to `record`.
         instance: usize,
     },
 }
 
-/// Counts answers until the batch is decided.
+/// Counts responses until the batch is decided.
 #[derive(Debug, Clone)]
 pub struct BatchTracker {
-    items: Vec<Item>,
+    items: Vec<ItemTracker>,
     pending: usize,
-    decision: Option<Decision>,
+    decision: Option<BatchOutcome>,
 }
 
 #[derive(Debug, Clone)]
-struct Item {
+struct ItemTracker {
     min_success: usize,
     max_failures: usize,
     succeeded: usize,
@@ -53,9 +53,9 @@ struct Item {
 impl BatchTracker {
     /// A batch of keys, each with the size of its replica set and the number of errors it tolerates.
     pub fn new(items: impl IntoIterator<Item = (usize, usize)>) -> Self {
-        let items: Vec<Item> = items
+        let items: Vec<ItemTracker> = items
             .into_iter()
-            .map(|(instances, max_errors)| Item {
+            .map(|(instances, max_errors)| ItemTracker {
                 min_success: instances.saturating_sub(max_errors),
                 max_failures: max_errors,
                 succeeded: 0,
@@ -68,30 +68,35 @@ impl BatchTracker {
         Self { pending: items.len(), items, decision: None }
     }
 
-    /// Records an instance's answer for the keys sent to it. Returns the decision once there is one; later answers
-    /// change nothing.
-    pub fn record(&mut self, instance: usize, keys: &[usize], answer: Answer) -> Option<Decision> {
+    /// Records an instance's response for the keys sent to it. Returns the outcome once there is one; later
+    /// responses don't change it.
+    pub fn record(
+        &mut self,
+        instance: usize,
+        keys: &[usize],
+        response: InstanceResponse,
+    ) -> Option<BatchOutcome> {
         for &key in keys {
             let item = &mut self.items[key];
-            let failed_by = match answer {
-                Answer::Error(family) => {
+            let failed_by = match response {
+                InstanceResponse::Error(family) => {
                     item.last_error = Some(instance);
                     let count = match family {
                         ErrorFamily::Client => &mut item.client_errors,
                         ErrorFamily::Server => &mut item.server_errors,
                     };
                     *count += 1;
-                    (*count > item.max_failures || item.answered_by_all()).then_some(instance)
+                    (*count > item.max_failures || item.count_response()).then_some(instance)
                 }
-                Answer::Ok => {
+                InstanceResponse::Ok => {
                     item.succeeded += 1;
                     if item.succeeded == item.min_success {
                         self.pending -= 1;
                         if self.pending == 0 {
-                            self.decision.get_or_insert(Decision::Success);
+                            self.decision.get_or_insert(BatchOutcome::Success);
                         }
                         None
-                    } else if item.succeeded < item.min_success && item.answered_by_all() {
+                    } else if item.succeeded < item.min_success && item.count_response() {
                         item.last_error
                     } else {
                         None
@@ -99,16 +104,16 @@ impl BatchTracker {
                 }
             };
             if let Some(instance) = failed_by {
-                self.decision.get_or_insert(Decision::Failure { instance });
+                self.decision.get_or_insert(BatchOutcome::Failure { instance });
             }
         }
         self.decision
     }
 }
 
-impl Item {
-    /// Counts one answer. Returns whether it was the last.
-    fn answered_by_all(&mut self) -> bool {
+impl ItemTracker {
+    /// Counts one response, and returns whether it was the last.
+    fn count_response(&mut self) -> bool {
         self.remaining = self.remaining.saturating_sub(1);
         self.remaining == 0
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use litemap::LiteMap;
 
 use super::instance_map::Cursor;
-use super::topology::Claims;
+use super::topology::SortedClaims;
 use super::{HeartbeatHealth, InstanceDesc, InstanceMap, InstanceState, Tokens};
 use crate::base::time::WallTime;
 
@@ -22,8 +22,8 @@ pub struct Desc {
 
 /// The result of [`Desc::remove_tombstones`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Tombstones {
-    /// Tombstones that stay.
+pub struct TombstoneCounts {
+    /// Tombstones that remain.
     pub total: usize,
     /// Tombstones that were removed.
     pub removed: usize,
@@ -31,10 +31,10 @@ pub struct Tombstones {
 
 /// The result of a merge.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Applied {
-    /// The entries that were new, as they are now.
+pub struct MergeResult {
+    /// The entries that were new, in their merged form.
     pub change: Desc,
-    /// Whether any instance, maybe outside the change, lost tokens that another one also claims.
+    /// Whether any instance, possibly outside `change`, lost tokens in a conflict.
     pub lost_tokens: bool,
 }
 
@@ -44,13 +44,13 @@ pub enum NotReady {
     /// An instance's heartbeat is too old.
     #[error("instance {addr} past heartbeat timeout")]
     PastHeartbeatTimeout {
-        /// Its `host:port`.
+        /// The instance's `host:port`.
         addr: Arc<str>,
     },
     /// An instance is not ACTIVE.
     #[error("instance {addr} in state {state}")]
     NotActive {
-        /// Its `host:port`.
+        /// The instance's `host:port`.
         addr: Arc<str>,
         state: InstanceState,
     },
@@ -65,39 +65,42 @@ impl Desc {
     /// With `local_cas` the other side counts as the complete ring, so instances missing there become LEFT at `now`.
     /// Tokens claimed by two instances go to one of them.
     pub fn merge(&mut self, other: Self, local_cas: bool, now: WallTime) -> Option<Self> {
-        let missing = if local_cas { self.living_ids_without(&other) } else { Vec::new() };
-        self.merge_and_remove(other, &missing, None, now).map(|applied| applied.change)
+        let missing = if local_cas { self.live_ids_missing_from(&other) } else { Vec::new() };
+        self.merge_and_remove(other, &missing, None, now).map(|result| result.change)
     }
 
-    /// Same result as [`Self::merge`] with `local_cas` and a copy of this ring in which `written` was set and
-    /// `removed` were removed, but without the copy. Removing an unknown instance or a tombstone changes nothing.
+    /// Equivalent to [`Self::merge`] with `local_cas` and a copy of this ring in which `written` was set and
+    /// `removed` were removed, but without making the copy. Removing an unknown instance or a tombstone
+    /// changes nothing.
     ///
-    /// `contested` are all tokens that two instances may claim, if known. Then only those are checked.
+    /// `contested`, if known, lists all tokens that two instances may claim. Only those are then checked for
+    /// conflicts.
     pub fn apply(
         &mut self,
         written: Self,
         removed: &[Arc<str>],
         contested: Option<&[u32]>,
         now: WallTime,
-    ) -> Option<Applied> {
-        let living =
+    ) -> Option<MergeResult> {
+        let is_live =
             |id: &Arc<str>| self.ingesters.get(id).is_some_and(|entry| entry.state != InstanceState::Left);
-        let missing = Vec::from_iter(removed.iter().filter(|id| living(id)).cloned());
+        let missing = Vec::from_iter(removed.iter().filter(|id| is_live(id)).cloned());
         self.merge_and_remove(written, &missing, contested, now)
     }
 
     /// The entries of `other` that a merge would accept. Merging only these has the same effect.
-    pub fn news_in(&self, other: &Self) -> Self {
+    pub fn new_entries_in(&self, other: &Self) -> Self {
         let entries = self.ingesters.as_slice();
         let mut cursor = Cursor::default();
-        let news = other.ingesters.iter().filter(|(id, theirs)| match cursor.find(&self.ingesters, id) {
-            Some(place) => {
-                let ours = &entries[place].1;
-                supersedes(theirs, ours.timestamp, ours.state)
-            }
-            None => supersedes(theirs, 0, InstanceState::default()),
-        });
-        news.map(|(id, entry)| (Arc::clone(id), entry.clone())).collect()
+        let new_entries =
+            other.ingesters.iter().filter(|(id, theirs)| match cursor.find(&self.ingesters, id) {
+                Some(index) => {
+                    let ours = &entries[index].1;
+                    supersedes(theirs, ours.timestamp, ours.state)
+                }
+                None => supersedes(theirs, 0, InstanceState::default()),
+            });
+        new_entries.map(|(id, entry)| (Arc::clone(id), entry.clone())).collect()
     }
 
     fn merge_and_remove(
@@ -106,7 +109,7 @@ impl Desc {
         missing: &[Arc<str>],
         contested: Option<&[u32]>,
         now: WallTime,
-    ) -> Option<Applied> {
+    ) -> Option<MergeResult> {
         let mut change = Vec::new();
         let mut added = Vec::new();
         let mut tokens_changed = false;
@@ -115,7 +118,7 @@ impl Desc {
             if theirs.state == InstanceState::Left {
                 theirs.tokens = Tokens::EMPTY;
             }
-            let Some(place) = cursor.find(&self.ingesters, &id) else {
+            let Some(index) = cursor.find(&self.ingesters, &id) else {
                 if supersedes(&theirs, 0, InstanceState::default()) {
                     tokens_changed |= !theirs.tokens.is_empty();
                     added.push((Arc::clone(&id), theirs.clone()));
@@ -123,7 +126,7 @@ impl Desc {
                 }
                 continue;
             };
-            let ours = self.ingesters.at_mut(place);
+            let ours = self.ingesters.at_mut(index);
             if supersedes(&theirs, ours.timestamp, ours.state) {
                 tokens_changed |= !ours.tokens.shares_storage(&theirs.tokens) && ours.tokens != theirs.tokens;
                 change.push((id, theirs.clone()));
@@ -155,15 +158,14 @@ impl Desc {
                 entry.tokens = self.ingesters[id].tokens.clone();
             }
         }
-        Some(Applied { change: Self { ingesters: change.into_iter().collect() }, lost_tokens })
+        Some(MergeResult { change: Self { ingesters: change.into_iter().collect() }, lost_tokens })
     }
 
-    /// IDs that are active here but missing in `other`.
-    fn living_ids_without(&self, other: &Self) -> Vec<Arc<str>> {
+    /// The IDs that are not tombstones here and are missing from `other`.
+    fn live_ids_missing_from(&self, other: &Self) -> Vec<Arc<str>> {
         let mut cursor = Cursor::default();
-        let living = self.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
-        living
-            .filter(|(id, _)| cursor.find(&other.ingesters, id).is_none())
+        let live = self.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
+        live.filter(|(id, _)| cursor.find(&other.ingesters, id).is_none())
             .map(|(id, _)| Arc::clone(id))
             .collect()
     }
@@ -173,43 +175,45 @@ impl Desc {
     /// conflict.
     fn resolve_conflicts(&mut self) -> bool {
         // IDs are sorted, so among equal tokens the first claim wins.
-        let claims = Claims::sorted(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
+        let claims = SortedClaims::sorted(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
         let mut losers: LiteMap<u32, Vec<u32>> = LiteMap::new();
-        let mut place = 0;
-        for same in claims.tokens.chunk_by(|a, b| a == b) {
-            let claimants = &claims.owners[place..place + same.len()];
-            place += same.len();
-            self.settle(same[0], claimants, &mut losers);
+        let mut offset = 0;
+        for equal_tokens in claims.tokens.chunk_by(|a, b| a == b) {
+            let claimants = &claims.owners[offset..offset + equal_tokens.len()];
+            offset += equal_tokens.len();
+            self.resolve_token(equal_tokens[0], claimants, &mut losers);
         }
-        self.take_away(&losers)
+        self.remove_lost_tokens(&losers)
     }
 
-    /// The same, if only `tokens` can have conflicts.
+    /// Like `resolve_conflicts`, when only `tokens` can have conflicts.
     fn resolve_conflicts_over(&mut self, tokens: &[u32]) -> bool {
         let mut losers: LiteMap<u32, Vec<u32>> = LiteMap::new();
         for token in tokens {
-            let claims = |(_, entry): &(usize, &InstanceDesc)| entry.tokens.binary_search(token).is_ok();
-            let claimants = self.ingesters.values().enumerate().filter(claims).map(|(index, _)| index as u32);
-            self.settle(*token, &Vec::from_iter(claimants), &mut losers);
+            let claims_token =
+                |(_, entry): &(usize, &InstanceDesc)| entry.tokens.binary_search(token).is_ok();
+            let claimants =
+                self.ingesters.values().enumerate().filter(claims_token).map(|(index, _)| index as u32);
+            self.resolve_token(*token, &Vec::from_iter(claimants), &mut losers);
         }
-        self.take_away(&losers)
+        self.remove_lost_tokens(&losers)
     }
 
-    /// Which of the instances that claim a token, sorted by ID, have to give it up.
-    fn settle(&self, token: u32, claimants: &[u32], losers: &mut LiteMap<u32, Vec<u32>>) {
+    /// Adds `token` to `losers` for every claimant but the winner. `claimants` must be sorted by ID.
+    fn resolve_token(&self, token: u32, claimants: &[u32], losers: &mut LiteMap<u32, Vec<u32>>) {
         if claimants.len() < 2 {
             return;
         }
         let entries = self.ingesters.as_slice();
-        let leaves = |owner: &&u32| entries[**owner as usize].1.state == InstanceState::Leaving;
-        let winner = claimants.iter().min_by_key(leaves);
+        let is_leaving = |owner: &&u32| entries[**owner as usize].1.state == InstanceState::Leaving;
+        let winner = claimants.iter().min_by_key(is_leaving);
         for loser in claimants.iter().filter(|claimant| Some(*claimant) != winner) {
             losers.entry(*loser).or_default().push(token);
         }
     }
 
-    /// Removes tokens, which are sorted, from the instances that lost them. Returns whether there were any.
-    fn take_away(&mut self, losers: &LiteMap<u32, Vec<u32>>) -> bool {
+    /// Removes each loser's sorted list of lost tokens from its entry. Returns whether there were any.
+    fn remove_lost_tokens(&mut self, losers: &LiteMap<u32, Vec<u32>>) -> bool {
         for (loser, lost) in losers {
             let entry = self.ingesters.at_mut(*loser as usize);
             let kept = entry.tokens.iter().filter(|token| lost.binary_search(token).is_err());
@@ -219,8 +223,8 @@ impl Desc {
     }
 
     /// Drops tombstones with a heartbeat before `limit`, or all of them without a limit (`RemoveTombstones`).
-    pub fn remove_tombstones(&mut self, limit: Option<WallTime>) -> Tombstones {
-        let mut count = Tombstones { total: 0, removed: 0 };
+    pub fn remove_tombstones(&mut self, limit: Option<WallTime>) -> TombstoneCounts {
+        let mut count = TombstoneCounts { total: 0, removed: 0 };
         self.ingesters.retain(|_, entry| {
             if entry.state != InstanceState::Left {
                 return true;
@@ -237,7 +241,7 @@ impl Desc {
     pub fn is_ready(&self, now: WallTime, heartbeat_timeout: Duration) -> Result<(), NotReady> {
         let health = HeartbeatHealth::at(now, heartbeat_timeout);
         for entry in self.ingesters.values() {
-            if !health.covers(entry.timestamp) {
+            if !health.is_recent(entry.timestamp) {
                 return Err(NotReady::PastHeartbeatTimeout { addr: Arc::clone(&entry.addr) });
             }
             if entry.state != InstanceState::Active {
@@ -251,11 +255,11 @@ impl Desc {
     }
 }
 
-/// Whether an incoming entry replaces the existing one, which has this heartbeat and state. A missing one counts as
-/// heartbeat 0.
+/// Whether an incoming entry replaces the existing one, which has this heartbeat and state. A missing entry
+/// counts as heartbeat 0.
 fn supersedes(theirs: &InstanceDesc, timestamp: i64, state: InstanceState) -> bool {
-    let leaves = theirs.state == InstanceState::Left && state != InstanceState::Left;
-    theirs.timestamp > timestamp || theirs.timestamp == timestamp && leaves
+    let is_new_tombstone = theirs.state == InstanceState::Left && state != InstanceState::Left;
+    theirs.timestamp > timestamp || theirs.timestamp == timestamp && is_new_tombstone
 }
 
 impl<I: Into<Arc<str>>> FromIterator<(I, InstanceDesc)> for Desc {

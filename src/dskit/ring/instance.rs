@@ -9,11 +9,11 @@ use crate::base::time::WallTime;
 /// Differs: has no `versions`, which Loki never sets; the copy of the ID inside the entry is added when encoding.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct InstanceDesc {
-    /// `host:port` of gRPC.
+    /// The gRPC address, as `host:port`.
     pub addr: Arc<str>,
     /// Availability zone; may be empty.
     pub zone: Arc<str>,
-    /// The state it wrote.
+    /// The state that the instance last wrote.
     pub state: InstanceState,
     /// Last heartbeat in Unix seconds, by the writer's clock. Merges also use it as the version.
     pub timestamp: i64,
@@ -27,13 +27,13 @@ pub struct InstanceDesc {
 }
 
 impl InstanceDesc {
-    /// Whether its state and heartbeat are good enough for `operation` (dskit ring/model.go:178-182).
+    /// Whether the instance's state and heartbeat are good enough for `operation` (dskit
+    /// ring/model.go:178-182).
     pub fn is_healthy(&self, operation: Operation, health: HeartbeatHealth) -> bool {
-        operation.is_healthy(self.state) && health.covers(self.timestamp)
+        operation.is_healthy(self.state) && health.is_recent(self.timestamp)
     }
 
-    /// Whether only the heartbeats differ, if anything.
-    pub(crate) fn is_same_but_heartbeat(&self, other: &Self) -> bool {
+    pub(crate) fn eq_ignoring_heartbeat(&self, other: &Self) -> bool {
         let Self { addr, zone, state, timestamp: _, registered_timestamp, .. } = self;
         (*state, *registered_timestamp) == (other.state, other.registered_timestamp)
             && self.read_only == other.read_only
@@ -41,8 +41,8 @@ impl InstanceDesc {
             && (addr, zone, &self.tokens) == (&other.addr, &other.zone, &other.tokens)
     }
 
-    /// The precedence in merges: of two entries for an instance the one with the higher value wins. That is the
-    /// heartbeat's second, then LEFT.
+    /// The precedence in merges: of two entries for an instance, the higher value wins. The heartbeat's
+    /// second decides first, and LEFT breaks a tie.
     #[inline]
     pub const fn precedence(&self) -> i64 {
         self.timestamp
@@ -72,7 +72,7 @@ impl HeartbeatHealth {
 
     /// Whether a heartbeat at this Unix second is recent.
     #[inline]
-    pub const fn covers(self, timestamp: i64) -> bool {
+    pub const fn is_recent(self, timestamp: i64) -> bool {
         timestamp >= self.oldest_healthy
     }
 }
@@ -86,11 +86,11 @@ mod tests {
     #[test]
     fn a_heartbeat_is_healthy_up_to_the_timeout_and_not_a_nanosecond_longer() {
         let exactly = WallTime::from_unix_secs(1060);
-        assert!(HeartbeatHealth::at(exactly, MINUTE).covers(1000));
+        assert!(HeartbeatHealth::at(exactly, MINUTE).is_recent(1000));
         let later = WallTime::from_unix_nanos(1_060_000_000_001);
-        assert!(!HeartbeatHealth::at(later, MINUTE).covers(1000));
-        assert!(HeartbeatHealth::at(later, MINUTE).covers(1001));
-        assert!(HeartbeatHealth::at(later, MINUTE).covers(i64::MAX));
-        assert!(!HeartbeatHealth::at(later, Duration::ZERO).covers(1060));
+        assert!(!HeartbeatHealth::at(later, MINUTE).is_recent(1000));
+        assert!(HeartbeatHealth::at(later, MINUTE).is_recent(1001));
+        assert!(HeartbeatHealth::at(later, MINUTE).is_recent(i64::MAX));
+        assert!(!HeartbeatHealth::at(later, Duration::ZERO).is_recent(1060));
     }
 }

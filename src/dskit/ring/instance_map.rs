@@ -5,8 +5,8 @@ use std::sync::Arc;
 use super::InstanceDesc;
 use crate::base::sort;
 
-/// Instances by ID, as a sorted list. Rings are usually read, copied and merged as a whole, and entries rarely come
-/// or go. Copies share the list until one of them is changed.
+/// Instances by ID, as a sorted list. Rings are usually read, copied and merged as a whole, and entries are
+/// rarely added or removed. Clones share the list until one of them is changed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct InstanceMap(Arc<Vec<InstanceEntry>>);
 
@@ -17,7 +17,6 @@ impl InstanceMap {
         self.0.len()
     }
 
-    /// Whether there is no entry.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -27,17 +26,14 @@ impl InstanceMap {
         &self.0
     }
 
-    /// The entry with this ID.
     pub fn get(&self, id: &str) -> Option<&InstanceDesc> {
-        self.search(id).ok().map(|place| &self.0[place].1)
+        self.search(id).ok().map(|index| &self.0[index].1)
     }
 
-    /// The entry with this ID, for changes.
     pub fn get_mut(&mut self, id: &str) -> Option<&mut InstanceDesc> {
-        self.search(id).ok().map(|place| self.at_mut(place))
+        self.search(id).ok().map(|index| self.at_mut(index))
     }
 
-    /// Whether there is an entry with this ID.
     pub fn contains_key(&self, id: &str) -> bool {
         self.search(id).is_ok()
     }
@@ -45,17 +41,16 @@ impl InstanceMap {
     /// Inserts an entry. Returns the one it replaces.
     pub fn insert(&mut self, id: Arc<str>, instance: InstanceDesc) -> Option<InstanceDesc> {
         match self.search(&id) {
-            Ok(place) => Some(std::mem::replace(self.at_mut(place), instance)),
-            Err(place) => {
-                self.entries_mut().insert(place, (id, instance));
+            Ok(index) => Some(std::mem::replace(self.at_mut(index), instance)),
+            Err(index) => {
+                self.entries_mut().insert(index, (id, instance));
                 None
             }
         }
     }
 
-    /// Removes an entry.
     pub fn remove(&mut self, id: &str) -> Option<InstanceDesc> {
-        self.search(id).ok().map(|place| self.entries_mut().remove(place).1)
+        self.search(id).ok().map(|index| self.entries_mut().remove(index).1)
     }
 
     /// Keeps the entries for which `keep` returns true.
@@ -72,7 +67,6 @@ impl InstanceMap {
         self.0.iter().map(|(_, instance)| instance)
     }
 
-    /// The instances, for changes.
     pub fn values_mut(&mut self) -> impl ExactSizeIterator<Item = &mut InstanceDesc> {
         self.entries_mut().iter_mut().map(|(_, instance)| instance)
     }
@@ -82,21 +76,21 @@ impl InstanceMap {
         self.into_iter()
     }
 
-    /// Position of the entry with this ID in [`Self::as_slice`].
-    pub fn place(&self, id: &str) -> Option<usize> {
+    /// The index of the entry with this ID in [`Self::as_slice`].
+    pub fn index_of(&self, id: &str) -> Option<usize> {
         self.search(id).ok()
     }
 
     fn search(&self, id: &str) -> Result<usize, usize> {
-        self.0.binary_search_by(|(known, _)| (**known).cmp(id))
+        self.0.binary_search_by(|(entry_id, _)| (**entry_id).cmp(id))
     }
 
     /// The entry at a position that a [`Cursor`] found.
-    pub(super) fn at_mut(&mut self, place: usize) -> &mut InstanceDesc {
-        &mut self.entries_mut()[place].1
+    pub(super) fn at_mut(&mut self, index: usize) -> &mut InstanceDesc {
+        &mut self.entries_mut()[index].1
     }
 
-    fn of_unsorted(mut entries: Vec<InstanceEntry>) -> Self {
+    fn from_unsorted(mut entries: Vec<InstanceEntry>) -> Self {
         if !entries.is_sorted_by(|a, b| a.0 < b.0) {
             sort::by(&mut entries, by_id);
             entries.dedup_by(|later, earlier| {
@@ -131,8 +125,8 @@ impl InstanceMap {
     }
 }
 
-/// Finds sorted IDs one after the other, starting from the last position. For a full state that takes a comparison or
-/// two per entry, for a single entry a binary search.
+/// Finds ascending IDs one after another, starting from the last position. That takes one or two comparisons
+/// per entry for a full state, and a binary search for a single entry.
 #[derive(Default)]
 pub(super) struct Cursor(usize);
 
@@ -140,8 +134,8 @@ impl Cursor {
     /// Position of `id` in `map`, if it is there.
     pub(super) fn find(&mut self, map: &InstanceMap, id: &str) -> Option<usize> {
         let rest = &map.0[self.0..];
-        // Copies of a ring mostly have the same text in the same place.
-        if rest.first().is_some_and(|(known, _)| std::ptr::eq(&**known, id)) {
+        // Copies of a ring usually share the same ID string at the same index.
+        if rest.first().is_some_and(|(entry_id, _)| std::ptr::eq(&**entry_id, id)) {
             return Some(self.0);
         }
         let mut step = 1;
@@ -149,8 +143,8 @@ impl Cursor {
             step *= 2;
         }
         let window = &rest[step / 2..step.min(rest.len())];
-        let found = window.binary_search_by(|(known, _)| (**known).cmp(id));
-        self.0 += step / 2 + found.unwrap_or_else(|place| place);
+        let found = window.binary_search_by(|(entry_id, _)| (**entry_id).cmp(id));
+        self.0 += step / 2 + found.unwrap_or_else(|index| index);
         found.is_ok().then_some(self.0)
     }
 }
@@ -169,12 +163,12 @@ impl Index<&str> for InstanceMap {
 impl FromIterator<(Arc<str>, InstanceDesc)> for InstanceMap {
     /// If an ID occurs several times, the last entry wins.
     fn from_iter<I: IntoIterator<Item = (Arc<str>, InstanceDesc)>>(entries: I) -> Self {
-        Self::of_unsorted(Vec::from_iter(entries))
+        Self::from_unsorted(Vec::from_iter(entries))
     }
 }
 
-fn by_id(one: &InstanceEntry, other: &InstanceEntry) -> Ordering {
-    one.0.cmp(&other.0)
+fn by_id(a: &InstanceEntry, b: &InstanceEntry) -> Ordering {
+    a.0.cmp(&b.0)
 }
 
 impl<'a> IntoIterator for &'a InstanceMap {
@@ -217,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_of_several_entries_of_one_id_stays() {
+    fn the_last_entry_with_an_id_wins() {
         let entry = |timestamp| InstanceDesc { timestamp, ..InstanceDesc::default() };
         let map: InstanceMap = [("b", 1), ("a", 2), ("b", 3)]
             .map(|(id, timestamp)| (id.into(), entry(timestamp)))

@@ -12,7 +12,7 @@ use super::{
     RingError, Topology, query_quorum, query_spare_zones,
 };
 use crate::base::time::WallTime;
-use crate::dskit::settings::{count, is_on, span};
+use crate::dskit::settings::{default_bool, default_count, default_duration};
 
 /// A ring reader's configuration. Defaults are Loki's for the ingester ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,9 +30,9 @@ pub struct RingConfig {
 impl Default for RingConfig {
     fn default() -> Self {
         Self {
-            replication_factor: const { count("common.replication_factor") },
-            zone_awareness_enabled: const { is_on("ingester.lifecycler.ring.zone_awareness_enabled") },
-            heartbeat_timeout: const { span("ingester.lifecycler.ring.heartbeat_timeout") },
+            replication_factor: const { default_count("common.replication_factor") },
+            zone_awareness_enabled: const { default_bool("ingester.lifecycler.ring.zone_awareness_enabled") },
+            heartbeat_timeout: const { default_duration("ingester.lifecycler.ring.heartbeat_timeout") },
             excluded_zones: Vec::new(),
             strategy: ReplicationStrategy::Default,
         }
@@ -50,21 +50,21 @@ pub struct Ring {
 /// The extent of a change in a [`Ring`] (`RingCompare`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RingUpdate {
-    /// Nothing.
+    /// Nothing changed.
     Equal,
-    /// Only states and heartbeats; the topology stays.
+    /// Only states and heartbeats changed, so the topology was kept.
     EqualButStatesAndTimestamps,
-    /// Anything else, so the topology was rebuilt.
+    /// Something else changed, so the topology was rebuilt.
     Different,
 }
 
-/// Memory for lookups, so that they do not allocate. Use one per thread; it works for any number of rings.
+/// Scratch memory that keeps lookups from allocating. Use one per thread; it works for any number of rings.
 #[derive(Debug, Clone, Default)]
 pub struct LookupBuffer {
     picked: Vec<u32>,
-    /// The last walk in which each instance was visited.
+    /// For each instance, the ID of the last walk that picked it.
     seen: Vec<u32>,
-    walk: u32,
+    walk_id: u32,
     zones: Vec<ZoneCount>,
 }
 
@@ -76,35 +76,35 @@ struct ZoneCount {
 
 /// One step of a walk: a token, and what happened to its owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Step {
-    /// Its position in [`Topology::tokens`].
+pub struct WalkStep {
+    /// The token's position in [`Topology::tokens`].
     pub position: usize,
     pub instance: u32,
     /// What the walk did with the owner.
-    pub outcome: Result<Taken, Skip>,
+    pub outcome: Result<PickedOwner, SkipReason>,
 }
 
 /// The owner was added to the replica set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Taken {
-    /// Its state adds one more replica.
+pub struct PickedOwner {
+    /// Whether the owner's state extends the replica set by one.
     pub extends: bool,
 }
 
 /// Why a walk skipped a token.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Skip {
-    /// Its owner was already visited.
+pub enum SkipReason {
+    /// The token's owner is already in the replica set.
     SameInstance,
-    /// Its owner's zone already has its share of replicas.
+    /// The owner's zone already has its share of replicas.
     ZoneHasReplica,
 }
 
 /// The walk of a key, token by token, and its result.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Walk {
+pub struct WalkTrace {
     /// The tokens visited, in order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<WalkStep>,
     /// The instances chosen, in order, healthy or not.
     pub taken: Vec<u32>,
 }
@@ -112,14 +112,14 @@ pub struct Walk {
 impl Ring {
     /// Prepares `desc` for lookups, without the excluded zones.
     pub fn new(desc: &Desc, config: RingConfig) -> Self {
-        let instances = visible(desc, &config);
+        let instances = visible_instances(desc, &config);
         let topology = Arc::new(Topology::new(&instances));
         Self { config, instances, topology }
     }
 
     /// Updates to a newer `desc`. Only rebuilds the topology if necessary.
     pub fn update(&mut self, desc: &Desc) -> RingUpdate {
-        let instances = visible(desc, &self.config);
+        let instances = visible_instances(desc, &self.config);
         let update = compare(&self.instances, &instances);
         match update {
             RingUpdate::Equal => return update,
@@ -130,7 +130,6 @@ impl Ring {
         update
     }
 
-    /// The configuration it was created with.
     pub fn config(&self) -> &RingConfig {
         &self.config
     }
@@ -158,7 +157,10 @@ impl Ring {
 
     /// The index of the instance with this ID.
     pub fn index_of(&self, id: &str) -> Option<u32> {
-        self.instances.binary_search_by(|(known, _)| (**known).cmp(id)).ok().map(|index| index as u32)
+        self.instances
+            .binary_search_by(|(instance_id, _)| (**instance_id).cmp(id))
+            .ok()
+            .map(|index| index as u32)
     }
 
     /// Decides which heartbeats are recent for this ring's timeout.
@@ -200,13 +202,13 @@ impl Ring {
     }
 
     /// The steps of [`Self::get`] for `key`, token by token.
-    pub fn trace(&self, key: u32, operation: Operation, buffer: &mut LookupBuffer) -> Walk {
+    pub fn trace(&self, key: u32, operation: Operation, buffer: &mut LookupBuffer) -> WalkTrace {
         let mut steps = Vec::new();
         buffer.picked.clear();
         if !self.topology.tokens().is_empty() {
             self.walk(key, operation, self.config.replication_factor, buffer, |step| steps.push(step));
         }
-        Walk { steps, taken: buffer.picked.clone() }
+        WalkTrace { steps, taken: buffer.picked.clone() }
     }
 
     /// Fills `buffer.picked` with the distinct instances for `key`, healthy or not (`findInstancesForKey`). The ring
@@ -218,7 +220,7 @@ impl Ring {
         operation: Operation,
         replication_factor: usize,
         buffer: &mut LookupBuffer,
-        mut on_step: impl FnMut(Step),
+        mut on_step: impl FnMut(WalkStep),
     ) {
         let topology = &*self.topology;
         let zone_aware = self.config.zone_awareness_enabled;
@@ -235,7 +237,7 @@ impl Ring {
             }
             let instance = owners[position];
             if buffer.was_seen(instance) {
-                on_step(Step { position, instance, outcome: Err(Skip::SameInstance) });
+                on_step(WalkStep { position, instance, outcome: Err(SkipReason::SameInstance) });
                 continue;
             }
             let InstanceDesc { zone, state, .. } = self.instance(instance);
@@ -244,7 +246,7 @@ impl Ring {
                 let total = topology.instances_per_zone()[topology.zone_of(instance)];
                 let count = &mut buffer.zones[topology.zone_of(instance)];
                 if count.found >= target_per_zone {
-                    on_step(Step { position, instance, outcome: Err(Skip::ZoneHasReplica) });
+                    on_step(WalkStep { position, instance, outcome: Err(SkipReason::ZoneHasReplica) });
                     continue;
                 }
                 count.examined += 1;
@@ -257,7 +259,7 @@ impl Ring {
             }
             wanted += usize::from(extends);
             buffer.take(instance);
-            on_step(Step { position, instance, outcome: Ok(Taken { extends }) });
+            on_step(WalkStep { position, instance, outcome: Ok(PickedOwner { extends }) });
         }
     }
 
@@ -331,16 +333,16 @@ impl Ring {
         let is_healthy = |instance: u32| self.instance(instance).is_healthy(operation, health);
         if self.config.zone_awareness_enabled {
             let zones = self.topology.zones();
-            let mut fails = vec![false; zones.len()];
+            let mut is_zone_failing = vec![false; zones.len()];
             for instance in all.clone().filter(|&instance| !is_healthy(instance)) {
-                fails[self.topology.zone_of(instance)] = true;
+                is_zone_failing[self.topology.zone_of(instance)] = true;
             }
-            let failing = fails.iter().filter(|&&fails| fails).count();
+            let failing = is_zone_failing.iter().filter(|&&is_failing| is_failing).count();
             let tolerated = query_spare_zones(zones.len(), self.config.replication_factor);
             if failing > tolerated {
                 return Err(RingError::TooManyUnhealthyInstances);
             }
-            buffer.pick(all.filter(|&instance| !fails[self.topology.zone_of(instance)]));
+            buffer.pick(all.filter(|&instance| !is_zone_failing[self.topology.zone_of(instance)]));
             return Ok(ReplicationSet {
                 instances: &buffer.picked,
                 max_errors: 0,
@@ -367,7 +369,7 @@ impl Ring {
     }
 }
 
-fn visible(desc: &Desc, config: &RingConfig) -> Vec<(Arc<str>, InstanceDesc)> {
+fn visible_instances(desc: &Desc, config: &RingConfig) -> Vec<(Arc<str>, InstanceDesc)> {
     desc.ingesters
         .iter()
         .filter(|(_, instance)| !config.excluded_zones.contains(&instance.zone))
@@ -380,12 +382,12 @@ fn compare(ours: &[(Arc<str>, InstanceDesc)], theirs: &[(Arc<str>, InstanceDesc)
         return RingUpdate::Different;
     }
     let compared = ours.iter().zip(theirs).try_fold(RingUpdate::Equal, |so_far, ((id, a), (other_id, b))| {
-        let same_place = id == other_id && a.addr == b.addr && a.zone == b.zone;
-        let same_facts = a.registered_timestamp == b.registered_timestamp
+        let same_location = id == other_id && a.addr == b.addr && a.zone == b.zone;
+        let same_metadata = a.registered_timestamp == b.registered_timestamp
             && a.read_only == b.read_only
             && a.read_only_updated_timestamp == b.read_only_updated_timestamp;
         let same_tokens = a.tokens.shares_storage(&b.tokens) || a.tokens == b.tokens;
-        match same_place && same_facts && same_tokens {
+        match same_location && same_metadata && same_tokens {
             false => ControlFlow::Break(RingUpdate::Different),
             true if a.timestamp == b.timestamp && a.state == b.state => ControlFlow::Continue(so_far),
             true => ControlFlow::Continue(RingUpdate::EqualButStatesAndTimestamps),
@@ -401,22 +403,22 @@ impl LookupBuffer {
         self.picked.clear();
         self.zones.clear();
         self.zones.resize(zones, ZoneCount { found: 0, examined: 0 });
-        self.walk = self.walk.wrapping_add(1);
-        if self.seen.len() < instances || self.walk == 0 {
+        self.walk_id = self.walk_id.wrapping_add(1);
+        if self.seen.len() < instances || self.walk_id == 0 {
             self.seen.clear();
             self.seen.resize(instances.max(self.seen.capacity()), 0);
-            self.walk = 1;
+            self.walk_id = 1;
         }
     }
 
     #[inline]
     fn was_seen(&self, instance: u32) -> bool {
-        self.seen[instance as usize] == self.walk
+        self.seen[instance as usize] == self.walk_id
     }
 
     #[inline]
     fn take(&mut self, instance: u32) {
-        self.seen[instance as usize] = self.walk;
+        self.seen[instance as usize] = self.walk_id;
         self.picked.push(instance);
     }
 

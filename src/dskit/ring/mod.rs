@@ -1,7 +1,8 @@
-//! dskit's `ring`: the owners of the 32-bit token space, and the instances that have a key.
+//! dskit's `ring`: which instances own which part of the 32-bit token space, and which are the replicas of a
+//! key.
 //!
-//! Models dskit `ring/` at v0.0.0-20260814134254-4a836a70f745. A [`Desc`] is what the key-value store holds and
-//! gossip merges. A [`Ring`] is a reader's copy of it, prepared for lookups.
+//! Models dskit `ring/` at v0.0.0-20260814134254-4a836a70f745. A [`Desc`] is what the key-value store holds
+//! and gossip merges. A [`Ring`] is a reader's copy of it, prepared for lookups.
 
 mod batch;
 mod desc;
@@ -19,11 +20,11 @@ mod tokens;
 mod topology;
 pub mod wire;
 
-pub use batch::{Answer, BatchTracker, Decision, ErrorFamily};
-pub use desc::{Applied, Desc, NotReady, Tombstones};
+pub use batch::{BatchOutcome, BatchTracker, ErrorFamily, InstanceResponse};
+pub use desc::{Desc, MergeResult, NotReady, TombstoneCounts};
 pub use instance::{HeartbeatHealth, InstanceDesc};
 pub use instance_map::InstanceMap;
-pub use lookup::{LookupBuffer, Ring, RingConfig, RingUpdate, Skip, Step, Walk};
+pub use lookup::{LookupBuffer, Ring, RingConfig, RingUpdate, SkipReason, WalkStep, WalkTrace};
 pub use operation::Operation;
 pub use ownership::{TokenRangesError, ownership_percent, token_distance};
 pub use partition_ring::{NoActivePartition, Partition, PartitionRing, PartitionState, add_missing_tokens};
@@ -34,6 +35,9 @@ pub use shuffle_shard::{
     Subring, shuffle_shard_expected_instances, shuffle_shard_expected_instances_per_zone, shuffle_shard_seed,
 };
 pub use spread_minimizing::{SpreadMinimizingError, SpreadMinimizingTokenGenerator};
-pub use state::{InstanceState, ShownState};
+pub use state::{DisplayedState, InstanceState};
 pub use tokens::{RandomTokenGenerator, Tokens};
 pub use topology::Topology;
+
+#[doc(hidden)]
+pub use crate::compat::in_dskit_ring::*;

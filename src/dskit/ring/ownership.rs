@@ -75,7 +75,7 @@ impl Ring {
 
         // A token owns the keys from the previous token up to one less than itself.
         let mut ranges: Vec<(u32, u32)> = Vec::new();
-        let mut own = |start: u32, end: u32| match ranges.last_mut() {
+        let mut add_range = |start: u32, end: u32| match ranges.last_mut() {
             Some((_, previous_end)) if u64::from(*previous_end) + 1 == u64::from(start) => {
                 *previous_end = end
             }
@@ -85,12 +85,12 @@ impl Ring {
         for position in positions() {
             let token = tokens[position];
             if owners[position] == index && token > 0 {
-                own(previous.unwrap_or(0), token - 1);
+                add_range(previous.unwrap_or(0), token - 1);
             }
             previous = Some(token);
         }
         if positions().next().is_some_and(|first| owners[first] == index) {
-            own(tokens[last], u32::MAX);
+            add_range(tokens[last], u32::MAX);
         }
         Ok(ranges)
     }

@@ -1,11 +1,12 @@
-//! The partitions of a Loki with Kafka: which one a key is written to, and which ones a tenant has.
+//! The partition ring of Loki with Kafka: which partition a key is written to, and which partitions a tenant
+//! has.
 //!
 //! Models dskit ring/partition_ring.go and ring/partition_ring_model.go. Differs: does not cache anything.
 
 use std::fmt;
 use std::time::Duration;
 
-use super::spread_minimizing::split_among;
+use super::spread_minimizing::tokens_of_all_instances;
 use super::{Tokens, shuffle_shard_seed, token_distance};
 use crate::base::go::rand::GoRand;
 use crate::base::time::WallTime;
@@ -13,13 +14,13 @@ use crate::base::time::WallTime;
 /// The state of a partition (dskit ring/partition_ring_desc.proto). The discriminant is the number on the wire.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum PartitionState {
-    /// Only on the page: an owner names a partition that does not exist.
+    /// Only appears on the ring page, when an owner names a partition that does not exist.
     #[default]
     Unknown = 0,
     /// Waits for an owner, and is neither written nor read.
     Pending = 1,
     Active = 2,
-    /// Gets no new logs. It is read for as long as ingesters are asked for its logs, and deleted later.
+    /// Gets no new logs. It is read for as long as ingesters are queried for its logs, and is deleted later.
     Inactive = 3,
     /// A tombstone; readers of the ring never see it.
     Deleted = 4,
@@ -29,7 +30,7 @@ impl PartitionState {
     /// All states, in the order of their numbers.
     pub const ALL: [Self; 5] = [Self::Unknown, Self::Pending, Self::Active, Self::Inactive, Self::Deleted];
 
-    /// The word on the page.
+    /// The name that the ring page prints.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Unknown => "Corrupt",
@@ -56,41 +57,43 @@ pub struct Partition {
     pub state_timestamp: i64,
     /// Whether `state` can't change until it is unlocked.
     pub state_change_locked: bool,
-    /// The ingesters that read it.
+    /// The ingesters that consume the partition.
     pub owner_ids: Option<Vec<String>>,
     pub tokens: Tokens,
 }
 
 impl Partition {
-    /// Whether logs are written to it.
+    /// Whether logs are written to the partition.
     pub fn is_active(&self) -> bool {
         self.state == PartitionState::Active
     }
 
-    /// The ingesters that read it.
+    /// The ingesters that consume the partition.
     pub fn owners(&self) -> &[String] {
         self.owner_ids.as_deref().unwrap_or_default()
     }
 
-    /// Whether it is in the ring. Others are only named by an owner, or have been deleted.
+    /// Whether the partition is in the ring, rather than deleted or only named by an owner.
     pub fn exists(&self) -> bool {
         !matches!(self.state, PartitionState::Unknown | PartitionState::Deleted)
     }
 }
 
-/// Adds the tokens that a page before Loki 3.5 does not have. They follow from a partition's number.
+/// Fills in the tokens, which the ring page omits before Loki 3.5. They are derived from each partition's ID.
 pub fn add_missing_tokens(partitions: &mut [Partition]) {
-    /// Numbers have few gaps. One far beyond the others is a mistake, and computing its tokens would take too long.
-    const GAPS: usize = 1_000;
+    /// Partition IDs have few gaps. An ID far beyond the others is a mistake, and computing its tokens would
+    /// take too long.
+    const MAX_ID_GAP: usize = 1_000;
 
-    let most = partitions.len() * 4 + GAPS;
-    let number = |one: &Partition| usize::try_from(one.id).ok().filter(|number| *number < most);
-    let lacks = |one: &Partition| one.exists() && one.tokens.is_empty();
-    let last = partitions.iter().filter(|one| lacks(one)).filter_map(number).max();
-    let Some(mut all) = last.and_then(|last| split_among(last, 0).ok()) else { return };
-    for one in partitions.iter_mut().filter(|one| lacks(one)) {
-        if let Some(tokens) = number(one).and_then(|number| all.get_mut(number)) {
-            one.tokens = std::mem::take(tokens).into();
+    let id_limit = partitions.len() * 4 + MAX_ID_GAP;
+    let number =
+        |partition: &Partition| usize::try_from(partition.id).ok().filter(|number| *number < id_limit);
+    let lacks_tokens = |partition: &Partition| partition.exists() && partition.tokens.is_empty();
+    let last = partitions.iter().filter(|partition| lacks_tokens(partition)).filter_map(number).max();
+    let Some(mut tokens_by_id) = last.and_then(|last| tokens_of_all_instances(last, 0).ok()) else { return };
+    for partition in partitions.iter_mut().filter(|partition| lacks_tokens(partition)) {
+        if let Some(tokens) = number(partition).and_then(|number| tokens_by_id.get_mut(number)) {
+            partition.tokens = std::mem::take(tokens).into();
         }
     }
 }
@@ -99,7 +102,7 @@ pub fn add_missing_tokens(partitions: &mut [Partition]) {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct PartitionRing {
     partitions: Vec<Partition>,
-    /// Every token with the place of its partition, ascending.
+    /// Every token with the index of its partition, in ascending order.
     tokens: Vec<(u32, u32)>,
 }
 
@@ -109,34 +112,34 @@ pub struct PartitionRing {
 pub struct NoActivePartition;
 
 impl PartitionRing {
-    /// Prepares the partitions of a page, without those that don't exist.
+    /// Builds the ring from `partitions`, leaving out those that don't exist.
     pub fn new(partitions: impl IntoIterator<Item = Partition>) -> Self {
         let mut partitions = Vec::from_iter(partitions.into_iter().filter(Partition::exists));
         partitions.sort_by_key(|partition| partition.id);
         let claims = partitions
             .iter()
             .zip(0..)
-            .flat_map(|(partition, place)| partition.tokens.iter().map(move |token| (*token, place)));
+            .flat_map(|(partition, index)| partition.tokens.iter().map(move |token| (*token, index)));
         let mut tokens = Vec::from_iter(claims);
         tokens.sort_unstable();
         tokens.dedup_by_key(|(token, _)| *token);
         Self { partitions, tokens }
     }
 
-    /// All of them, by number.
+    /// All partitions, sorted by ID.
     pub fn partitions(&self) -> &[Partition] {
         &self.partitions
     }
 
     /// The partitions clockwise from a key, one for each token.
     pub fn walk(&self, key: u32) -> impl Iterator<Item = &Partition> {
-        self.places_from(key).map(|place| &self.partitions[place])
+        self.indices_from(key).map(|index| &self.partitions[index])
     }
 
-    fn places_from(&self, key: u32) -> impl Iterator<Item = usize> {
+    fn indices_from(&self, key: u32) -> impl Iterator<Item = usize> {
         let start = self.tokens.partition_point(|(token, _)| *token <= key);
         let (before, after) = self.tokens.split_at(start);
-        after.iter().chain(before).map(|(_, place)| *place as usize)
+        after.iter().chain(before).map(|(_, index)| *index as usize)
     }
 
     /// The only partition that gets logs with this key (`ActivePartitionForKey`).
@@ -144,12 +147,12 @@ impl PartitionRing {
         self.walk(key).find(|partition| partition.is_active()).ok_or(NoActivePartition)
     }
 
-    /// How many keys each one owns, whatever its state.
+    /// How many keys each partition owns, whatever its state.
     pub fn owned_keys(&self) -> Vec<u64> {
         let mut owned = vec![0; self.partitions.len()];
         let mut previous = self.tokens.last().map_or(0, |(token, _)| *token);
-        for (token, place) in &self.tokens {
-            owned[*place as usize] += token_distance(previous, *token);
+        for (token, index) in &self.tokens {
+            owned[*index as usize] += token_distance(previous, *token);
             previous = *token;
         }
         owned
@@ -161,8 +164,8 @@ impl PartitionRing {
         self.shuffle_shard_with_lookback(identifier, size, Duration::ZERO, WallTime::from_unix_secs(0))
     }
 
-    /// The partitions that a tenant's queries ask (`ShuffleShardWithLookback`): also those that have got its logs in the
-    /// `lookback` before `now`.
+    /// The partitions that a tenant's queries read (`ShuffleShardWithLookback`), including those that
+    /// received its logs in the `lookback` before `now`.
     #[must_use]
     pub fn shuffle_shard_with_lookback(
         &self,
@@ -172,19 +175,20 @@ impl PartitionRing {
         now: WallTime,
     ) -> Self {
         let since = WallTime::from_unix_nanos(now.unix_nanos() - lookback.as_nanos() as i128).unix_secs();
-        let has_changed = |one: &Partition| !lookback.is_zero() && one.state_timestamp >= since;
+        let has_changed = |partition: &Partition| !lookback.is_zero() && partition.state_timestamp >= since;
         let total = self.partitions.len();
         let mut wanted = if size == 0 { total } else { size.min(total) };
         let mut rand = GoRand::new(shuffle_shard_seed(identifier, ""));
-        let mut is_met = vec![false; total];
+        let mut visited = vec![false; total];
         let mut shard = Vec::new();
         while shard.len() < wanted {
-            let is_found = self.places_from(rand.uint32()).any(|place| {
-                let partition = &self.partitions[place];
-                if std::mem::replace(&mut is_met[place], true) || partition.state == PartitionState::Pending {
+            let is_found = self.indices_from(rand.uint32()).any(|index| {
+                let partition = &self.partitions[index];
+                if std::mem::replace(&mut visited[index], true) || partition.state == PartitionState::Pending
+                {
                     return false;
                 }
-                // Another partition had this part before the change, so the walk continues.
+                // Another partition owned this range before the change, so the walk continues.
                 let has_changed = has_changed(partition);
                 wanted += usize::from(has_changed);
                 if partition.is_active() || has_changed {
@@ -204,7 +208,7 @@ impl PartitionRing {
 mod tests {
     use super::*;
 
-    /// Partitions 0, 1, … with these states (`A`, `I`, `P`) and the seconds at which they took them.
+    /// Partitions 0, 1, … with these states (`A`, `I`, `P`) and state timestamps.
     fn ring(states: &str, since: &[i64]) -> PartitionRing {
         let state = |letter| match letter {
             'A' => PartitionState::Active,
@@ -226,13 +230,16 @@ mod tests {
         ring.partitions().iter().map(|partition| partition.id).collect()
     }
 
-    // All numbers in these tests were worked out from dskit's rules by a separate program. The Go code itself was not run, except
-    // for tokens and random numbers, which tests/fixtures/vectors has from it.
+    // The expected values in these tests were computed from dskit's rules by a separate program. The Go code
+    // itself was only run for tokens and random numbers, whose results are in tests/fixtures/vectors.
 
     #[test]
-    fn tokens_follow_from_the_number_of_a_partition() {
+    fn tokens_are_derived_from_the_partition_id() {
         let ring = ring("AAAAAA", &[]);
-        let ends = ring.partitions().iter().map(|one| (one.tokens.len(), one.tokens[1], one.tokens[511]));
+        let ends = ring
+            .partitions()
+            .iter()
+            .map(|partition| (partition.tokens.len(), partition.tokens[1], partition.tokens[511]));
         assert_eq!(
             Vec::from_iter(ends),
             [
@@ -252,27 +259,27 @@ mod tests {
 
     #[test]
     fn a_key_goes_to_the_first_active_partition_after_it() {
-        let all = ring("AAAAAA", &[]);
-        let some = ring("AAIAPA", &[]);
-        for (key, of_all, of_some) in
+        let all_active = ring("AAAAAA", &[]);
+        let mixed = ring("AAIAPA", &[]);
+        for (key, expected_all_active, expected_mixed) in
             [(0, 4, 5), (8_388_607, 0, 0), (2_146_085_551, 2, 0), (2_146_085_552, 0, 0), (u32::MAX, 0, 0)]
         {
-            let found = [&all, &some].map(|ring| ring.active_for(key).unwrap().id);
-            assert_eq!(found, [of_all, of_some], "{key}");
+            let found = [&all_active, &mixed].map(|ring| ring.active_for(key).unwrap().id);
+            assert_eq!(found, [expected_all_active, expected_mixed], "{key}");
         }
-        for none in ["", "P", "IIPI"] {
-            let error = ring(none, &[]).active_for(7).unwrap_err();
-            assert_eq!(error.to_string(), "no active partition found", "{none}");
+        for states in ["", "P", "IIPI"] {
+            let error = ring(states, &[]).active_for(7).unwrap_err();
+            assert_eq!(error.to_string(), "no active partition found", "{states}");
         }
     }
 
     #[test]
-    fn a_tenant_has_the_partitions_that_its_name_draws() {
+    fn a_tenants_shard_is_derived_from_its_name() {
         let since = [100, 100, 900, 100, 900, 950];
-        let (all, some) = (ring("AAAAAA", &since), ring("AAIAPA", &since));
+        let (all_active, mixed) = (ring("AAAAAA", &since), ring("AAIAPA", &since));
         let now = WallTime::from_unix_secs(1_000);
-        let hour = Duration::from_secs(200);
-        for (tenant, size, of_all, of_some, queried) in [
+        let lookback = Duration::from_secs(200);
+        for (tenant, size, expected_all_active, expected_mixed, queried) in [
             ("tenant-1", 1, &[4][..], &[5][..], &[0, 5][..]),
             ("tenant-1", 2, &[1, 4], &[1, 5], &[0, 1, 5]),
             ("tenant-1", 3, &[1, 4, 5], &[1, 3, 5], &[0, 1, 3, 5]),
@@ -281,15 +288,15 @@ mod tests {
             ("fake", 3, &[2, 4, 5], &[0, 1, 5], &[0, 1, 2, 3, 5]),
             ("fake", 0, &[0, 1, 2, 3, 4, 5], &[0, 1, 3, 5], &[0, 1, 2, 3, 5]),
         ] {
-            assert_eq!(ids(&all.shuffle_shard(tenant, size)), of_all, "{tenant}, {size}");
-            assert_eq!(ids(&some.shuffle_shard(tenant, size)), of_some, "{tenant}, {size}");
-            let asked = some.shuffle_shard_with_lookback(tenant, size, hour, now);
-            assert_eq!(ids(&asked), queried, "{tenant}, {size}, with those of before");
+            assert_eq!(ids(&all_active.shuffle_shard(tenant, size)), expected_all_active, "{tenant}, {size}");
+            assert_eq!(ids(&mixed.shuffle_shard(tenant, size)), expected_mixed, "{tenant}, {size}");
+            let with_lookback = mixed.shuffle_shard_with_lookback(tenant, size, lookback, now);
+            assert_eq!(ids(&with_lookback), queried, "{tenant}, {size}, with those of before");
         }
     }
 
     #[test]
-    fn what_does_not_exist_is_in_no_ring_and_an_absurd_number_takes_no_time() {
+    fn unknown_partitions_are_dropped_and_huge_ids_get_no_tokens() {
         let partition = |id, state| Partition { id, state, ..Partition::default() };
         let mut partitions = [
             partition(7, PartitionState::Unknown),

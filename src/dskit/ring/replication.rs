@@ -22,7 +22,7 @@ pub enum ReplicationStrategy {
     /// A majority of max(RF, instances found): ingester, distributor, pattern ingester.
     #[default]
     Default,
-    /// One: compactor, scheduler, index gateway, ruler.
+    /// One healthy instance is enough: compactor, scheduler, index gateway, ruler.
     IgnoreUnhealthy,
 }
 
@@ -51,13 +51,12 @@ pub enum RingError {
 /// Too few of a key's instances are healthy.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QuorumError {
-    /// The strategy used.
     pub strategy: ReplicationStrategy,
     /// Whether the message mentions zones.
     pub zone_awareness_enabled: bool,
     pub required: usize,
     pub found: usize,
-    /// `host:port` of the unhealthy ones, clockwise from the key.
+    /// The `host:port` of each unhealthy instance, clockwise from the key.
     pub unhealthy: Vec<Arc<str>>,
 }
 
@@ -80,17 +79,19 @@ impl fmt::Display for QuorumError {
     }
 }
 
-/// How many copies of a stream a push needs: a majority of the replication factor, even where fewer exist.
+/// How many replicas of a stream a push needs: a majority of the replication factor, even if fewer instances
+/// exist.
 pub const fn push_quorum(replication_factor: usize) -> usize {
     replication_factor / 2 + 1
 }
 
-/// How many instances must answer a query without zone awareness. It asks all instances of the ring.
+/// How many instances must respond to a query without zone awareness. The query goes to all instances of the
+/// ring.
 pub fn query_quorum(instances: usize, replication_factor: usize) -> usize {
     instances.max(replication_factor) - replication_factor / 2
 }
 
-/// How many zones may fail during a query with zone awareness. It asks all zones of the ring.
+/// How many zones may fail during a query with zone awareness. The query goes to all zones of the ring.
 pub fn query_spare_zones(zones: usize, replication_factor: usize) -> usize {
     zones.min(replication_factor) / 2
 }
@@ -115,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pushes_and_queries_need_as_many_as_dskit_says() {
+    fn quorums_match_dskit() {
         assert_eq!([1, 2, 3, 4, 5].map(push_quorum), [1, 2, 2, 3, 3]);
         let queries = [(1, 1), (3, 1), (1, 2), (1, 3), (2, 3), (3, 3), (50, 3), (4, 4), (50, 4)];
         let needed = queries.map(|(instances, factor)| query_quorum(instances, factor));

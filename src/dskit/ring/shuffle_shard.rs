@@ -41,14 +41,14 @@ pub const fn shuffle_shard_expected_instances(size: usize, zones: usize) -> usiz
     shuffle_shard_expected_instances_per_zone(size, zones).wrapping_mul(zones)
 }
 
-/// Decides which instances were part of the shard before, in Unix seconds; `None` if only the present counts.
+/// The start of the lookback period in Unix seconds, or `None` if only the present counts.
 #[derive(Clone, Copy)]
 struct Lookback(Option<i64>);
 
 impl Lookback {
     fn new(period: Duration, now: WallTime) -> Self {
-        let until = now.unix_nanos() - period.as_nanos() as i128;
-        Self((!period.is_zero()).then(|| WallTime::from_unix_nanos(until).unix_secs()))
+        let period_start = now.unix_nanos() - period.as_nanos() as i128;
+        Self((!period.is_zero()).then(|| WallTime::from_unix_nanos(period_start).unix_secs()))
     }
 
     fn includes(self, instance: &InstanceDesc) -> bool {
@@ -56,16 +56,16 @@ impl Lookback {
         match self.0 {
             _ if !instance.read_only => true,
             None => false,
-            Some(until) => updated <= 0 || updated >= until,
+            Some(period_start) => updated <= 0 || updated >= period_start,
         }
     }
 
-    /// Whether another instance had this one's part within the period, so that the walk continues.
-    fn looks_further(self, instance: &InstanceDesc) -> bool {
-        self.0.is_some_and(|until| {
-            instance.registered_timestamp >= until
+    /// Whether another instance served this one's range within the period, so that the walk continues.
+    fn extends_shard(self, instance: &InstanceDesc) -> bool {
+        self.0.is_some_and(|period_start| {
+            instance.registered_timestamp >= period_start
                 || instance.read_only
-                || instance.read_only_updated_timestamp >= until
+                || instance.read_only_updated_timestamp >= period_start
         })
     }
 }
@@ -90,22 +90,30 @@ impl Ring {
         if size == 0 {
             return self.without_read_only(lookback);
         }
-        // If all were registered within the period, all of them are in.
+        // If every instance registered within the period, all of them are in the shard.
         let registered = self.instances.iter().map(|(_, instance)| instance.registered_timestamp);
         let oldest_registered =
             match self.instances.iter().any(|(_, instance)| instance.registered_timestamp == 0) {
                 true => 0,
                 false => registered.min().unwrap_or(0),
             };
-        if lookback.0.is_some_and(|until| oldest_registered > 0 && oldest_registered >= until) {
+        if lookback.0.is_some_and(|period_start| oldest_registered > 0 && oldest_registered >= period_start) {
             return Subring::Same;
         }
 
         let mut shard = vec![false; self.instances.len()];
         if !self.config.zone_awareness_enabled {
-            let tokens = self.topology.tokens().len();
+            let token_count = self.topology.tokens().len();
             let start = |key| self.topology.search(key);
-            self.pick(&mut shard, shuffle_shard_seed(identifier, ""), size, lookback, tokens, start, |i| i);
+            self.pick(
+                &mut shard,
+                shuffle_shard_seed(identifier, ""),
+                size,
+                lookback,
+                token_count,
+                start,
+                |i| i,
+            );
             return self.subring(&shard);
         }
         let zones = self.topology.zones();
@@ -118,7 +126,7 @@ impl Ring {
                 }
                 continue;
             }
-            let tokens = self.topology.positions_in_zone(zone).len();
+            let token_count = self.topology.positions_in_zone(zone).len();
             let start = |key| self.topology.search_in_zone(zone, key);
             let position = |i| self.topology.zone_position(zone, i);
             self.pick(
@@ -126,7 +134,7 @@ impl Ring {
                 shuffle_shard_seed(identifier, name),
                 per_zone,
                 lookback,
-                tokens,
+                token_count,
                 start,
                 position,
             );
@@ -134,8 +142,8 @@ impl Ring {
         self.subring(&shard)
     }
 
-    /// Adds up to `count` instances to `shard`: one random start each, then clockwise through the `tokens` of a zone
-    /// or the whole ring.
+    /// Adds up to `count` instances to `shard`. Each is found by walking clockwise from a random start
+    /// through the `token_count` tokens of a zone or of the whole ring.
     #[expect(clippy::too_many_arguments, reason = "one loop for zones and for the whole ring")]
     fn pick(
         &self,
@@ -143,21 +151,21 @@ impl Ring {
         seed: i64,
         count: usize,
         lookback: Lookback,
-        tokens: usize,
+        token_count: usize,
         start: impl Fn(u32) -> usize,
         position: impl Fn(usize) -> usize,
     ) {
         let mut rand = GoRand::new(seed);
         for _ in 0..count {
             let start = start(rand.uint32());
-            let found = (start..tokens).chain(0..start.min(tokens)).any(|i| {
+            let found = (start..token_count).chain(0..start.min(token_count)).any(|i| {
                 let index = self.topology.owners()[position(i)];
                 let instance = self.instance(index);
                 if shard[index as usize] || !lookback.includes(instance) {
                     return false;
                 }
                 shard[index as usize] = true;
-                !lookback.looks_further(instance)
+                !lookback.extends_shard(instance)
             });
             if !found {
                 break;
@@ -171,7 +179,7 @@ impl Ring {
         match (oldest_update, lookback.0) {
             // dskit only counts read-only instances once a ring has had instances.
             (None, _) if !self.instances.is_empty() => return Subring::Same,
-            (Some(oldest), Some(until)) if oldest >= until => return Subring::Same,
+            (Some(oldest), Some(period_start)) if oldest >= period_start => return Subring::Same,
             _ => {}
         }
         let included = self.instances.iter().map(|(_, instance)| lookback.includes(instance));

@@ -46,7 +46,7 @@ pub enum SpreadMinimizingError {
     /// The previous instances leave no room.
     #[error("it was impossible to add token {token} for instance with id {instance} in zone id {zone}")]
     NoRoom {
-        /// Which of the 512 tokens, from 1.
+        /// The one-based number of the token, out of 512.
         token: usize,
         instance: usize,
         zone: u32,
@@ -67,7 +67,7 @@ impl SpreadMinimizingTokenGenerator {
         if !zones.contains(&zone) {
             return Err(SpreadMinimizingError::ZoneNotValid(zone.to_owned()));
         }
-        let before = zones.iter().filter(|&&other| other < zone).count() as u32;
+        let zone_index = zones.iter().filter(|&&other| other < zone).count() as u32;
 
         let prefix = instance.trim_end_matches(|c: char| c.is_ascii_digit());
         let digits = &instance[prefix.len()..];
@@ -76,7 +76,7 @@ impl SpreadMinimizingTokenGenerator {
         }
         let number = digits.parse::<i64>().ok().and_then(|number| usize::try_from(number).ok());
         let number = number.ok_or_else(|| SpreadMinimizingError::InstanceNumber(digits.to_owned()))?;
-        Ok(Self { prefix: prefix.to_owned(), instance: number, zone: before, can_join_enabled })
+        Ok(Self { prefix: prefix.to_owned(), instance: number, zone: zone_index, can_join_enabled })
     }
 
     /// The first `count` of the instance's 512 tokens that are not `taken`. Takes time proportional to the square of
@@ -86,7 +86,7 @@ impl SpreadMinimizingTokenGenerator {
         count: usize,
         taken: &BTreeSet<u32>,
     ) -> Result<Tokens, SpreadMinimizingError> {
-        let mut tokens = split_among(self.instance, self.zone)?.pop().unwrap_or_default();
+        let mut tokens = tokens_of_all_instances(self.instance, self.zone)?.pop().unwrap_or_default();
         tokens.sort_unstable();
         Ok(tokens.into_iter().filter(|token| !taken.contains(token)).take(count).collect())
     }
@@ -104,53 +104,61 @@ impl SpreadMinimizingTokenGenerator {
     }
 }
 
-/// The tokens of instances 0, 1, … up to `last`, each of which takes its share from those before it; unsorted.
-pub(super) fn split_among(last: usize, zone: u32) -> Result<Vec<Vec<u32>>, SpreadMinimizingError> {
+/// The unsorted tokens of instances 0 to `last`. Each instance takes its share from those before it.
+pub(super) fn tokens_of_all_instances(
+    last: usize,
+    zone: u32,
+) -> Result<Vec<Vec<u32>>, SpreadMinimizingError> {
     let distance = (TOTAL_TOKENS / TOKENS_PER_INSTANCE as u64) as u32 / MAX_ZONES * MAX_ZONES;
     let first: Vec<u32> = (0..TOKENS_PER_INSTANCE as u32).map(|i| i * distance + zone).collect();
     let mut previous = first[first.len() - 1];
     let first_heap = first.iter().map(|&token| {
-        let owned = Owned::new(token_distance(previous, token), Stretch { token, previous });
+        let owned = OwnershipItem::new(token_distance(previous, token), TokenRange { token, previous });
         previous = token;
         owned
     });
-    let mut stretches: Vec<BinaryHeap<Owned<Stretch>>> = vec![first_heap.collect()];
-    let mut instances = BinaryHeap::from([Owned::new(TOTAL_TOKENS, 0usize)]);
+    let mut ranges: Vec<BinaryHeap<OwnershipItem<TokenRange>>> = vec![first_heap.collect()];
+    let mut instances = BinaryHeap::from([OwnershipItem::new(TOTAL_TOKENS, 0usize)]);
 
     for instance in 1..=last {
         let optimal = TOTAL_TOKENS as f64 / (instance + 1) as f64;
         let mut owned = 0u64;
-        let mut own_stretches = Vec::with_capacity(TOKENS_PER_INSTANCE);
+        let mut own_ranges = Vec::with_capacity(TOKENS_PER_INSTANCE);
         let mut set_aside = Vec::new();
-        while own_stretches.len() < TOKENS_PER_INSTANCE {
-            let remaining = (TOKENS_PER_INSTANCE - own_stretches.len()) as u32;
+        while own_ranges.len() < TOKENS_PER_INSTANCE {
+            let remaining = (TOKENS_PER_INSTANCE - own_ranges.len()) as u32;
             let share = ((optimal - owned as f64) as u32 / remaining) / MAX_ZONES * MAX_ZONES;
-            let no_room = || SpreadMinimizingError::NoRoom { token: own_stretches.len() + 1, instance, zone };
-            let mut richest = match instances.peek_mut() {
-                Some(richest) if richest.ownership > u64::from(share) => richest,
+            let no_room = || SpreadMinimizingError::NoRoom { token: own_ranges.len() + 1, instance, zone };
+            let mut largest_owner = match instances.peek_mut() {
+                Some(largest_owner) if largest_owner.ownership > u64::from(share) => largest_owner,
                 _ => return Err(no_room()),
             };
-            let Some(mut widest) = stretches[richest.item].peek_mut() else { return Err(no_room()) };
+            let Some(mut widest) = ranges[largest_owner.item].peek_mut() else { return Err(no_room()) };
             if widest.ownership <= u64::from(share) {
                 drop(widest);
-                set_aside.push(std::collections::binary_heap::PeekMut::pop(richest));
+                set_aside.push(std::collections::binary_heap::PeekMut::pop(largest_owner));
                 continue;
             }
-            let Stretch { token, previous } = widest.item;
-            let new = split(previous, share).ok_or_else(no_room)?;
-            own_stretches.push(Owned::new(token_distance(previous, new), Stretch { token: new, previous }));
-            let left = token_distance(new, token);
-            let given = widest.ownership - left;
-            owned += given;
-            *widest = Owned::new(left, Stretch { token, previous: new });
-            richest.ownership -= given;
+            let TokenRange { token, previous } = widest.item;
+            let new_token = split(previous, share).ok_or_else(no_room)?;
+            own_ranges.push(OwnershipItem::new(
+                token_distance(previous, new_token),
+                TokenRange { token: new_token, previous },
+            ));
+            let remainder = token_distance(new_token, token);
+            let transferred = widest.ownership - remainder;
+            owned += transferred;
+            *widest = OwnershipItem::new(remainder, TokenRange { token, previous: new_token });
+            largest_owner.ownership -= transferred;
         }
         instances.extend(set_aside);
-        instances.push(Owned::new(owned, instance));
-        stretches.push(own_stretches.into());
+        instances.push(OwnershipItem::new(owned, instance));
+        ranges.push(own_ranges.into());
     }
-    let tokens = |own: BinaryHeap<Owned<Stretch>>| Vec::from_iter(own.into_iter().map(|own| own.item.token));
-    Ok(stretches.into_iter().map(tokens).collect())
+    let tokens = |own: BinaryHeap<OwnershipItem<TokenRange>>| {
+        Vec::from_iter(own.into_iter().map(|own| own.item.token))
+    };
+    Ok(ranges.into_iter().map(tokens).collect())
 }
 
 /// Position of a new token that should own `share` keys after `previous`. Near the top it must leave room for its
@@ -163,33 +171,34 @@ fn split(previous: u32, share: u32) -> Option<u32> {
     Some(if room < share { share - room } else { previous.wrapping_add(share) })
 }
 
-/// Number of keys from one token to the next.
+/// The range of keys from the `previous` token up to `token`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Stretch {
+struct TokenRange {
     token: u32,
     previous: u32,
 }
 
-/// An item and the number of keys it owns. Sorted by that number, then by item, largest first.
+/// An item and the number of keys that it owns. Ordered by that number, then by item, so that a heap yields
+/// the largest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Owned<T> {
+struct OwnershipItem<T> {
     ownership: u64,
     item: T,
 }
 
-impl<T> Owned<T> {
+impl<T> OwnershipItem<T> {
     fn new(ownership: u64, item: T) -> Self {
         Self { ownership, item }
     }
 }
 
-impl<T: Ord> Ord for Owned<T> {
+impl<T: Ord> Ord for OwnershipItem<T> {
     fn cmp(&self, other: &Self) -> Ordering {
         self.ownership.cmp(&other.ownership).then_with(|| self.item.cmp(&other.item))
     }
 }
 
-impl<T: Ord> PartialOrd for Owned<T> {
+impl<T: Ord> PartialOrd for OwnershipItem<T> {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }

@@ -11,7 +11,7 @@ use super::{HeartbeatHealth, InstanceDesc};
 /// wire. UNHEALTHY is not among them: readers derive it from the age of the heartbeat.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum InstanceState {
-    /// Takes reads and writes.
+    /// Serves reads and writes.
     #[default]
     Active = 0,
     /// Shutting down: still serves reads, gets no writes.
@@ -56,23 +56,23 @@ impl FromStr for InstanceState {
 
 /// An instance's state as a reader sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum ShownState {
-    /// The state it wrote.
+pub enum DisplayedState {
+    /// The state that the instance wrote, with a recent heartbeat.
     Stated(InstanceState),
-    /// Its heartbeat is too old, whatever state it wrote.
+    /// The instance's heartbeat is too old, whatever state it wrote.
     Unhealthy,
 }
 
 const UNHEALTHY: &str = "UNHEALTHY";
 
-impl ShownState {
+impl DisplayedState {
     /// ACTIVE with a recent heartbeat.
     pub const ACTIVE: Self = Self::Stated(InstanceState::Active);
-    /// LEAVING, likewise.
+    /// LEAVING with a recent heartbeat.
     pub const LEAVING: Self = Self::Stated(InstanceState::Leaving);
-    /// PENDING, likewise.
+    /// PENDING with a recent heartbeat.
     pub const PENDING: Self = Self::Stated(InstanceState::Pending);
-    /// JOINING, likewise.
+    /// JOINING with a recent heartbeat.
     pub const JOINING: Self = Self::Stated(InstanceState::Joining);
     /// LEFT: a tombstone, which no reader of the ring sees.
     pub const LEFT: Self = Self::Stated(InstanceState::Left);
@@ -82,14 +82,14 @@ impl ShownState {
         [Self::ACTIVE, Self::PENDING, Self::JOINING, Self::LEAVING, Self::LEFT, Self::Unhealthy];
 
     /// The state that the ring page would show for `instance`.
-    pub fn of(instance: &InstanceDesc, health: HeartbeatHealth) -> Self {
-        match health.covers(instance.timestamp) {
+    pub fn from_instance(instance: &InstanceDesc, health: HeartbeatHealth) -> Self {
+        match health.is_recent(instance.timestamp) {
             true => Self::Stated(instance.state),
             false => Self::Unhealthy,
         }
     }
 
-    /// The word on the ring page.
+    /// The name that the ring page prints.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Stated(state) => state.name(),
@@ -97,8 +97,8 @@ impl ShownState {
         }
     }
 
-    /// The state it most likely wrote, as UNHEALTHY hides it.
-    pub const fn assumed(self) -> InstanceState {
+    /// The state that the instance most likely wrote. UNHEALTHY hides it, so ACTIVE is assumed.
+    pub const fn assumed_state(self) -> InstanceState {
         match self {
             Self::Stated(state) => state,
             Self::Unhealthy => InstanceState::Active,
@@ -106,19 +106,19 @@ impl ShownState {
     }
 }
 
-impl fmt::Display for ShownState {
+impl fmt::Display for DisplayedState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(self.name())
     }
 }
 
-impl Serialize for ShownState {
+impl Serialize for DisplayedState {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.name())
     }
 }
 
-impl<'de> Deserialize<'de> for ShownState {
+impl<'de> Deserialize<'de> for DisplayedState {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = Cow::<str>::deserialize(deserializer)?;
         match (name.parse(), name.eq_ignore_ascii_case(UNHEALTHY)) {

@@ -24,7 +24,6 @@ impl Tokens {
         self.as_slice().len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
@@ -89,17 +88,17 @@ impl RandomTokenGenerator {
 
     /// `count` new tokens, none of them in `taken`.
     pub fn generate_tokens(&mut self, count: usize, taken: &BTreeSet<u32>) -> Tokens {
-        let mut drawn = Vec::with_capacity(count);
-        while drawn.len() < count {
-            let missing = count - drawn.len();
-            drawn.extend(
+        let mut tokens = Vec::with_capacity(count);
+        while tokens.len() < count {
+            let missing = count - tokens.len();
+            tokens.extend(
                 std::iter::repeat_with(|| self.rand.uint32())
                     .filter(|token| !taken.contains(token))
                     .take(missing),
             );
-            drawn.sort_unstable();
-            drawn.dedup();
+            tokens.sort_unstable();
+            tokens.dedup();
         }
-        drawn.into()
+        tokens.into()
     }
 }

@@ -11,7 +11,7 @@ use super::InstanceDesc;
 /// token, dskit's owner depends on Go's map order. Here the smaller ID owns it.
 #[derive(Debug)]
 pub struct Topology {
-    claims: Claims,
+    claims: SortedClaims,
     zones: Vec<Arc<str>>,
     zone_of: Vec<u32>,
     instances_per_zone: Vec<u32>,
@@ -19,22 +19,22 @@ pub struct Topology {
     positions_by_zone: Vec<Vec<u32>>,
 }
 
-/// A claim on a token, sorted by token, then by owner.
+/// All tokens with their owners, sorted by token and then by owner.
 #[derive(Debug)]
-pub(super) struct Claims {
+pub(super) struct SortedClaims {
     pub(super) tokens: Vec<u32>,
     pub(super) owners: Vec<u32>,
-    /// The token space is divided into 2^k parts with about one token each. This has the position of the first token
-    /// in each part, then the number of tokens.
+    /// The token space is divided into 2^k slots with about one token each. This holds the position of the
+    /// first token in each slot, followed by the number of tokens.
     starts: Vec<u32>,
-    /// A token is in the part `token >> shift`.
+    /// A token is in slot `token >> shift`.
     shift: u32,
 }
 
 /// How many tokens a lookup compares at once.
 const WINDOW: usize = 8;
 
-impl Claims {
+impl SortedClaims {
     /// Sorts the claims of all `lists`. The owner is the index of the list.
     ///
     /// Tokens are usually spread evenly, so placing each by its upper bits does most of the work: first into buckets
@@ -46,25 +46,25 @@ impl Claims {
         let count: usize = lists.clone().map(<[u32]>::len).sum();
         let coarse_bits = (count / BUCKET_SIZE).max(2).ilog2().min(MAX_COARSE_BITS);
         let bucket = |token: u32| (token >> (u32::BITS - coarse_bits)) as usize;
-        let mut places = vec![0; (1 << coarse_bits) + 1];
+        let mut offsets = vec![0; (1 << coarse_bits) + 1];
         for &token in lists.clone().flatten() {
-            places[bucket(token) + 1] += 1;
+            offsets[bucket(token) + 1] += 1;
         }
-        accumulate(&mut places);
+        prefix_sum(&mut offsets);
         let mut claims = vec![0u64; count];
         for (owner, list) in lists.enumerate() {
             for &token in list {
-                let place = &mut places[bucket(token)];
-                claims[*place as usize] = u64::from(token) << 32 | owner as u64;
-                *place += 1;
+                let offset = &mut offsets[bucket(token)];
+                claims[*offset as usize] = u64::from(token) << 32 | owner as u64;
+                *offset += 1;
             }
         }
 
         let (mut tokens, mut owners) = (Vec::with_capacity(count), Vec::with_capacity(count));
         let mut scratch = vec![0; 4 * BUCKET_SIZE];
         let mut start = 0;
-        // Filling a bucket has moved its position to its end.
-        for end in places {
+        // Filling a bucket has advanced its offset to its end.
+        for end in offsets {
             let bucket = &mut claims[start..end as usize];
             start = end as usize;
             sort_bucket(bucket, u64::BITS - coarse_bits - FINE_BITS, &mut scratch);
@@ -81,12 +81,12 @@ impl Claims {
         for token in &tokens {
             starts[(token >> shift) as usize + 1] += 1;
         }
-        accumulate(&mut starts);
+        prefix_sum(&mut starts);
         Self { tokens, owners, starts, shift }
     }
 
-    /// Keeps one owner per token, the first.
-    fn without_repetition(self) -> Self {
+    /// Keeps only the first owner of each token.
+    fn deduplicated(self) -> Self {
         if self.tokens.is_sorted_by(|a, b| a < b) {
             return self;
         }
@@ -100,33 +100,32 @@ impl Claims {
 /// How many bits of a token determine its position within a bucket.
 const FINE_BITS: u32 = 8;
 
-/// Sorts claims that are equal in the bits above `shift` + [`FINE_BITS`]. `room` is working memory.
+/// Sorts claims that are equal in the bits above `shift` + [`FINE_BITS`].
 fn sort_bucket(bucket: &mut [u64], shift: u32, scratch: &mut [u64]) {
     let Some(scratch) = scratch.get_mut(..bucket.len()) else { return bucket.sort_unstable() };
     let fine = |claim: u64| (claim >> shift) as usize & ((1 << FINE_BITS) - 1);
-    let mut places = [0; (1 << FINE_BITS) + 1];
+    let mut offsets = [0; (1 << FINE_BITS) + 1];
     for &claim in &*bucket {
-        places[fine(claim) + 1] += 1;
+        offsets[fine(claim) + 1] += 1;
     }
-    accumulate(&mut places);
+    prefix_sum(&mut offsets);
     for &claim in &*bucket {
-        let place = &mut places[fine(claim)];
-        scratch[*place as usize] = claim;
-        *place += 1;
+        let offset = &mut offsets[fine(claim)];
+        scratch[*offset as usize] = claim;
+        *offset += 1;
     }
     // Claims with the same upper bits are already together, so few moves are left.
     for (next, &claim) in scratch.iter().enumerate() {
-        let mut place = next;
-        while place > 0 && bucket[place - 1] > claim {
-            bucket[place] = bucket[place - 1];
-            place -= 1;
+        let mut index = next;
+        while index > 0 && bucket[index - 1] > claim {
+            bucket[index] = bucket[index - 1];
+            index -= 1;
         }
-        bucket[place] = claim;
+        bucket[index] = claim;
     }
 }
 
-/// Replaces each number by the sum up to it.
-fn accumulate(numbers: &mut [u32]) {
+fn prefix_sum(numbers: &mut [u32]) {
     let mut sum = 0;
     for number in numbers {
         sum += *number;
@@ -137,8 +136,8 @@ fn accumulate(numbers: &mut [u32]) {
 impl Topology {
     /// Prepares `instances`, which must be sorted by ID.
     pub(super) fn new(instances: &[(Arc<str>, InstanceDesc)]) -> Self {
-        let claims = Claims::sorted(instances.iter().map(|(_, instance)| &*instance.tokens));
-        Self::from_claims(instances, claims.without_repetition())
+        let claims = SortedClaims::sorted(instances.iter().map(|(_, instance)| &*instance.tokens));
+        Self::from_claims(instances, claims.deduplicated())
     }
 
     /// The part of `parent` owned by the kept instances. `new_index` has the index of each in `instances`.
@@ -149,14 +148,14 @@ impl Topology {
     ) -> Self {
         let claims = parent.tokens().iter().zip(parent.owners());
         let (tokens, owners) = claims.filter_map(|(&token, &owner)| Some((token, new_index(owner)?))).unzip();
-        Self::from_claims(instances, Claims::from_sorted(tokens, owners))
+        Self::from_claims(instances, SortedClaims::from_sorted(tokens, owners))
     }
 
-    fn from_claims(instances: &[(Arc<str>, InstanceDesc)], claims: Claims) -> Self {
+    fn from_claims(instances: &[(Arc<str>, InstanceDesc)], claims: SortedClaims) -> Self {
         let mut zones: Vec<Arc<str>> = Vec::new();
         for (_, instance) in instances {
-            if let Err(place) = zones.binary_search(&instance.zone) {
-                zones.insert(place, Arc::clone(&instance.zone));
+            if let Err(index) = zones.binary_search(&instance.zone) {
+                zones.insert(index, Arc::clone(&instance.zone));
             }
         }
         let zone_index = |zone| zones.binary_search(zone).unwrap_or_default() as u32;
@@ -225,11 +224,11 @@ impl Topology {
     /// ring/util.go:130-140). Returns 0 without tokens.
     #[inline]
     pub fn search(&self, key: u32) -> usize {
-        let Claims { tokens, starts, shift, .. } = &self.claims;
-        let stretch = (key >> shift) as usize;
-        let (from, to) = (starts[stretch] as usize, starts[stretch + 1] as usize);
+        let SortedClaims { tokens, starts, shift, .. } = &self.claims;
+        let slot = (key >> shift) as usize;
+        let (from, to) = (starts[slot] as usize, starts[slot + 1] as usize);
         let below = match tokens.get(from..from + WINDOW) {
-            // Tokens after this part are above the key, so all can be counted without a branch.
+            // Tokens after this slot are above the key, so the whole window can be counted without a branch.
             Some(window) if to - from <= WINDOW => {
                 window.iter().map(|&token| usize::from(token <= key)).sum()
             }
@@ -276,7 +275,7 @@ mod tests {
             |owner: u32| (0..400u32).map(|i| i.wrapping_mul(2_654_435_761) ^ (owner & 1)).collect();
         let crowded = |owner: u32| (0..400u32).map(|i| (i * 7 + owner * 3) % 900).collect();
         for lists in [(0..40).map(scattered).collect::<Vec<Vec<u32>>>(), (0..40).map(crowded).collect()] {
-            let claims = Claims::sorted(lists.iter().map(|list| &list[..]));
+            let claims = SortedClaims::sorted(lists.iter().map(|list| &list[..]));
             let mut expected: Vec<(u32, u32)> = Vec::new();
             for (owner, list) in lists.iter().enumerate() {
                 expected.extend(list.iter().map(|&token| (token, owner as u32)));

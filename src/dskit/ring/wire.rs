@@ -14,7 +14,7 @@ use super::{Desc, InstanceDesc, InstanceState};
 pub enum WireError {
     #[error("not a snappy block: {0}")]
     Snappy(#[from] snap::Error),
-    /// Not the protobuf message.
+    /// The bytes are not a valid protobuf message.
     #[error("not a ring.Desc message: {0}")]
     Protobuf(#[from] prost::DecodeError),
     /// An unknown state.
@@ -90,8 +90,8 @@ pub fn decode_proto(bytes: &[u8]) -> Result<Desc, WireError> {
         .map(|entry| {
             let id = entry.key.unwrap_or_default();
             let value = entry.value.unwrap_or_default();
-            let known = InstanceState::ALL.into_iter().find(|state| *state as i32 == value.state);
-            let Some(state) = known else { return Err(WireError::State { id, state: value.state }) };
+            let parsed_state = InstanceState::ALL.into_iter().find(|state| *state as i32 == value.state);
+            let Some(state) = parsed_state else { return Err(WireError::State { id, state: value.state }) };
             let instance = InstanceDesc {
                 addr: value.addr.into(),
                 zone: value.zone.into(),

@@ -1,15 +1,15 @@
-//! Loki's settings for rings: the key, the allowed values, the default, and a description.
+//! Loki's ring settings, each with its key, allowed values, default and description.
 //!
-//! Everything else reads them here: lifecyclers, gossip and the simulator their defaults, the laboratory its form and
-//! the YAML that it writes, the doctor the keys that it knows. What differs between rings is in
-//! [`RingKind::preset`](super::lifecycle::RingKind::preset) and [`RINGS`].
+//! This is the single source for them: lifecyclers, gossip and the simulator read their defaults here, the
+//! simulator also its form and the YAML that it writes, and the doctor the keys that it recognizes. Values
+//! that differ between rings are in [`RingKind::preset`](super::lifecycle::RingKind::preset) and [`RINGS`].
 
 mod rings;
 mod table;
 
 use std::time::Duration;
 
-pub use rings::{RINGS, RingForm, RingPlace, Switch};
+pub use rings::{RINGS, RingForm, RingSection, RingSwitch};
 pub use table::{COMMON, LIFECYCLER, MEMBERLIST, OTHERS, RING};
 
 /// One key of Loki's configuration.
@@ -18,51 +18,49 @@ pub struct Setting {
     /// The key, as a path within its section.
     pub name: &'static str,
     /// The allowed values.
-    pub kind: Kind,
-    /// Loki's default as Go prints it; empty for an empty text or list.
+    pub kind: ValueKind,
+    /// Loki's default as Go prints it. Empty for an empty string or list.
     pub default: &'static str,
-    /// What it does, or what breaks when it is wrong.
+    /// What the setting does, or what breaks when it is wrong.
     pub meaning: &'static str,
-    /// The first version of Loki that knows it; `None` if Loki 3.0 has it.
+    /// The first Loki version with this setting, or `None` if Loki 3.0 already has it.
     pub since: Option<(u32, u32)>,
 }
 
 /// The kinds of values. The bounds are those of a simulated cluster; Loki itself allows more.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub enum ValueKind {
     /// `true` or `false`.
     Bool,
     Count {
         min: u64,
         max: u64,
     },
-    /// A length of time as Go writes it, `1m30s`.
+    /// A duration as Go writes it, such as `1m30s`.
     Span {
-        /// The shortest.
         min: Duration,
     },
     Text,
-    /// Texts.
+    /// A list of strings.
     List,
     /// One of [`STORES`].
     Store,
 }
 
-/// Where a ring can be kept (`kvstore.store`).
+/// The stores that can hold a ring (`kvstore.store`).
 pub const STORES: [&str; 5] = ["memberlist", "consul", "etcd", "inmemory", "multi"];
 
-/// A mapping whose keys are all known.
+/// A YAML mapping whose keys are all known.
 #[derive(Debug, Clone, Copy)]
-pub struct Section {
-    /// Its path.
+pub struct ConfigSection {
     pub path: &'static str,
-    /// The keys that decide about rings.
+    /// The settings that affect rings.
     pub settings: &'static [Setting],
-    /// The names of its other keys.
+    /// The names of the section's other keys.
     pub more: &'static [&'static str],
 }
 
-const MEMBERLIST_MORE: &[&str] = &[
+const MEMBERLIST_OTHER_KEYS: &[&str] = &[
     "tls_cert_path",
     "tls_key_path",
     "tls_ca_path",
@@ -73,50 +71,51 @@ const MEMBERLIST_MORE: &[&str] = &[
     "zone_aware_routing",
     "propagation_delay_tracker",
 ];
-const COMMON_MORE: &[&str] =
+const COMMON_OTHER_KEYS: &[&str] =
     &["storage", "ring", "compactor_address", "compactor_grpc_address", "scratch_path"];
-const LIFECYCLER_RING: &[&str] =
+const LIFECYCLER_RING_KEYS: &[&str] =
     &["kvstore", "heartbeat_timeout", "replication_factor", "zone_awareness_enabled", "excluded_zones"];
 
-/// The sections that decide about rings.
-pub const SECTIONS: [Section; 13] = [
-    Section { path: "memberlist", settings: MEMBERLIST, more: MEMBERLIST_MORE },
-    Section {
+/// The sections that affect rings.
+pub const SECTIONS: [ConfigSection; 13] = [
+    ConfigSection { path: "memberlist", settings: MEMBERLIST, more: MEMBERLIST_OTHER_KEYS },
+    ConfigSection {
         path: "memberlist.zone_aware_routing",
         settings: &[],
         more: &["enabled", "instance_availability_zone", "role"],
     },
-    Section { path: "common", settings: COMMON, more: COMMON_MORE },
-    Section { path: "common.ring", settings: RING, more: &[] },
-    Section { path: "ingester.lifecycler", settings: LIFECYCLER, more: &[] },
-    Section { path: "ingester.lifecycler.ring", settings: &[], more: LIFECYCLER_RING },
-    Section { path: "pattern_ingester.lifecycler", settings: LIFECYCLER, more: &[] },
-    Section { path: "pattern_ingester.lifecycler.ring", settings: &[], more: LIFECYCLER_RING },
-    Section { path: "distributor.ring", settings: RING, more: &[] },
-    Section { path: "compactor.compactor_ring", settings: RING, more: &[] },
-    Section { path: "query_scheduler.scheduler_ring", settings: RING, more: &[] },
-    Section { path: "index_gateway.ring", settings: RING, more: &[] },
-    Section { path: "ruler.ring", settings: RING, more: &[] },
+    ConfigSection { path: "common", settings: COMMON, more: COMMON_OTHER_KEYS },
+    ConfigSection { path: "common.ring", settings: RING, more: &[] },
+    ConfigSection { path: "ingester.lifecycler", settings: LIFECYCLER, more: &[] },
+    ConfigSection { path: "ingester.lifecycler.ring", settings: &[], more: LIFECYCLER_RING_KEYS },
+    ConfigSection { path: "pattern_ingester.lifecycler", settings: LIFECYCLER, more: &[] },
+    ConfigSection { path: "pattern_ingester.lifecycler.ring", settings: &[], more: LIFECYCLER_RING_KEYS },
+    ConfigSection { path: "distributor.ring", settings: RING, more: &[] },
+    ConfigSection { path: "compactor.compactor_ring", settings: RING, more: &[] },
+    ConfigSection { path: "query_scheduler.scheduler_ring", settings: RING, more: &[] },
+    ConfigSection { path: "index_gateway.ring", settings: RING, more: &[] },
+    ConfigSection { path: "ruler.ring", settings: RING, more: &[] },
 ];
 
 /// The names of the keys in a `kvstore:`.
-pub const KVSTORE: [&str; 5] = ["store", "prefix", "consul", "etcd", "multi"];
+pub const KVSTORE_KEYS: [&str; 5] = ["store", "prefix", "consul", "etcd", "multi"];
 
-impl Section {
-    /// The names of its keys, those of sections within it as often as they have settings.
+impl ConfigSection {
+    /// The names of the section's keys. A nested section appears once for each of its settings.
     fn all_names(&self) -> impl Iterator<Item = &'static str> {
-        let first = |path: &'static str| path.split('.').next().unwrap_or(path);
+        let first_segment = |path: &'static str| path.split('.').next().unwrap_or(path);
         let ring = RINGS.iter().find(|ring| ring.path == self.path);
-        let own = self.settings.iter().filter(move |setting| ring.is_none_or(|ring| ring.has(setting.name)));
-        own.map(move |setting| first(setting.name)).chain(self.more.iter().copied())
+        let applicable =
+            self.settings.iter().filter(move |setting| ring.is_none_or(|ring| ring.has(setting.name)));
+        applicable.map(move |setting| first_segment(setting.name)).chain(self.more.iter().copied())
     }
 
-    /// Whether it has a key with this name.
+    /// Whether the section has a key with this name.
     pub fn has(&self, name: &str) -> bool {
-        self.all_names().any(|known| known == name)
+        self.all_names().any(|key| key == name)
     }
 
-    /// The names of its keys, those of sections within it once.
+    /// The names of the section's keys, sorted and without duplicates.
     pub fn names(&self) -> Vec<&'static str> {
         let mut names = Vec::from_iter(self.all_names());
         names.sort_unstable();
@@ -127,27 +126,27 @@ impl Section {
 
 /// The setting with this key, such as `memberlist.gossip_interval`.
 ///
-/// The default of a key that some rings have for themselves is that of `common.ring`.
+/// For a key that several rings have, the default is that of `common.ring`.
 pub const fn find(key: &str) -> Option<&'static Setting> {
     let key = key.as_bytes();
-    let mut at = 0;
-    while at < SECTIONS.len() {
-        let Section { path, settings, .. } = &SECTIONS[at];
+    let mut index = 0;
+    while index < SECTIONS.len() {
+        let ConfigSection { path, settings, .. } = &SECTIONS[index];
         if let Some((start, [b'.', name @ ..])) = key.split_at_checked(path.len())
-            && is_same(start, path.as_bytes())
-            && let Some(found) = named(settings, name)
+            && bytes_eq(start, path.as_bytes())
+            && let Some(found) = find_by_name(settings, name)
         {
             return Some(found);
         }
-        at += 1;
+        index += 1;
     }
-    match named(OTHERS, key) {
-        None => named(table::PUSHES, key),
+    match find_by_name(OTHERS, key) {
+        None => find_by_name(table::PUSHES, key),
         found => found,
     }
 }
 
-/// [`find`] for a `const`, where a key that is not there is an error of the build.
+/// Like [`find`], for use in a `const`, where an unknown key is a compile error.
 pub const fn get(key: &str) -> &'static Setting {
     match find(key) {
         Some(setting) => setting,
@@ -155,64 +154,67 @@ pub const fn get(key: &str) -> &'static Setting {
     }
 }
 
-/// The default of a length of time, for a `const`.
-pub const fn span(key: &str) -> Duration {
+/// The default of a duration setting, for use in a `const`.
+pub const fn default_duration(key: &str) -> Duration {
     let text = get(key).default.as_bytes();
-    let (mut millis, mut number, mut at) = (0, 0, 0);
-    while at < text.len() {
-        match text[at] {
+    let (mut millis, mut number, mut index) = (0, 0, 0);
+    while index < text.len() {
+        match text[index] {
             digit @ b'0'..=b'9' => number = number * 10 + (digit - b'0') as u64,
-            b'm' if at + 1 < text.len() && text[at + 1] == b's' => {
-                at += 1;
+            b'm' if index + 1 < text.len() && text[index + 1] == b's' => {
+                index += 1;
                 (millis, number) = (millis + number, 0);
             }
             b's' => (millis, number) = (millis + number * 1_000, 0),
             b'm' => (millis, number) = (millis + number * 60_000, 0),
             _ => panic!("a default in other units than minutes, seconds and milliseconds"),
         }
-        at += 1;
+        index += 1;
     }
     Duration::from_millis(millis)
 }
 
-/// The default of a number, for a `const`.
-pub const fn count(key: &str) -> usize {
+/// The default of a numeric setting, for use in a `const`.
+pub const fn default_count(key: &str) -> usize {
     let text = get(key).default.as_bytes();
-    let (mut count, mut at) = (0, 0);
-    while at < text.len() {
-        assert!(text[at].is_ascii_digit(), "the default is not a number");
-        count = count * 10 + (text[at] - b'0') as usize;
-        at += 1;
+    let (mut count, mut index) = (0, 0);
+    while index < text.len() {
+        assert!(text[index].is_ascii_digit(), "the default is not a number");
+        count = count * 10 + (text[index] - b'0') as usize;
+        index += 1;
     }
     count
 }
 
-/// The default of a switch, for a `const`.
-pub const fn is_on(key: &str) -> bool {
+/// The default of a boolean setting, for use in a `const`.
+pub const fn default_bool(key: &str) -> bool {
     let setting = get(key);
-    assert!(matches!(setting.kind, Kind::Bool), "the setting is not a switch");
-    is_same(setting.default.as_bytes(), b"true")
+    assert!(matches!(setting.kind, ValueKind::Bool), "the setting is not a switch");
+    bytes_eq(setting.default.as_bytes(), b"true")
 }
 
-const fn named(settings: &'static [Setting], name: &[u8]) -> Option<&'static Setting> {
-    let mut at = 0;
-    while at < settings.len() {
-        if is_same(settings[at].name.as_bytes(), name) {
-            return Some(&settings[at]);
+const fn find_by_name(settings: &'static [Setting], name: &[u8]) -> Option<&'static Setting> {
+    let mut index = 0;
+    while index < settings.len() {
+        if bytes_eq(settings[index].name.as_bytes(), name) {
+            return Some(&settings[index]);
         }
-        at += 1;
+        index += 1;
     }
     None
 }
 
-/// `==`, which no `const fn` has for slices.
-const fn is_same(a: &[u8], b: &[u8]) -> bool {
-    let mut at = 0;
-    while at < a.len() && at < b.len() && a[at] == b[at] {
-        at += 1;
+/// Slice `==` is not available in a `const fn`.
+const fn bytes_eq(a: &[u8], b: &[u8]) -> bool {
+    let mut index = 0;
+    while index < a.len() && index < b.len() && a[index] == b[index] {
+        index += 1;
     }
-    at == a.len() && at == b.len()
+    index == a.len() && index == b.len()
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_dskit_settings::*;
 
 #[cfg(test)]
 mod tests {
@@ -224,17 +226,17 @@ mod tests {
         let all = [MEMBERLIST, COMMON, RING, LIFECYCLER, OTHERS, table::PUSHES].concat();
         for Setting { name, kind, default, .. } in all {
             match kind {
-                Kind::Bool => assert!(["true", "false"].contains(&default), "{name}"),
-                Kind::Count { min, max } => {
+                ValueKind::Bool => assert!(["true", "false"].contains(&default), "{name}"),
+                ValueKind::Count { min, max } => {
                     assert!((min..=max).contains(&default.parse().unwrap()), "{name}");
                 }
-                Kind::Span { min } => {
+                ValueKind::Span { min } => {
                     let parsed = duration::parse(default).unwrap();
                     assert_eq!(duration::format(parsed), default, "{name}");
                     assert!(parsed >= min, "{name}");
                 }
-                Kind::Store => assert!(STORES.contains(&default), "{name}"),
-                Kind::Text | Kind::List => {}
+                ValueKind::Store => assert!(STORES.contains(&default), "{name}"),
+                ValueKind::Text | ValueKind::List => {}
             }
         }
     }
@@ -261,9 +263,11 @@ mod tests {
                 let key = format!("{}.{}", section.path, setting.name);
                 assert_eq!(find(&key), Some(setting), "{key}");
                 match setting.kind {
-                    Kind::Span { .. } => assert_eq!(span(&key), duration::parse(setting.default).unwrap()),
-                    Kind::Count { .. } => assert_eq!(count(&key).to_string(), setting.default),
-                    Kind::Bool => assert_eq!(is_on(&key).to_string(), setting.default),
+                    ValueKind::Span { .. } => {
+                        assert_eq!(default_duration(&key), duration::parse(setting.default).unwrap())
+                    }
+                    ValueKind::Count { .. } => assert_eq!(default_count(&key).to_string(), setting.default),
+                    ValueKind::Bool => assert_eq!(default_bool(&key).to_string(), setting.default),
                     _ => {}
                 }
             }

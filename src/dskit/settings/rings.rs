@@ -1,43 +1,44 @@
-//! Where Loki's configuration has each ring.
+//! Where each ring is configured in Loki's configuration file.
 
 use super::{LIFECYCLER, RING, Setting};
 use crate::dskit::lifecycle::RingKind;
 
-/// A ring's place in the configuration.
+/// A ring's section in the configuration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RingPlace {
+pub struct RingSection {
     pub kind: RingKind,
-    /// The path of its own keys.
+    /// The path of the ring's own keys.
     pub path: &'static str,
-    /// Which keys it has.
+    /// Which keys the section has.
     pub form: RingForm,
-    /// The setting that switches it on; `None` for a ring that always exists.
-    pub switch: Option<Switch>,
+    /// The setting that enables the ring, or `None` if the ring always exists.
+    pub switch: Option<RingSwitch>,
 }
 
-/// Which keys a ring has.
+/// Which keys a ring's section has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RingForm {
-    /// Those of [`LIFECYCLER`].
+    /// The keys in [`LIFECYCLER`].
     Lifecycler,
-    /// Those of [`RING`].
+    /// All keys in [`RING`].
     Whole,
-    /// Those of [`RING`] without zones, replicas and a tokens file. Only rulers can set the number of their tokens.
+    /// The keys in [`RING`], except those for zones, replication and the tokens file. Only rulers can set
+    /// `num_tokens`.
     Bare,
 }
 
-/// The setting that decides whether there is a ring.
+/// A setting that enables or disables a ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Switch {
+pub struct RingSwitch {
     pub key: &'static str,
-    /// Its value with the ring.
+    /// The value that enables the ring.
     pub on: &'static str,
-    /// Its value without.
+    /// The value that disables the ring.
     pub off: &'static str,
 }
 
 /// The settings of [`RING`] that a bare ring has.
-const BARE: [&str; 9] = [
+const BARE_KEYS: [&str; 9] = [
     "kvstore.store",
     "kvstore.prefix",
     "heartbeat_period",
@@ -49,8 +50,8 @@ const BARE: [&str; 9] = [
     "instance_enable_ipv6",
 ];
 
-/// The rings that can be configured; the ingesters' comes first.
-pub const RINGS: [RingPlace; 7] = [
+/// The rings that can be configured. The ingester ring comes first.
+pub const RINGS: [RingSection; 7] = [
     ring(RingKind::Ingester, "ingester.lifecycler", RingForm::Lifecycler, None),
     ring(
         RingKind::PatternIngester,
@@ -80,39 +81,41 @@ pub const RINGS: [RingPlace; 7] = [
     ring(RingKind::Ruler, "ruler.ring", RingForm::Bare, switch("ruler.enable_sharding", "true", "false")),
 ];
 
-const fn ring(kind: RingKind, path: &'static str, form: RingForm, switch: Option<Switch>) -> RingPlace {
-    RingPlace { kind, path, form, switch }
+const fn ring(kind: RingKind, path: &'static str, form: RingForm, switch: Option<RingSwitch>) -> RingSection {
+    RingSection { kind, path, form, switch }
 }
 
-const fn switch(key: &'static str, on: &'static str, off: &'static str) -> Option<Switch> {
-    Some(Switch { key, on, off })
+const fn switch(key: &'static str, on: &'static str, off: &'static str) -> Option<RingSwitch> {
+    Some(RingSwitch { key, on, off })
 }
 
-impl RingPlace {
-    /// The place of a ring; nothing for one that Ringside reads no configuration of.
-    pub fn of(kind: RingKind) -> Option<&'static Self> {
-        RINGS.iter().find(|place| place.kind == kind)
+impl RingSection {
+    /// A ring's section, or `None` if Ringside doesn't read that ring's configuration.
+    pub fn for_kind(kind: RingKind) -> Option<&'static Self> {
+        RINGS.iter().find(|section| section.kind == kind)
     }
 
-    /// Whether it has a `lifecycler:`.
+    /// Whether the section is a `lifecycler:` block.
     pub fn has_lifecycler(&self) -> bool {
         self.form == RingForm::Lifecycler
     }
 
-    /// Its settings. The default of a heartbeat period is that of its preset, not the one here.
+    /// The section's settings. For the heartbeat period, use the default in the ring's preset rather than the
+    /// one listed here.
     pub fn settings(&self) -> impl Iterator<Item = &'static Setting> + use<> {
-        let place = *self;
-        let all = if place.has_lifecycler() { LIFECYCLER } else { RING };
-        all.iter().filter(move |setting| place.has(setting.name))
+        let section = *self;
+        let all = if section.has_lifecycler() { LIFECYCLER } else { RING };
+        all.iter().filter(move |setting| section.has(setting.name))
     }
 
-    /// Whether it has this one of the settings of its form.
+    /// Whether the section has this setting, which must be one of those of its form.
     pub(super) fn has(&self, name: &str) -> bool {
-        let is_rulers = self.kind == RingKind::Ruler && name == "num_tokens";
-        self.form != RingForm::Bare || BARE.contains(&name) || is_rulers
+        let is_ruler_num_tokens = self.kind == RingKind::Ruler && name == "num_tokens";
+        self.form != RingForm::Bare || BARE_KEYS.contains(&name) || is_ruler_num_tokens
     }
 
-    /// The path of a field of [`RING`] in this ring, whose lifecycler may call it something else.
+    /// The full path of a [`RING`] field in this ring. A `lifecycler:` block uses different names for some
+    /// fields.
     pub fn key(&self, field: &str) -> String {
         let field = match (self.has_lifecycler(), field) {
             (

@@ -1,84 +1,87 @@
-//! The answer as a page shows it: HTML for each of its parts. The built page holds an example, and the worker sends the
-//! parts of every other answer, so that both look alike.
+//! Renders a plan as HTML fragments for the web UI. The site build renders the example with this code and the
+//! worker renders every other plan, so that both look the same.
 
 use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::base::text::capital;
-use crate::draw::svg::escaped;
+use crate::base::text::capitalize;
+use crate::draw::svg::escape_xml;
 
-/// The HTML of each part of the page, by the ID of the element that holds it. `site` is the address that copied texts link to.
-pub(crate) fn parts(answer: &Value, site: &str) -> Value {
-    let found = [
-        advice(&answer["fix"], &answer["order"]),
-        rollout(&answer["rollout"]),
-        table(answer),
-        decisions(&answer["files"]),
-        unknown(&answer["unknown"]),
-        copies(answer, site),
+/// The HTML of each fragment, keyed by the ID of the element that holds it. `site` is the URL that copied
+/// texts link to.
+pub(crate) fn render_fragments(plan: &Value, site: &str) -> Value {
+    let sections = [
+        render_advice(&plan["fix"], &plan["order"]),
+        rollout(&plan["rollout"]),
+        render_table(plan),
+        render_key_settings(&plan["files"]),
+        unknowns(&plan["unknown"]),
+        render_actions(plan, site),
     ];
     json!({
-        "headline": text(&answer["headline"]),
-        "reason": text(&answer["reason"]),
-        "old-what": text(&answer["files"][0]["what"]),
-        "new-what": changed(&answer["files"]),
-        "changes": changes(&answer["files"]),
-        "assumed": assumed(&answer["assumed"]),
-        "found": found.concat(),
+        "headline": escaped_text(&plan["headline"]),
+        "reason": escaped_text(&plan["reason"]),
+        "old-what": escaped_text(&plan["files"][0]["what"]),
+        "new-what": new_file_summary(&plan["files"]),
+        "changes": render_changes(&plan["files"]),
+        "assumed": assumptions(&plan["assumed"]),
+        "found": sections.concat(),
     })
 }
 
-/// A text of the answer; it may have come from a file.
-fn text(value: &Value) -> String {
-    escaped(value.as_str().unwrap_or_default())
+/// Escapes a string from the plan, since it may come from an input file.
+fn escaped_text(value: &Value) -> String {
+    escape_xml(value.as_str().unwrap_or_default())
 }
 
-fn list(value: &Value) -> &[Value] {
+fn items(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// What the second file is: its cluster if that is another one, or else how much differs.
-fn changed(files: &Value) -> String {
-    let [old, new] = list(files) else { return String::new() };
+/// Summarizes the new file: the cluster that it deploys if that differs, and otherwise the number of changes.
+fn new_file_summary(files: &Value) -> String {
+    let [old, new] = items(files) else { return String::new() };
     if old["what"] != new["what"] {
-        return text(&new["what"]);
+        return escaped_text(&new["what"]);
     }
-    match list(&new["changes"]).len() {
+    match items(&new["changes"]).len() {
         0 => "no change".into(),
         1 => "1 change".into(),
         count => format!("{count} changes"),
     }
 }
 
-fn changes(files: &Value) -> String {
-    let [_, new] = list(files) else { return String::new() };
+fn render_changes(files: &Value) -> String {
+    let [_, new] = items(files) else { return String::new() };
     let change = |change: &Value| {
-        let (key, was, is) = (text(&change["key"]), text(&change["was"]), text(&change["is"]));
-        let words = match (change["was"].is_null(), change["is"].is_null()) {
+        let (key, was, is) =
+            (escaped_text(&change["key"]), escaped_text(&change["was"]), escaped_text(&change["is"]));
+        let html = match (change["was"].is_null(), change["is"].is_null()) {
             (false, false) if was == is => format!("{key} <span>changed</span>"),
             (false, false) => format!("{key}: {is} <span>(was {was})</span>"),
             (true, false) => format!("{key}: {is} <span>(new)</span>"),
             (_, true) => format!("{key} <span>removed (was {was})</span>"),
         };
-        format!("<li>{}</li>", to_line(&change["line"], &words, ""))
+        format!("<li>{}</li>", line_button(&change["line"], &html, ""))
     };
-    list(&new["changes"]).iter().map(change).collect()
+    items(&new["changes"]).iter().map(change).collect()
 }
 
-/// What makes the cluster of a single file what it is.
-fn decisions(files: &Value) -> String {
-    let [file] = list(files) else { return String::new() };
-    let decision = |value: &Value| {
-        let from = value["line"].as_u64().map_or_else(|| "default".to_owned(), |line| format!("line {line}"));
+/// Renders the key settings of a single file.
+fn render_key_settings(files: &Value) -> String {
+    let [file] = items(files) else { return String::new() };
+    let render_row = |value: &Value| {
+        let source =
+            value["line"].as_u64().map_or_else(|| "default".to_owned(), |line| format!("line {line}"));
         format!(
             "<tr><th scope=\"row\"><code>{}</code></th><td><code>{}</code></td><td>{}</td></tr>",
-            text(&value["key"]),
-            text(&value["is"]),
-            to_line(&value["line"], &from, "")
+            escaped_text(&value["key"]),
+            escaped_text(&value["is"]),
+            line_button(&value["line"], &source, "")
         )
     };
-    let rows = list(&file["changes"]).iter().map(decision).collect::<String>();
+    let rows = items(&file["changes"]).iter().map(render_row).collect::<String>();
     if rows.is_empty() {
         rows
     } else {
@@ -88,19 +91,20 @@ fn decisions(files: &Value) -> String {
     }
 }
 
-/// A button that shows a line of the new file, or only the words if no line is known.
-fn to_line(line: &Value, words: &str, title: &str) -> String {
+/// A button that jumps to a line of the new file, or just `html` if the line is unknown.
+fn line_button(line: &Value, html: &str, title: &str) -> String {
     match line.as_u64() {
         Some(line) => {
-            format!("<button type=\"button\" class=\"line\" value=\"{line}\"{title}>{words}</button>")
+            format!("<button type=\"button\" class=\"line\" value=\"{line}\"{title}>{html}</button>")
         }
-        None => words.to_owned(),
+        None => html.to_owned(),
     }
 }
 
-/// The lines that fix it, and the steps in their order.
-fn advice(fix: &Value, order: &Value) -> String {
-    let steps = list(order).iter().map(|step| format!("<li>{}</li>", text(step))).collect::<String>();
+/// Renders the lines of the fix and the steps to take.
+fn render_advice(fix: &Value, order: &Value) -> String {
+    let steps =
+        items(order).iter().map(|step| format!("<li>{}</li>", escaped_text(step))).collect::<String>();
     let steps = if steps.is_empty() { steps } else { format!("<ol>{steps}</ol>") };
     if fix.is_null() {
         return if steps.is_empty() {
@@ -109,21 +113,21 @@ fn advice(fix: &Value, order: &Value) -> String {
             format!("<section class=\"fix\"><h2>What to do, in this order</h2>{steps}</section>")
         };
     }
-    let lines = Vec::from_iter(list(&fix["lines"]).iter().map(text)).join("\n");
+    let lines = Vec::from_iter(items(&fix["lines"]).iter().map(escaped_text)).join("\n");
     format!(
         "<section class=\"fix\"><h2>{}</h2><pre tabindex=\"0\"><code>{lines}</code></pre>{steps}{}</section>",
-        text(&fix["headline"]),
-        copy("patch", "Copy the patch", &text(&fix["patch"])),
+        escaped_text(&fix["headline"]),
+        copy_button("patch", "Copy the patch", &escaped_text(&fix["patch"])),
     )
 }
 
-/// A button that copies its value, which is HTML already.
-fn copy(what: &str, words: &str, value: &str) -> String {
-    format!("<button type=\"button\" class=\"copy\" id=\"copy-{what}\" value=\"{value}\">{words}</button>")
+/// A button that copies `value`, which must already be escaped.
+fn copy_button(id: &str, label: &str, value: &str) -> String {
+    format!("<button type=\"button\" class=\"copy\" id=\"copy-{id}\" value=\"{value}\">{label}</button>")
 }
 
-/// Seconds as a stopwatch shows them.
-fn watch(seconds: f64) -> String {
+/// Formats seconds as `m:ss` or `h:mm:ss`.
+fn format_clock(seconds: f64) -> String {
     let seconds = seconds.round() as u64;
     match seconds / 3600 {
         0 => format!("{}:{:02}", seconds / 60, seconds % 60),
@@ -131,36 +135,39 @@ fn watch(seconds: f64) -> String {
     }
 }
 
-/// What fails when, on a bar for each kind of request that lasts as long as the rollout.
+/// Renders a timeline of the rollout for each kind of request that fails.
 fn rollout(rollout: &Value) -> String {
-    let Some(whole) = rollout["seconds"].as_f64().filter(|seconds| *seconds > 0.0) else {
+    let Some(total_secs) = rollout["seconds"].as_f64().filter(|seconds| *seconds > 0.0) else {
         return String::new();
     };
     let mut lanes = String::new();
-    for what in ["queries", "pushes"] {
-        let failing = Vec::from_iter(list(&rollout["failing"]).iter().filter(|one| one["what"] == what));
+    for requests in ["queries", "pushes"] {
+        let failing =
+            Vec::from_iter(items(&rollout["failing"]).iter().filter(|period| period["what"] == requests));
         if !failing.is_empty() {
-            let words = format!("<p class=\"bad\">{}</p>", failing_words(what, &failing));
-            lanes += &(words + &bar(whole, &failing));
+            let html = format!("<p class=\"bad\">{}</p>", describe_failures(requests, &failing));
+            lanes += &(html + &render_bar(total_secs, &failing));
         }
     }
     if lanes.is_empty() {
-        lanes = format!("<p>Nothing fails during the rollout.</p>{}", bar(whole, &[]));
+        lanes = format!("<p>Nothing fails during the rollout.</p>{}", render_bar(total_secs, &[]));
     }
     format!(
         "<div class=\"rollout\">{lanes}<p class=\"ends\"><span>0:00</span><span>{}</span></p></div>",
-        watch(whole)
+        format_clock(total_secs)
     )
 }
 
-/// Its width is that of the page, so places on it are in percent.
-fn bar(whole: f64, failing: &[&Value]) -> String {
+/// The bar is as wide as the page, so positions are in percent.
+fn render_bar(total_secs: f64, failing: &[&Value]) -> String {
     let mut bar =
         "<svg width=\"100%\" height=\"12\" aria-hidden=\"true\"><rect width=\"100%\" height=\"12\" rx=\"3\" fill=\"var(--line)\"/>"
             .to_owned();
-    for one in failing {
-        let percent = |name: &str| one[name].as_f64().unwrap_or_default().clamp(0.0, whole) / whole * 100.0;
-        // A second of an hour must be seen as well.
+    for period in failing {
+        let percent = |name: &str| {
+            period[name].as_f64().unwrap_or_default().clamp(0.0, total_secs) / total_secs * 100.0
+        };
+        // Even one second of an hour must be visible.
         let width = (percent("to") - percent("from")).max(0.6);
         let from = percent("from").min(100.0 - width);
         let _ = write!(
@@ -171,33 +178,36 @@ fn bar(whole: f64, failing: &[&Value]) -> String {
     bar + "</svg>"
 }
 
-/// When one kind of requests fails, in words. The table says how many of them.
-fn failing_words(what: &str, failing: &[&Value]) -> String {
-    let number = |one: &Value, name: &str| one[name].as_f64().unwrap_or_default();
-    let seconds = failing.iter().map(|one| number(one, "to") - number(one, "from")).sum::<f64>().round();
-    let what = capital(what);
+/// Describes how often and for how long one kind of request fails. The table gives the share that fails.
+fn describe_failures(requests: &str, failing: &[&Value]) -> String {
+    let number = |period: &Value, name: &str| period[name].as_f64().unwrap_or_default();
+    let seconds =
+        failing.iter().map(|period| number(period, "to") - number(period, "from")).sum::<f64>().round();
+    let subject = capitalize(requests);
     match failing.len() {
-        1 => format!("{what} fail for {seconds}\u{a0}s."),
-        times => format!("{what} fail {times} times, {seconds}\u{a0}s in all."),
+        1 => format!("{subject} fail for {seconds}\u{a0}s."),
+        times => format!("{subject} fail {times} times, {seconds}\u{a0}s in all."),
     }
 }
 
-fn table(answer: &Value) -> String {
+fn render_table(plan: &Value) -> String {
     let is_empty = |row: &Value| row["now"].is_null() && row["after"].is_null();
-    // What is still simulated has its row already.
-    let is_first = answer["is_first"] == true;
-    let rows = Vec::from_iter(list(&answer["rows"]).iter().filter(|row| is_first || !is_empty(row)));
+    // A preliminary plan keeps the rows that the simulation will fill.
+    let is_preliminary = plan["is_first"] == true;
+    let rows = Vec::from_iter(items(&plan["rows"]).iter().filter(|row| is_preliminary || !is_empty(row)));
     if rows.is_empty() {
         return String::new();
     }
-    // A single file has no change.
-    let columns = ["now", "after"].map(|name| (name, rows.iter().any(|row| !text(&row[name]).is_empty())));
+    // A single file only has one column of values.
+    let columns =
+        ["now", "after"].map(|name| (name, rows.iter().any(|row| !escaped_text(&row[name]).is_empty())));
     let columns = Vec::from_iter(columns.into_iter().filter(|(_, is_used)| *is_used).map(|(name, _)| name));
-    let is_single = list(&answer["files"]).len() == 1;
-    let head = |name: &&str| format!("<th scope=\"col\">{}</th>", if is_single { "now" } else { name });
-    let heads = columns.iter().map(head).collect::<String>();
+    let is_single = items(&plan["files"]).len() == 1;
+    let header_cell =
+        |name: &&str| format!("<th scope=\"col\">{}</th>", if is_single { "now" } else { name });
+    let header = columns.iter().map(header_cell).collect::<String>();
     let row = |row: &&Value| {
-        let nothing = if is_first && is_empty(row) { "\u{2026}" } else { "\u{2013}" };
+        let placeholder = if is_preliminary && is_empty(row) { "\u{2026}" } else { "\u{2013}" };
         let cell = |name: &&str| {
             let class = match *name {
                 "now" => "",
@@ -205,84 +215,90 @@ fn table(answer: &Value) -> String {
                 _ if row["now"] == row["after"] => " class=\"same\"",
                 _ => "",
             };
-            let value = Some(text(&row[*name])).filter(|value| !value.is_empty());
-            format!("<td{class}>{}</td>", value.unwrap_or_else(|| nothing.into()))
+            let value = Some(escaped_text(&row[*name])).filter(|value| !value.is_empty());
+            format!("<td{class}>{}</td>", value.unwrap_or_else(|| placeholder.into()))
         };
         format!(
             "<tr><th scope=\"row\">{}</th>{}<td>{}</td></tr>",
-            text(&row["what"]),
+            escaped_text(&row["what"]),
             columns.iter().map(cell).collect::<String>(),
-            source(row)
+            render_source(row)
         )
     };
     format!(
-        "<table><thead><tr><td></td>{heads}<td></td></tr></thead><tbody>{}</tbody></table>",
+        "<table><thead><tr><td></td>{header}<td></td></tr></thead><tbody>{}</tbody></table>",
         rows.iter().map(row).collect::<String>()
     )
 }
 
-/// Where a row comes from: the line that decides it, and the run that shows it.
-fn source(row: &Value) -> String {
-    let because = text(&row["because"]);
+/// Renders where a row comes from: the line that decides it, and the run that demonstrates it.
+fn render_source(row: &Value) -> String {
+    let because = escaped_text(&row["because"]);
     let line = match row["line"].as_u64() {
-        Some(line) => to_line(&row["line"], &format!("line {line}"), &format!(" title=\"{because}\"")),
+        Some(line) => line_button(&row["line"], &format!("line {line}"), &format!(" title=\"{because}\"")),
         // The key of a setting is too long for a column.
         None if because.ends_with("default") => format!("<span title=\"{because}\">default</span>"),
         None => because,
     };
-    let watch = row["watch"].as_str().map(|query| {
+    let watch_link = row["watch"].as_str().map(|query| {
         format!(
             "<a href=\"../#/simulate?{}\" aria-label=\"watch: {}\">watch</a>",
-            escaped(query),
-            text(&row["what"])
+            escape_xml(query),
+            escaped_text(&row["what"])
         )
     });
-    let parts = [Some(line).filter(|line| !line.is_empty()), watch];
+    let parts = [Some(line).filter(|line| !line.is_empty()), watch_link];
     Vec::from_iter(parts.into_iter().flatten()).join(" \u{b7} ")
 }
 
-/// Values that can be changed in place, then what else was assumed.
-fn assumed(assumed: &Value) -> String {
-    let (knobs, others): (Vec<_>, Vec<_>) = list(assumed).iter().partition(|one| one["key"].is_string());
-    let knob = |one: &&Value| {
-        let (value, label) = (text(&one["value"]), text(&one["label"]));
+/// Renders the assumptions that can be edited in place, followed by the others.
+fn assumptions(assumptions: &Value) -> String {
+    let (editable, others): (Vec<_>, Vec<_>) =
+        items(assumptions).iter().partition(|assumption| assumption["key"].is_string());
+    let render_input = |assumption: &&Value| {
+        let (value, label) = (escaped_text(&assumption["value"]), escaped_text(&assumption["label"]));
         let field = format!(
             "<input name=\"{0}\" id=\"assume-{0}\" value=\"{value}\" size=\"{1}\" placeholder=\"?\" autocomplete=\"off\">",
-            text(&one["key"]),
+            escaped_text(&assumption["key"]),
             value.chars().count().max(1),
         );
-        // 30 seconds, but release 18.11.0.
+        // A number goes before its label (30 seconds), and anything else after it (release 18.11.0).
         let is_number = value.chars().all(|c| c.is_ascii_digit());
-        let words = if is_number { format!("{field} {label}") } else { format!("{label} {field}") };
-        format!("<label>{words}</label>")
+        let html = if is_number { format!("{field} {label}") } else { format!("{label} {field}") };
+        format!("<label>{html}</label>")
     };
-    let knobs = Vec::from_iter(knobs.iter().map(knob)).join(", ");
-    let others = others.iter().map(|one| text(&one["label"]));
-    let knobs = Some(knobs).filter(|knobs| !knobs.is_empty()).map(|knobs| format!("{knobs}."));
-    let all = Vec::from_iter(knobs.into_iter().chain(others)).join(" ");
-    if all.is_empty() { all } else { format!("Assumed: {all}") }
+    let inputs = Vec::from_iter(editable.iter().map(render_input)).join(", ");
+    let others = others.iter().map(|assumption| escaped_text(&assumption["label"]));
+    let inputs = Some(inputs).filter(|inputs| !inputs.is_empty()).map(|inputs| format!("{inputs}."));
+    let html = Vec::from_iter(inputs.into_iter().chain(others)).join(" ");
+    if html.is_empty() { html } else { format!("Assumed: {html}") }
 }
 
-fn unknown(unknown: &Value) -> String {
-    let all = Vec::from_iter(list(unknown).iter().map(text)).join(" ");
-    if all.is_empty() { all } else { format!("<p class=\"note\">{all}</p>") }
+fn unknowns(unknowns: &Value) -> String {
+    let html = Vec::from_iter(items(unknowns).iter().map(escaped_text)).join(" ");
+    if html.is_empty() { html } else { format!("<p class=\"note\">{html}</p>") }
 }
 
-/// What to do with the answer once it is complete.
-fn copies(answer: &Value, site: &str) -> String {
-    if answer["is_first"] == true {
+/// Renders the buttons for a complete plan: watch the rollout, copy as Markdown, copy a link.
+fn render_actions(plan: &Value, site: &str) -> String {
+    if plan["is_first"] == true {
         return String::new();
     }
-    let watch = answer["rollout"]["watch"].as_str().map(|query| {
-        format!("<a class=\"button primary\" href=\"../#/simulate?{}\">Watch the rollout</a>", escaped(query))
+    let watch_link = plan["rollout"]["watch"].as_str().map(|query| {
+        format!(
+            "<a class=\"button primary\" href=\"../#/simulate?{}\">Watch the rollout</a>",
+            escape_xml(query)
+        )
     });
-    let markdown = answer["markdown"].as_str().filter(|markdown| !markdown.is_empty());
-    let markdown = markdown.map(|markdown| copy("markdown", "Copy as Markdown", &escaped(markdown)));
-    let link = answer["link"].as_str();
-    let link =
-        link.map(|link| copy("link", "Copy a link", &escaped(&format!("{site}whatif/plan.html#{link}"))));
-    let all = [watch, markdown, link].into_iter().flatten().collect::<String>();
-    if all.is_empty() { all } else { format!("<p class=\"row actions\">{all}</p>") }
+    let markdown = plan["markdown"].as_str().filter(|markdown| !markdown.is_empty());
+    let markdown =
+        markdown.map(|markdown| copy_button("markdown", "Copy as Markdown", &escape_xml(markdown)));
+    let link = plan["link"].as_str();
+    let link = link.map(|link| {
+        copy_button("link", "Copy a link", &escape_xml(&format!("{site}whatif/plan.html#{link}")))
+    });
+    let html = [watch_link, markdown, link].into_iter().flatten().collect::<String>();
+    if html.is_empty() { html } else { format!("<p class=\"row actions\">{html}</p>") }
 }
 
 #[cfg(test)]
@@ -291,7 +307,7 @@ mod tests {
 
     const SITE: &str = "https://x.example/";
 
-    fn answer() -> Value {
+    fn sample_plan() -> Value {
         json!({
             "headline": "Don't merge yet: this upgrade stops all queries for 76 seconds.",
             "reason": "One ingester of each zone restarts at the same time.",
@@ -321,22 +337,22 @@ mod tests {
         })
     }
 
-    fn part(answer: &Value, name: &str) -> String {
-        parts(answer, SITE)[name].as_str().unwrap().to_owned()
+    fn fragment(plan: &Value, name: &str) -> String {
+        render_fragments(plan, SITE)[name].as_str().unwrap().to_owned()
     }
 
     #[test]
-    fn every_part_of_an_answer_has_its_place() {
-        let answer = answer();
-        assert_eq!(part(&answer, "new-what"), "1 change");
+    fn every_part_of_a_plan_is_rendered() {
+        let plan = sample_plan();
+        assert_eq!(fragment(&plan, "new-what"), "1 change");
         assert!(
-            part(&answer, "changes").contains("value=\"4\">loki.image.tag: 3.7.6 <span>(was 3.7.2)</span>")
+            fragment(&plan, "changes").contains("value=\"4\">loki.image.tag: 3.7.6 <span>(was 3.7.2)</span>")
         );
         assert!(
-            part(&answer, "assumed")
+            fragment(&plan, "assumed")
                 .ends_with("seconds to replay the WAL</label>. The cluster is healthy now.")
         );
-        let found = part(&answer, "found");
+        let html = fragment(&plan, "found");
         for text in [
             "Queries fail 2 times, 76\u{a0}s in all.",
             "Pushes fail for 38\u{a0}s.",
@@ -346,44 +362,44 @@ mod tests {
             "<span>2:08</span>",
             "value=\"https://x.example/whatif/plan.html#eJx\"",
         ] {
-            assert!(found.contains(text), "{text}: {found}");
+            assert!(html.contains(text), "{text}: {html}");
         }
     }
 
     #[test]
-    fn texts_of_files_stay_texts() {
-        let found = part(&answer(), "found");
-        assert!(found.contains("a: &lt;b&gt;") && found.contains("value=\"-a\n+&quot;b&quot;\""), "{found}");
+    fn text_from_files_is_escaped() {
+        let html = fragment(&sample_plan(), "found");
+        assert!(html.contains("a: &lt;b&gt;") && html.contains("value=\"-a\n+&quot;b&quot;\""), "{html}");
     }
 
     #[test]
-    fn what_an_answer_does_not_have_leaves_no_trace() {
-        let mut answer = answer();
+    fn missing_parts_render_nothing() {
+        let mut plan = sample_plan();
         for name in ["fix", "rollout", "markdown", "link", "unknown", "assumed"] {
-            answer[name] = Value::Null;
+            plan[name] = Value::Null;
         }
-        answer["files"].as_array_mut().unwrap().remove(0);
-        for row in answer["rows"].as_array_mut().unwrap() {
+        plan["files"].as_array_mut().unwrap().remove(0);
+        for row in plan["rows"].as_array_mut().unwrap() {
             row["now"] = Value::Null;
         }
-        let found = part(&answer, "found");
-        assert!(found.starts_with("<table><thead>") && found.ends_with("</table>"), "{found}");
-        assert!(found.contains("<code>loki.image.tag</code></th><td><code>3.7.6</code>"), "{found}");
-        assert_eq!((part(&answer, "changes"), part(&answer, "new-what")), (String::new(), String::new()));
-        assert!(!found.contains("\"col\">after"), "a single file has no change: {found}");
-        assert_eq!(part(&answer, "assumed"), "");
-        assert_eq!(part(&json!({ "headline": "x" }), "found"), "");
+        let html = fragment(&plan, "found");
+        assert!(html.starts_with("<table><thead>") && html.ends_with("</table>"), "{html}");
+        assert!(html.contains("<code>loki.image.tag</code></th><td><code>3.7.6</code>"), "{html}");
+        assert_eq!((fragment(&plan, "changes"), fragment(&plan, "new-what")), (String::new(), String::new()));
+        assert!(!html.contains("\"col\">after"), "a single file has no change: {html}");
+        assert_eq!(fragment(&plan, "assumed"), "");
+        assert_eq!(fragment(&json!({ "headline": "x" }), "found"), "");
     }
 
     #[test]
-    fn a_row_that_is_still_simulated_has_its_place() {
-        let mut answer = answer();
-        answer["rows"][0]["after"] = Value::Null;
-        assert!(!part(&answer, "found").contains("Failing during"));
-        answer["is_first"] = true.into();
-        assert!(part(&answer, "found").contains("Failing during the rollout</th><td>\u{2026}</td>"));
+    fn a_row_that_awaits_the_simulation_gets_a_placeholder() {
+        let mut plan = sample_plan();
+        plan["rows"][0]["after"] = Value::Null;
+        assert!(!fragment(&plan, "found").contains("Failing during"));
+        plan["is_first"] = true.into();
+        assert!(fragment(&plan, "found").contains("Failing during the rollout</th><td>\u{2026}</td>"));
         assert!(
-            !part(&answer, "found").contains("Copy as Markdown"),
+            !fragment(&plan, "found").contains("Copy as Markdown"),
             "a first answer is not for a pull request"
         );
     }

@@ -1,38 +1,40 @@
-//! A plan as a link: what was asked, without anything secret.
+//! Encodes a plan request as a link, with secrets redacted.
 
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::doctor::config::{changes, examine, masked};
-use crate::plan::Asked;
-use crate::simulator::share::{LONGEST_LINK, LinkError, pack, unpack};
+use crate::doctor::config::{changes, examine, redact_config};
+use crate::plan::PlanRequest;
+use crate::simulator::share::{LinkError, MAX_LINK_BYTES, pack, unpack};
 
-impl Asked {
-    /// The part of a link after its `#`. Nothing if it would be too long, or if the answer rests on what a link must not have.
+impl PlanRequest {
+    /// The fragment of a link, after its `#`. `None` if the link would be too long, or if the plan depends on
+    /// data that must not be in a link.
     pub fn to_link(&self) -> Option<String> {
-        let (old, new) = self.texts().ok()?;
-        let mut differing = BTreeSet::new();
+        let (old, new) = self.resolve_texts().ok()?;
+        let mut changed_lines = BTreeSet::new();
         if !old.trim().is_empty() {
-            let examined = (examine(&old).ok()?, examine(&new).ok()?);
-            let found = changes((&old, &examined.0), (&new, &examined.1));
-            differing.extend(found.into_iter().filter_map(|change| change.line));
+            let reports = (examine(&old).ok()?, examine(&new).ok()?);
+            let changed = changes((&old, &reports.0), (&new, &reports.1));
+            changed_lines.extend(changed.into_iter().filter_map(|change| change.line));
         }
-        let masked = Self {
-            old: masked(&old, &BTreeSet::new())?,
-            new: masked(&new, &differing)?,
+        let redacted = Self {
+            old: redact_config(&old, &BTreeSet::new())?,
+            new: redact_config(&new, &changed_lines)?,
             ring: None,
             ..self.clone()
         };
-        let (own, other) = (self.first().ok()?, masked.first().ok()?);
-        if own.headline != other.headline || own.rows != other.rows {
+        let (original_plan, redacted_plan) =
+            (self.preliminary_plan().ok()?, redacted.preliminary_plan().ok()?);
+        if original_plan.headline != redacted_plan.headline || original_plan.rows != redacted_plan.rows {
             return None;
         }
-        let packed = pack(&serde_json::to_string(&masked).ok()?);
-        (packed.len() <= LONGEST_LINK).then_some(packed)
+        let packed = pack(&serde_json::to_string(&redacted).ok()?);
+        (packed.len() <= MAX_LINK_BYTES).then_some(packed)
     }
 
-    /// What a link asks.
+    /// Decodes the request from a link's fragment.
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
         let text = unpack(link)?.text;
         let damaged = |error: serde_json::Error| LinkError::Packed { reason: error.to_string() };

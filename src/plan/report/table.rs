@@ -1,274 +1,320 @@
-//! The table: each property of the cluster now and afterwards, with the line that decides it.
+//! Builds the plan's table: each property of the cluster before and after the change, with the line that
+//! decides it.
 
 use std::time::Duration;
 
 use serde::Serialize;
 
-use super::format::{part, percent, short_time};
-use crate::doctor::config::{EffectiveValue, Value};
-use crate::plan::comparison::Compared;
-use crate::plan::deployment::{AWARE, Deployed, FACTOR, PERIOD, TIMEOUT, because};
+use super::format::{describe_share, format_percent, format_short_duration};
+use crate::doctor::config::{ConfigValue, EffectiveValue};
+use crate::plan::comparison::ClusterComparison;
+use crate::plan::deployment::{
+    DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY,
+    describe_origin,
+};
 use crate::plan::example_runs;
-use crate::plan::rollout::How;
-use crate::plan::tolerance::{Exact, Loss};
-use crate::sim::experiment::rolling_update::What;
+use crate::plan::rollout::RolloutStrategy;
+use crate::plan::tolerance::{LossImpact, Rings};
+use crate::sim::experiment::rolling_update::RequestKind;
 
-/// A row of the answer.
+/// A row of the plan's table. `what` is its label.
 #[derive(Debug, Clone, PartialEq, Serialize)]
-pub struct Row {
+pub struct PlanRow {
     pub key: &'static str,
     pub what: &'static str,
     pub now: Option<String>,
     pub after: Option<String>,
     pub is_worse: bool,
-    /// The line of the new file that decides it, if one does.
+    /// The line of the new file that decides the value, if there is one.
     pub line: Option<usize>,
-    /// What that line says, or which default holds.
+    /// The setting on that line, or the default that applies.
     pub because: String,
-    /// A run that shows it, as the query of a link to the simulator.
+    /// The query string of a link to a simulation that demonstrates the row.
     pub watch: Option<String>,
 }
 
-impl Row {
-    /// Whether the change does nothing to it.
-    pub(crate) fn is_same(&self) -> bool {
-        let is_none = self.key == "moved" && self.after.as_deref() == Some("none");
-        !self.is_worse && (self.now == self.after || self.after.is_none() || is_none)
+impl PlanRow {
+    /// Whether the change leaves this property as it is.
+    pub(crate) fn is_unchanged(&self) -> bool {
+        let nothing_moves = self.key == "moved" && self.after.as_deref() == Some("none");
+        !self.is_worse && (self.now == self.after || self.after.is_none() || nothing_moves)
     }
 }
 
-/// How many ingesters or zones may be lost, as a number that grows with the spare.
-pub(crate) fn rank(spare: Option<usize>, side: &Deployed) -> usize {
+/// Orders tolerances: the more may be lost, the higher the rank.
+pub(crate) fn tolerance_rank(spare: Option<usize>, cluster: &DeployedCluster) -> usize {
     match spare {
         None => 0,
         Some(0) => 1,
-        // A zone is more than an ingester.
-        Some(spare) => 2 * spare + usize::from(side.is_zoned()),
+        // Tolerating a zone ranks above tolerating an ingester.
+        Some(spare) => 2 * spare + usize::from(cluster.is_zoned()),
     }
 }
 
-fn spare(spare: Option<usize>, side: &Deployed, requests: &str) -> String {
-    match spare {
+fn tolerance(tolerance: Option<usize>, cluster: &DeployedCluster, requests: &str) -> String {
+    match tolerance {
         None => format!("none: {requests} fail"),
         Some(0) => "none".to_owned(),
-        Some(1) if side.is_zoned() => "a whole zone".to_owned(),
-        Some(zones) if side.is_zoned() => format!("{zones} zones"),
+        Some(1) if cluster.is_zoned() => "a whole zone".to_owned(),
+        Some(zones) if cluster.is_zoned() => format!("{zones} zones"),
         Some(ingesters) => ingesters.to_string(),
     }
 }
 
-/// What fails, in words: `all queries, half of the streams`.
-pub(crate) fn fails(Loss { streams, queries }: Loss) -> Option<String> {
+/// Describes what fails: `all queries, half of the streams`. `None` if nothing does.
+pub(crate) fn describe_loss(
+    LossImpact { unwritable_share: streams, queries_fail: queries }: LossImpact,
+) -> Option<String> {
     let queries = queries.then(|| "all queries".to_owned());
-    let parts = Vec::from_iter(queries.into_iter().chain((streams > 0.0).then(|| part(streams, "streams"))));
+    let parts = Vec::from_iter(
+        queries.into_iter().chain((streams > 0.0).then(|| describe_share(streams, "streams"))),
+    );
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 
-/// What a lost zone breaks; nothing if the file doesn't say where pods run.
-pub(crate) fn without_zone(ring: &Exact, side: &Deployed) -> Option<Loss> {
-    let zone = side.sets().flat_map(|set| &set.zones).next().filter(|_| side.is_zoned())?;
-    Some(ring.without(|_, own| own == zone))
+/// What fails if a zone is lost; `None` if the file doesn't specify where pods run.
+pub(crate) fn zone_loss_impact(ring: &Rings, cluster: &DeployedCluster) -> Option<LossImpact> {
+    let zone = cluster.stateful_sets().flat_map(|set| &set.zones).next().filter(|_| cluster.is_zoned())?;
+    Some(ring.impact_of_losing(|_, member_zone| member_zone == zone))
 }
 
 /// All rows, in a fixed order.
-pub(crate) fn rows(compared: &Compared) -> Vec<Row> {
-    let all = [losses(compared), rollout(compared), loads(compared), vec![noticed(compared)]];
-    all.into_iter().flatten().collect()
+pub(crate) fn build_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
+    let groups = [
+        tolerance_rows(comparison),
+        rollout_rows(comparison),
+        load_rows(comparison),
+        vec![detection_time_row(comparison)],
+    ];
+    groups.into_iter().flatten().collect()
 }
 
-fn row(
+fn new_row(
     key: &'static str,
     what: &'static str,
     values: (Option<String>, Option<String>),
     cause: Option<&EffectiveValue>,
-) -> Row {
-    let (line, because) = cause.map(because).unwrap_or_default();
-    Row { key, what, now: values.0, after: values.1, is_worse: false, line, because, watch: None }
+) -> PlanRow {
+    let (line, because) = cause.map(describe_origin).unwrap_or_default();
+    PlanRow { key, what, now: values.0, after: values.1, is_worse: false, line, because, watch: None }
 }
 
-/// How long entries of removed ingesters matter.
-const UNTIL: &str = " until you forget the removed ingesters";
+/// Appended to failures that the entries of removed ingesters cause.
+const UNTIL_FORGOTTEN: &str = " until you forget the removed ingesters";
 
-fn losses(compared: &Compared) -> Vec<Row> {
-    let (now, new) = (compared.now(), &compared.new);
-    let cause = if new.is_silent() { new.get(TIMEOUT) } else { compared.decides_losses() };
-    let of = |key, what, requests: &str, count: fn(&Exact) -> Option<usize>| {
-        let (before, after) = (count(&compared.before), count(compared.right_after()));
-        let text = |count, ring: &Exact, side| match ring.without(|_, _| false).streams {
-            0.99.. => spare(count, side, requests),
-            _ if requests == "pushes" => spare(count, side, "some pushes"),
-            _ => spare(count, side, requests),
-        };
-        let then = text(after, compared.right_after(), new);
-        let until = if after.is_none() && compared.left.is_some() { UNTIL } else { "" };
-        let first = compared.old.as_ref().map(|old| text(before, &compared.before, old));
-        let values = (first, Some(then + until));
-        let is_worse = rank(after, new) < rank(before, now);
-        let watch = after.and_then(|spare| example_runs::losing(new, spare + 1));
-        Row { is_worse, watch, ..row(key, what, values, cause) }
+fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
+    let (current, new) = (comparison.current(), &comparison.new);
+    let cause = if new.heartbeats_always_expire() {
+        new.get(HEARTBEAT_TIMEOUT_KEY)
+    } else {
+        comparison.tolerance_setting()
     };
-    let zone = |ring: &Exact, side: &Deployed| match without_zone(ring, side) {
-        Some(loss) => fails(loss).unwrap_or_else(|| "nothing".to_owned()),
+    let tolerance_row = |key, what, requests: &str, count: fn(&Rings) -> Option<usize>| {
+        let (before, after) = (count(&comparison.before), count(comparison.right_after()));
+        let text = |count, ring: &Rings, cluster| match ring.impact_of_losing(|_, _| false).unwritable_share {
+            0.99.. => tolerance(count, cluster, requests),
+            _ if requests == "pushes" => tolerance(count, cluster, "some pushes"),
+            _ => tolerance(count, cluster, requests),
+        };
+        let after_text = text(after, comparison.right_after(), new);
+        let suffix =
+            if after.is_none() && comparison.with_stale_entries.is_some() { UNTIL_FORGOTTEN } else { "" };
+        let before_text = comparison.old.as_ref().map(|old| text(before, &comparison.before, old));
+        let values = (before_text, Some(after_text + suffix));
+        let is_worse = tolerance_rank(after, new) < tolerance_rank(before, current);
+        let watch = after.and_then(|spare| example_runs::loss_link(new, spare + 1));
+        PlanRow { is_worse, watch, ..new_row(key, what, values, cause) }
+    };
+    let describe_zone_loss = |ring: &Rings, cluster: &DeployedCluster| match zone_loss_impact(ring, cluster) {
+        Some(loss) => describe_loss(loss).unwrap_or_else(|| "nothing".to_owned()),
         None => "depends on where pods run".to_owned(),
     };
-    let is_fine =
-        |ring: &Exact, side: &Deployed| without_zone(ring, side).is_some_and(|loss| fails(loss).is_none());
+    let survives_zone_loss = |ring: &Rings, cluster: &DeployedCluster| {
+        zone_loss_impact(ring, cluster).is_some_and(|loss| describe_loss(loss).is_none())
+    };
     let values = (
-        compared.old.as_ref().map(|old| zone(&compared.before, old)),
-        Some(zone(compared.right_after(), new)),
+        comparison.old.as_ref().map(|old| describe_zone_loss(&comparison.before, old)),
+        Some(describe_zone_loss(comparison.right_after(), new)),
     );
-    let is_worse = is_fine(&compared.before, now) && !is_fine(compared.right_after(), new);
+    let is_worse =
+        survives_zone_loss(&comparison.before, current) && !survives_zone_loss(comparison.right_after(), new);
     vec![
-        of("lose_pushes", "Ingesters you may lose for pushes", "pushes", Exact::spare_of_pushes),
-        of("lose_queries", "Ingesters you may lose for queries", "queries", Exact::spare_of_queries),
-        Row {
+        tolerance_row("lose_pushes", "Ingesters you may lose for pushes", "pushes", Rings::push_tolerance),
+        tolerance_row(
+            "lose_queries",
+            "Ingesters you may lose for queries",
+            "queries",
+            Rings::query_tolerance,
+        ),
+        PlanRow {
             is_worse,
-            watch: example_runs::zone(new),
-            ..row("lose_zone", "What a lost zone breaks", values, cause)
+            watch: example_runs::zone_loss_link(new),
+            ..new_row("lose_zone", "What a lost zone breaks", values, cause)
         },
     ]
 }
 
-fn rollout(compared: &Compared) -> Vec<Row> {
-    let updates = compared.new.updates();
-    let cause = updates.map(|updates| match compared.upgrade.how {
-        How::Rolling if compared.new.has_sets_of_zones() && !updates.operator.is_given() => &updates.strategy,
-        How::Rolling if compared.new.has_sets_of_zones() => &updates.operator,
+fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
+    let updates = comparison.new.updates();
+    let cause = updates.map(|updates| match comparison.upgrade.strategy {
+        RolloutStrategy::Rolling if comparison.new.has_set_per_zone() && !updates.operator.is_explicit() => {
+            &updates.strategy
+        }
+        RolloutStrategy::Rolling if comparison.new.has_set_per_zone() => &updates.operator,
         _ => &updates.strategy,
     });
-    let cause = match compared.upgrade.how {
-        How::Stay if compared.upgrade.counts.0 != compared.upgrade.counts.1 => {
-            compared.decides(&[compared.replicas()])
+    let cause = match comparison.upgrade.strategy {
+        RolloutStrategy::NoRestart
+            if comparison.upgrade.ingester_counts.0 != comparison.upgrade.ingester_counts.1 =>
+        {
+            comparison.deciding_value(&[comparison.replicas_key()])
         }
-        How::Stay => None,
-        How::Replaced => compared.decides(&[AWARE, "deploymentMode"]),
+        RolloutStrategy::NoRestart => None,
+        RolloutStrategy::Replaced => comparison.deciding_value(&[ZONE_AWARENESS_KEY, "deploymentMode"]),
         _ => cause.filter(|cause| !cause.key.is_empty()),
     };
-    let simulated = compared.simulated.as_ref();
-    let lasts = match compared.upgrade.how {
-        How::ByHand => Some("until you delete the pods".to_owned()),
+    let simulated = comparison.simulation.as_ref();
+    let duration = match comparison.upgrade.strategy {
+        RolloutStrategy::Manual => Some("until you delete the pods".to_owned()),
         _ => simulated.map(|run| {
-            let time = short_time(run.outcome.lasts.as_secs());
+            let time = format_short_duration(run.outcome.lasts.as_secs());
             if run.outcome.finished { time } else { format!("not done after {time}") }
         }),
     };
     let failing = simulated.map(|run| {
-        let of = |what, things| {
-            let (time, share) = (run.outcome.fails_for(what).as_secs(), share(compared, what));
-            (share > 0.0).then(|| format!("{}: {}", short_time(time), part(share, things)))
+        let describe = |kind, noun| {
+            let (time, share) =
+                (run.outcome.failure_duration(kind).as_secs(), peak_failure_share(comparison, kind));
+            (share > 0.0).then(|| format!("{}: {}", format_short_duration(time), describe_share(share, noun)))
         };
-        let parts = [of(What::Queries, "queries"), of(What::Pushes, "streams")];
+        let parts = [describe(RequestKind::Queries, "queries"), describe(RequestKind::Pushes, "streams")];
         let parts = Vec::from_iter(parts.into_iter().flatten());
         if parts.is_empty() { "nothing".to_owned() } else { parts.join("; ") }
     });
-    let failing = match compared.upgrade.how {
-        How::Replaced if compared.after.spare_of_pushes().is_none() => {
-            Some("all pushes, from then on".to_owned())
-        }
-        How::Replaced => Some("pushes, until the new ingesters run".to_owned()),
-        _ if failing.is_none() && compared.left.is_some() => {
-            fails(compared.right_after().without(|_, _| false)).map(|fails| fails + UNTIL)
-        }
-        _ if failing.as_deref() == Some("nothing") => {
-            let at_start = fails_at_start(compared).and_then(fails);
-            Some(at_start.map_or_else(|| "nothing".to_owned(), |fails| format!("at the start: {fails}")))
-        }
-        _ => failing,
-    };
-    let watch = simulated.and_then(|run| run.watch.clone());
+    let failing =
+        match comparison.upgrade.strategy {
+            RolloutStrategy::Replaced if comparison.after.push_tolerance().is_none() => {
+                Some("all pushes, from then on".to_owned())
+            }
+            RolloutStrategy::Replaced => Some("pushes, until the new ingesters run".to_owned()),
+            _ if failing.is_none() && comparison.with_stale_entries.is_some() => {
+                describe_loss(comparison.right_after().impact_of_losing(|_, _| false))
+                    .map(|description| description + UNTIL_FORGOTTEN)
+            }
+            _ if failing.as_deref() == Some("nothing") => {
+                let at_start = fails_at_start(comparison).and_then(describe_loss);
+                Some(at_start.map_or_else(
+                    || "nothing".to_owned(),
+                    |description| format!("at the start: {description}"),
+                ))
+            }
+            _ => failing,
+        };
+    let watch = simulated.and_then(|run| run.simulator_link.clone());
     let is_worse = failing.as_ref().is_some_and(|failing| failing != "nothing");
     let is_stuck = simulated.is_some_and(|run| !run.outcome.finished);
     vec![
-        Row {
+        PlanRow {
             is_worse: is_stuck,
             watch: watch.clone(),
-            ..row("rollout", "Duration of the rollout", (None, lasts), cause)
+            ..new_row("rollout", "Duration of the rollout", (None, duration), cause)
         },
-        Row { is_worse, watch, ..row("failing", "Failing during the rollout", (None, failing), cause) },
+        PlanRow {
+            is_worse,
+            watch,
+            ..new_row("failing", "Failing during the rollout", (None, failing), cause)
+        },
     ]
 }
 
-/// The largest share of these requests that fails for some time in the simulated upgrade.
-pub(crate) fn share(compared: &Compared, what: What) -> f64 {
-    let failing = compared.simulated.iter().flat_map(|run| &run.outcome.failing);
-    let long = failing.filter(|one| one.what == what);
-    let most = long.map(|one| one.share).fold(0.0, f64::max);
-    let exact = compared.during(&compared.new);
-    match what {
-        // In the first second of an outage and in the last one, some requests are still answered.
-        _ if most > 0.9 => 1.0,
-        What::Queries if exact.queries && most > 0.5 => 1.0,
-        // A run has only some streams.
-        What::Pushes if most > 0.0 && exact.streams > 0.0 => exact.streams,
-        _ => most,
+/// The peak share of this kind of request that fails during the simulated upgrade.
+pub(crate) fn peak_failure_share(comparison: &ClusterComparison, kind: RequestKind) -> f64 {
+    let failing = comparison.simulation.iter().flat_map(|run| &run.outcome.failing);
+    let periods = failing.filter(|period| period.what == kind);
+    let peak = periods.map(|period| period.share).fold(0.0, f64::max);
+    let exact = comparison.worst_loss_during(&comparison.new);
+    match kind {
+        // Some requests still succeed in the first and the last second of an outage.
+        _ if peak > 0.9 => 1.0,
+        RequestKind::Queries if exact.queries_fail && peak > 0.5 => 1.0,
+        // The simulation only samples some streams, so prefer the exact share.
+        RequestKind::Pushes if peak > 0.0 && exact.unwritable_share > 0.0 => exact.unwritable_share,
+        _ => peak,
     }
 }
 
-/// What fails only until all distributors and queriers have the new replication factor, or know of zones.
-pub(crate) fn fails_at_start(compared: &Compared) -> Option<Loss> {
-    let (old, new) = (compared.old.as_ref()?, &compared.new);
-    let value = |side: &Deployed, key| side.get(key).map(|known| known.value.clone());
-    let is_new = [FACTOR, AWARE].into_iter().any(|key| value(old, key) != value(new, key));
-    let restarts = matches!(compared.upgrade.how, How::Rolling | How::Operator);
-    let loss = Some(compared.during(old)).filter(|loss| restarts && is_new && fails(*loss).is_some())?;
-    fails(compared.during(new)).is_none().then_some(loss)
+/// What fails only until all distributors and queriers have the new replication factor or zone awareness.
+pub(crate) fn fails_at_start(comparison: &ClusterComparison) -> Option<LossImpact> {
+    let (old, new) = (comparison.old.as_ref()?, &comparison.new);
+    let value = |cluster: &DeployedCluster, key| cluster.get(key).map(|effective| effective.value.clone());
+    let is_changed = [REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY]
+        .into_iter()
+        .any(|key| value(old, key) != value(new, key));
+    let restarts =
+        matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+    let loss = Some(comparison.worst_loss_during(old))
+        .filter(|loss| restarts && is_changed && describe_loss(*loss).is_some())?;
+    describe_loss(comparison.worst_loss_during(new)).is_none().then_some(loss)
 }
 
-fn loads(compared: &Compared) -> Vec<Row> {
-    let (before, after) = (compared.before.busiest(), compared.after.busiest());
-    let text = |share: f64| match compared.settings.number("megabytes") {
+fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
+    let (before, after) = (comparison.before.busiest_share(), comparison.after.busiest_share());
+    let text = |share: f64| match comparison.settings.number("megabytes") {
         Some(megabytes) => format!("{:.1}\u{202f}MB/s", megabytes * share),
-        None => format!("{} of all logs", percent(share)),
+        None => format!("{} of all logs", format_percent(share)),
     };
-    let moved = compared.after.moved_from(&compared.before);
-    let cause = compared.decides(&[compared.replicas(), FACTOR]);
-    let is_same = compared.old.is_none() || moved < 0.005;
-    let moved = if is_same { "none".to_owned() } else { percent(moved) };
-    let now = compared.old.as_ref().map(|_| text(before));
-    let mut other = row("moved", "New logs that go to other ingesters", (None, Some(moved)), cause);
-    if !is_same && compared.draws_again && compared.upgrade.counts.0 == compared.upgrade.counts.1 {
-        (other.line, other.because) = (None, "new tokens after the restart".to_owned());
+    let moved = comparison.after.moved_share(&comparison.before);
+    let cause = comparison.deciding_value(&[comparison.replicas_key(), REPLICATION_FACTOR_KEY]);
+    let nothing_moves = comparison.old.is_none() || moved < 0.005;
+    let moved = if nothing_moves { "none".to_owned() } else { format_percent(moved) };
+    let now = comparison.old.as_ref().map(|_| text(before));
+    let mut moved_row = new_row("moved", "New logs that go to other ingesters", (None, Some(moved)), cause);
+    if !nothing_moves
+        && comparison.regenerates_tokens
+        && comparison.upgrade.ingester_counts.0 == comparison.upgrade.ingester_counts.1
+    {
+        (moved_row.line, moved_row.because) = (None, "new tokens after the restart".to_owned());
     }
     vec![
-        other,
-        Row {
-            is_worse: after > before * MORE,
-            ..row("load", "Load on the busiest ingester", (now, Some(text(after))), cause)
+        moved_row,
+        PlanRow {
+            is_worse: after > before * LOAD_WARNING_FACTOR,
+            ..new_row("load", "Load on the busiest ingester", (now, Some(text(after))), cause)
         },
     ]
 }
 
-/// From this factor on, more load is worth a warning. Random tokens alone make a tenth of difference.
-pub(crate) const MORE: f64 = 1.25;
+/// A load increase above this factor gets a warning. Random tokens alone cause differences of about 10 %.
+pub(crate) const LOAD_WARNING_FACTOR: f64 = 1.25;
 
-/// How long a healthy ingester may go without a heartbeat, if that is less than two of them.
-pub(crate) fn one_late_heartbeat(side: &Deployed) -> Option<Duration> {
-    let period = side.options.lifecycler.heartbeat_period.0;
-    pause(side).filter(|pause| *pause < period * 2)
+/// The tolerated pause, but only if it is shorter than two heartbeat periods.
+pub(crate) fn too_short_pause(cluster: &DeployedCluster) -> Option<Duration> {
+    let period = cluster.options.lifecycler.heartbeat_period.0;
+    tolerated_pause(cluster).filter(|pause| *pause < period * 2)
 }
 
-/// For how long an ingester may hang before the others count it as dead.
-pub(crate) fn pause(side: &Deployed) -> Option<Duration> {
-    let span = |key| match side.get(key)?.value {
-        Value::Span(span) => Some(span),
+/// How long an ingester may hang before the others mark it as UNHEALTHY.
+pub(crate) fn tolerated_pause(cluster: &DeployedCluster) -> Option<Duration> {
+    let span = |key| match cluster.get(key)?.value {
+        ConfigValue::Span(span) => Some(span),
         _ => None,
     };
-    let (period, timeout) = (span(PERIOD)?, span(TIMEOUT)?);
+    let (period, timeout) = (span(HEARTBEAT_PERIOD_KEY)?, span(HEARTBEAT_TIMEOUT_KEY)?);
     (!period.is_zero()).then(|| timeout.saturating_sub(period))
 }
 
-fn noticed(compared: &Compared) -> Row {
-    let text = |side: &Deployed| {
-        let timeout = side.options.lifecycler.heartbeat_timeout.0.as_secs();
-        short_time(timeout)
+fn detection_time_row(comparison: &ClusterComparison) -> PlanRow {
+    let text = |cluster: &DeployedCluster| {
+        let timeout = cluster.options.lifecycler.heartbeat_timeout.0.as_secs();
+        format_short_duration(timeout)
     };
-    let (now, new) = (compared.now(), &compared.new);
-    let is_worse = one_late_heartbeat(new).is_some() && one_late_heartbeat(now).is_none();
-    let values = (compared.old.as_ref().map(text), Some(text(new)));
+    let (current, new) = (comparison.current(), &comparison.new);
+    let is_worse = too_short_pause(new).is_some() && too_short_pause(current).is_none();
+    let values = (comparison.old.as_ref().map(text), Some(text(new)));
     let timeout = new.options.lifecycler.heartbeat_timeout.0;
-    Row {
+    PlanRow {
         is_worse,
-        watch: example_runs::noticed(new, timeout),
-        ..row("noticed", "A dead ingester is noticed after", values, new.get(TIMEOUT))
+        watch: example_runs::detection_link(new, timeout),
+        ..new_row("noticed", "A dead ingester is noticed after", values, new.get(HEARTBEAT_TIMEOUT_KEY))
     }
 }

@@ -1,108 +1,129 @@
-//! The answer in one sentence.
+//! Decides a plan's verdict, and writes its headline and reason.
 
-use super::format::{percent, time};
+use super::format::{format_duration, format_percent};
 use super::table;
-use crate::base::text::{capital, plain_plural, sentences};
-use crate::plan::comparison::Compared;
+use crate::base::text::{capitalize, join_sentences, plain_plural};
+use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
-use crate::plan::deployment::Deployed;
-use crate::plan::restarts::Effect;
-use crate::plan::rollout::How;
-use crate::plan::{Verdict, restarts};
+use crate::plan::deployment::DeployedCluster;
+use crate::plan::restarts::RestartEffect;
+use crate::plan::rollout::RolloutStrategy;
+use crate::plan::{PlanVerdict, restarts};
 
-/// The verdict, the headline and the reason.
-pub(crate) fn judge(compared: &Compared, concerns: &[Concern]) -> (Verdict, String, String) {
-    if compared.old.is_none() {
-        return explain(compared, concerns);
+/// Returns the verdict, the headline and the reason.
+pub(crate) fn evaluate(
+    comparison: &ClusterComparison,
+    concerns: &[Concern],
+) -> (PlanVerdict, String, String) {
+    if comparison.old.is_none() {
+        return evaluate_single_file(comparison, concerns);
     }
-    let Some(first) = concerns.iter().find(|one| one.verdict == Verdict::Worse).or(concerns.first()) else {
-        let (headline, reason) = safe(compared);
-        return (Verdict::Safe, headline, sentences([&*reason, &*idle(compared)]));
+    let Some(main_concern) =
+        concerns.iter().find(|concern| concern.verdict == PlanVerdict::Worse).or(concerns.first())
+    else {
+        let (headline, reason) = describe_safe_change(comparison);
+        return (
+            PlanVerdict::Safe,
+            headline,
+            join_sentences([&*reason, &*ineffective_store_note(comparison)]),
+        );
     };
-    let begin = match first.verdict {
-        Verdict::Unknown => "Can\u{2019}t tell",
-        _ if concerns.iter().all(|one| one.is_usual) => "Merge in a quiet moment",
+    let prefix = match main_concern.verdict {
+        PlanVerdict::Unknown => "Can\u{2019}t tell",
+        _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
         _ => "Don\u{2019}t merge yet",
     };
-    let others = concerns.iter().filter(|other| *other != first).take(2);
-    let others = others.map(|other| format!(" Also, {}.", other.what));
-    let reason = format!("{}{}", first.why, others.collect::<String>());
-    (first.verdict, joined(begin, &first.what), reason.trim().to_owned())
+    let others = concerns.iter().filter(|other| *other != main_concern).take(2);
+    let others = others.map(|other| format!(" Also, {}.", other.summary));
+    let reason = format!("{}{}", main_concern.explanation, others.collect::<String>());
+    (main_concern.verdict, join_headline(prefix, &main_concern.summary), reason.trim().to_owned())
 }
 
-/// Findings are whole sentences; the rest goes on after a colon.
-fn joined(begin: &str, what: &str) -> String {
-    let what = what.trim_end_matches('.');
-    let is_sentence = what.starts_with(char::is_uppercase) && !what.starts_with("Helm")
-        || what.starts_with(char::is_numeric);
-    format!("{begin}{} {what}.", if is_sentence { "." } else { ":" })
+/// Joins the two parts of a headline. A finding is a whole sentence and follows a period; any other summary
+/// follows a colon.
+fn join_headline(prefix: &str, summary: &str) -> String {
+    let summary = summary.trim_end_matches('.');
+    let is_sentence = summary.starts_with(char::is_uppercase) && !summary.starts_with("Helm")
+        || summary.starts_with(char::is_numeric);
+    format!("{prefix}{} {summary}.", if is_sentence { "." } else { ":" })
 }
 
-fn safe(compared: &Compared) -> (String, String) {
-    let (from, to) = compared.upgrade.counts;
-    let lasts = compared.simulated.as_ref().map(|run| time(run.outcome.lasts.as_secs()));
-    let nothing = || "The ring and its ingesters stay as they are.".to_owned();
-    let stronger = stronger(compared);
-    match compared.upgrade.how {
-        How::Stay if to > from => {
-            let moved = percent(compared.after.moved_from(&compared.before));
-            let (new, gets) =
+fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
+    let (from, to) = comparison.upgrade.ingester_counts;
+    let duration = comparison.simulation.as_ref().map(|run| format_duration(run.outcome.lasts.as_secs()));
+    let unchanged_note = || "The ring and its ingesters stay as they are.".to_owned();
+    let tolerance_note = describe_improvement(comparison);
+    match comparison.upgrade.strategy {
+        RolloutStrategy::NoRestart if to > from => {
+            let moved = format_percent(comparison.after.moved_share(&comparison.before));
+            let (new_ingesters, gets) =
                 (plain_plural(to - from, "new ingester"), if to - from == 1 { "gets" } else { "get" });
             (
-                format!("Safe to merge: {new} {gets} {moved} of all new logs."),
-                format!("No {} restarts. {stronger}", untouched(compared)).trim_end().to_owned(),
+                format!("Safe to merge: {new_ingesters} {gets} {moved} of all new logs."),
+                format!("No {} restarts. {tolerance_note}", unaffected_noun(comparison))
+                    .trim_end()
+                    .to_owned(),
             )
         }
-        How::Stay if to < from => ("Safe to merge: no request fails while ingesters leave.".into(), stronger),
-        How::Stay if compared.changes.is_empty() => {
+        RolloutStrategy::NoRestart if to < from => {
+            ("Safe to merge: no request fails while ingesters leave.".into(), tolerance_note)
+        }
+        RolloutStrategy::NoRestart if comparison.changes.is_empty() => {
             ("Safe to merge: nothing changes in the cluster.".into(), "All values are the same.".into())
         }
-        How::Stay => (format!("Safe to merge: no {} restarts.", untouched(compared)), nothing()),
-        How::ByHand => (
+        RolloutStrategy::NoRestart => {
+            (format!("Safe to merge: no {} restarts.", unaffected_noun(comparison)), unchanged_note())
+        }
+        RolloutStrategy::Manual => (
             "Safe to merge, but ingesters keep what they run until you delete their pods.".into(),
             "Their update strategy is OnDelete, and no rollout operator deletes them.".into(),
         ),
         _ => {
-            let lasts = lasts.map(|lasts| format!(", and the upgrade takes {lasts}")).unwrap_or_default();
-            let how = match compared.upgrade.how {
-                How::Operator => "The rollout operator restarts one zone after the other.",
+            let duration =
+                duration.map(|duration| format!(", and the upgrade takes {duration}")).unwrap_or_default();
+            let strategy_note = match comparison.upgrade.strategy {
+                RolloutStrategy::Operator => "The rollout operator restarts one zone after the other.",
                 _ => "Ingesters restart one at a time, and the others have enough copies of every stream.",
             };
             (
-                format!("Safe to merge: no request fails{lasts}."),
-                sentences([&*compared.why_restart(), how, &*stronger]),
+                format!("Safe to merge: no request fails{duration}."),
+                join_sentences([&*comparison.restart_reason(), strategy_note, &*tolerance_note]),
             )
         }
     }
 }
 
-/// The pods that the change lets alone, if it restarts no ingester.
-fn untouched(compared: &Compared) -> &'static str {
-    let mut effects = compared.changes.iter().map(|change| restarts::of(&change.key));
-    if effects.any(|effect| matches!(effect, Effect::Restarts(_))) { "ingester" } else { "pod" }
+/// The noun for "No … restarts": `ingester` if other pods restart, and `pod` if none does.
+fn unaffected_noun(comparison: &ClusterComparison) -> &'static str {
+    let mut effects = comparison.changes.iter().map(|change| restarts::for_key(&change.key));
+    if effects.any(|effect| matches!(effect, RestartEffect::Restarts(_))) { "ingester" } else { "pod" }
 }
 
-/// A new store that the ring does not move to.
-fn idle(compared: &Compared) -> String {
-    const STORE: &str = "ingester.lifecycler.ring.kvstore.store";
+/// A warning if the change names a new store but the ring stays in the old one; otherwise empty.
+fn ineffective_store_note(comparison: &ClusterComparison) -> String {
+    const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
 
-    let store = |side: &Deployed| side.get(STORE).map(|store| store.value.to_string());
-    let (was, is) = (store(compared.now()), store(&compared.new));
-    let wanted = compared.changes.iter().find(|change| change.key.ends_with("kvstore.store"));
-    match (wanted.and_then(|wanted| Some((&wanted.key, wanted.is.as_ref()?))), is) {
-        (Some((key, wanted)), Some(is)) if was.as_ref() == Some(&is) && *wanted != is => format!(
-            "But the ring stays in {is}: {key}: {wanted} is Loki\u{2019}s default, so join_members decides. Set the address of \
+    let store = |cluster: &DeployedCluster| cluster.get(STORE_KEY).map(|store| store.value.to_string());
+    let (old_store, new_store) = (store(comparison.current()), store(&comparison.new));
+    let store_change = comparison.changes.iter().find(|change| change.key.ends_with("kvstore.store"));
+    match (store_change.and_then(|change| Some((&change.key, change.is.as_ref()?))), new_store) {
+        (Some((key, requested)), Some(effective))
+            if old_store.as_ref() == Some(&effective) && *requested != effective =>
+        {
+            format!(
+                "But the ring stays in {effective}: {key}: {requested} is Loki\u{2019}s default, so join_members decides. Set the address of \
              the store as well."
-        ),
+            )
+        }
         _ => String::new(),
     }
 }
 
-/// What the cluster can bear afterwards and could not before.
-fn stronger(compared: &Compared) -> String {
-    let (now, new) = (compared.now(), &compared.new);
-    let (before, after) = (compared.before.spare_of_queries(), compared.after.spare_of_queries());
-    match table::rank(after, new) > table::rank(before, now) {
+/// A sentence about the improved fault tolerance; empty if it doesn't improve.
+fn describe_improvement(comparison: &ClusterComparison) -> String {
+    let (current, new) = (comparison.current(), &comparison.new);
+    let (before, after) = (comparison.before.query_tolerance(), comparison.after.query_tolerance());
+    match table::tolerance_rank(after, new) > table::tolerance_rank(before, current) {
         true if new.is_zoned() => "Afterwards, you may lose a whole zone and nothing fails.".into(),
         true => format!(
             "Afterwards, you may lose {} and nothing fails.",
@@ -112,21 +133,25 @@ fn stronger(compared: &Compared) -> String {
     }
 }
 
-/// What a single file makes.
-fn explain(compared: &Compared, concerns: &[Concern]) -> (Verdict, String, String) {
-    let new = &compared.new;
+/// The verdict, the headline and the reason for a single file.
+fn evaluate_single_file(
+    comparison: &ClusterComparison,
+    concerns: &[Concern],
+) -> (PlanVerdict, String, String) {
+    let new = &comparison.new;
     let ingesters = plain_plural(new.ingesters(), "ingester");
     let zones = if new.is_zoned() { " in 3 zones" } else { "" };
-    let spare = compared.after.spare_of_pushes().zip(compared.after.spare_of_queries());
-    let may = match spare.map(|(pushes, queries)| pushes.min(queries)) {
+    let tolerances = comparison.after.push_tolerance().zip(comparison.after.query_tolerance());
+    let tolerance_text = match tolerances.map(|(pushes, queries)| pushes.min(queries)) {
         None => "Every push or query fails".to_owned(),
         Some(0) => "Losing 1 of them makes requests fail".to_owned(),
         Some(_) if new.is_zoned() => "You may lose a whole zone and nothing fails".to_owned(),
-        Some(spare) => format!("You may lose {spare} and nothing fails"),
+        Some(tolerated) => format!("You may lose {tolerated} and nothing fails"),
     };
-    let headline = format!("{ingesters}{zones}. {may}.");
-    let found = concerns.iter().map(|concern| format!("{}.", capital(concern.what.trim_end_matches('.'))));
-    let reason = Vec::from_iter(found.take(2)).join(" ");
-    let is_refused = new.examined.worst() == Some(crate::doctor::config::Severity::Act);
-    (if is_refused { Verdict::Worse } else { Verdict::Safe }, headline, reason)
+    let headline = format!("{ingesters}{zones}. {tolerance_text}.");
+    let summaries =
+        concerns.iter().map(|concern| format!("{}.", capitalize(concern.summary.trim_end_matches('.'))));
+    let reason = Vec::from_iter(summaries.take(2)).join(" ");
+    let has_blocking_finding = new.report.max_severity() == Some(crate::doctor::config::Severity::Act);
+    (if has_blocking_finding { PlanVerdict::Worse } else { PlanVerdict::Safe }, headline, reason)
 }

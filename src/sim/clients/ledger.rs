@@ -6,9 +6,9 @@ use crate::base::time::Instant;
 #[derive(Debug, Clone, Default)]
 pub struct Ledger {
     records: Vec<Record>,
-    /// Pushes and queries so far.
-    pub tally: Tally,
-    /// How often each error was given.
+    /// Totals of pushes, queries and lines.
+    pub tally: RequestTotals,
+    /// How often each error was returned.
     pub errors: BTreeMap<String, u64>,
 }
 
@@ -16,9 +16,9 @@ pub struct Ledger {
 #[derive(Debug, Clone, Copy)]
 struct Record {
     lines: u32,
-    /// In how many ingesters' memories or logs it is.
+    /// How many ingesters hold the record in memory or in their write-ahead log.
     copies: u16,
-    /// Whether it is in the object store.
+    /// Whether the record is in the object store.
     flushed: bool,
     /// Whether the push was accepted.
     accepted: bool,
@@ -27,19 +27,18 @@ struct Record {
 
 /// Totals since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, serde::Serialize)]
-pub struct Tally {
+pub struct RequestTotals {
     pub pushes_ok: u64,
     pub pushes_failed: u64,
     pub queries_ok: u64,
     pub queries_failed: u64,
-    /// Accepted lines.
     pub lines_accepted: u64,
-    /// Accepted lines that no longer exist anywhere.
+    /// Accepted lines of which no copy is left.
     pub lines_lost: u64,
 }
 
-impl Tally {
-    /// What has come since an earlier one.
+impl RequestTotals {
+    /// The increase since an `earlier` snapshot.
     pub const fn since(self, earlier: Self) -> Self {
         Self {
             pushes_ok: self.pushes_ok - earlier.pushes_ok,
@@ -53,7 +52,7 @@ impl Tally {
 }
 
 impl Ledger {
-    /// How many streams of pushes it has.
+    /// The number of records: one per stream of each push.
     pub(crate) fn len(&self) -> usize {
         self.records.len()
     }
@@ -68,31 +67,31 @@ impl Ledger {
             let entry = &mut self.records[*record as usize];
             entry.accepted = true;
             self.tally.lines_accepted += u64::from(entry.lines);
-            self.check(*record);
+            self.update_lost(*record);
         }
     }
 
-    pub(crate) fn copy(&mut self, record: u32) {
+    pub(crate) fn add_copy(&mut self, record: u32) {
         self.records[record as usize].copies += 1;
     }
 
-    pub(crate) fn forget(&mut self, record: u32) {
+    pub(crate) fn remove_copy(&mut self, record: u32) {
         let entry = &mut self.records[record as usize];
         entry.copies = entry.copies.saturating_sub(1);
-        self.check(record);
+        self.update_lost(record);
     }
 
-    /// A disk is lost, and with it the write-ahead log on it.
-    pub(crate) fn abandon(&mut self, log: &[(Instant, u32)]) {
-        log.iter().for_each(|(_, record)| self.forget(*record));
+    /// Removes the copies in a write-ahead log whose disk was lost.
+    pub(crate) fn discard_wal(&mut self, wal: &[(Instant, u32)]) {
+        wal.iter().for_each(|(_, record)| self.remove_copy(*record));
     }
 
-    pub(crate) fn flush(&mut self, record: u32) {
+    pub(crate) fn mark_flushed(&mut self, record: u32) {
         self.records[record as usize].flushed = true;
     }
 
-    /// Counts a record as lost if it was accepted and no longer exists anywhere.
-    fn check(&mut self, record: u32) {
+    /// Counts a record as lost if it was accepted and no copy is left.
+    fn update_lost(&mut self, record: u32) {
         let entry = &mut self.records[record as usize];
         if entry.accepted && entry.copies == 0 && !entry.flushed && !entry.lost {
             entry.lost = true;
@@ -100,22 +99,23 @@ impl Ledger {
         }
     }
 
-    /// Checks that every accepted line is somewhere or counted as lost. `held` has the records in all memories and
-    /// logs, once for each copy.
-    pub(crate) fn check_accounting(&self, held: impl Iterator<Item = u32>) -> Result<(), String> {
+    /// Checks that every accepted line is stored somewhere or counted as lost. `stored` yields the records in
+    /// every ingester's memory and write-ahead log, once per copy.
+    pub(crate) fn check_accounting(&self, stored: impl Iterator<Item = u32>) -> Result<(), String> {
         let mut copies = vec![0; self.records.len()];
-        held.for_each(|record| copies[record as usize] += 1);
+        stored.for_each(|record| copies[record as usize] += 1);
         let counted = self.records.iter().map(|entry| entry.copies);
-        // What is in the object store leaves memories uncounted.
-        let differs = |(place, (counted, found)): &(usize, (u16, u16))| {
-            !self.records[*place].flushed && counted != found
+        // Flushed records leave memory without their copy count being updated.
+        let differs = |(index, (counted, found)): &(usize, (u16, u16))| {
+            !self.records[*index].flushed && counted != found
         };
-        if let Some((place, (counted, found))) = counted.zip(copies).enumerate().find(differs) {
-            return Err(format!("record {place} has {counted} copies by the books, and {found} are found"));
+        if let Some((index, (counted, found))) = counted.zip(copies).enumerate().find(differs) {
+            return Err(format!("record {index} has {counted} copies by the books, and {found} are found"));
         }
-        let adrift = |entry: &Record| entry.accepted && entry.copies == 0 && !entry.flushed && !entry.lost;
-        if let Some(place) = self.records.iter().position(adrift) {
-            return Err(format!("record {place} was accepted and is nowhere"));
+        let is_unaccounted =
+            |entry: &Record| entry.accepted && entry.copies == 0 && !entry.flushed && !entry.lost;
+        if let Some(index) = self.records.iter().position(is_unaccounted) {
+            return Err(format!("record {index} was accepted and is nowhere"));
         }
         let lost =
             self.records.iter().filter(|entry| entry.lost).map(|entry| u64::from(entry.lines)).sum::<u64>();
@@ -125,8 +125,7 @@ impl Ledger {
         }
     }
 
-    /// Counts a query that was decided.
-    pub(crate) fn queried(&mut self, error: Option<&str>) {
+    pub(crate) fn record_query(&mut self, error: Option<&str>) {
         match error {
             None => self.tally.queries_ok += 1,
             Some(error) => {
@@ -136,7 +135,7 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn pushed(&mut self, error: Option<&str>) {
+    pub(crate) fn record_push(&mut self, error: Option<&str>) {
         match error {
             None => self.tally.pushes_ok += 1,
             Some(error) => {

@@ -1,89 +1,94 @@
 //! Client traffic: pushes, queries, and which log lines get lost.
 //!
-//! Models loki pkg/distributor/distributor.go:968-1079,1497-1563 and pkg/querier/ingester_querier.go:196-218: each
-//! process decides by its own copy of the ring. Differs: a running ingester accepts every push; lines are only
+//! Models loki pkg/distributor/distributor.go:968-1079,1497-1563 and pkg/querier/ingester_querier.go:196-218:
+//! each process uses its own copy of the ring. Differs: a running ingester accepts every push; lines are only
 //! counted; gRPC connections are already open.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::requests::{Push, Query, Target};
+use super::requests::{PendingPush, PendingQuery, PushTarget};
 use crate::base::go::duration;
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{Answer, Decision, ErrorFamily, HeartbeatHealth, LookupBuffer, Operation};
+use crate::dskit::ring::{
+    BatchOutcome, ErrorFamily, HeartbeatHealth, InstanceResponse, LookupBuffer, Operation,
+};
 use crate::loki::{KeyedStream, Labels, PushTracker, shard_stream, with_service_name};
-use crate::sim::events::event::{EventKind, PushIn};
+use crate::sim::events::event::{EventKind, IngesterPush};
 use crate::sim::events::journal::JournalEvent;
-use crate::sim::network::dns::{HostPort, at_port};
+use crate::sim::network::dns::{HostPort, address_with_port};
 use crate::sim::process::Process;
-use crate::sim::process::modules::{ServiceState, Work};
+use crate::sim::process::modules::{RingRole, ServiceState};
 use crate::sim::{Options, World};
 
 /// One stream to push.
 #[derive(Debug, Clone)]
-pub(crate) struct Stream {
+pub(crate) struct PushStream {
     pub(crate) labels: Labels,
     pub(crate) lines: u32,
 }
 
-const SHUTTING_DOWN: &str = "rpc error: code = Unavailable desc = Ingester is shutting down";
+const SHUTTING_DOWN_ERROR: &str = "rpc error: code = Unavailable desc = Ingester is shutting down";
 
 impl Process {
-    fn runs(&self, module: &str) -> bool {
-        self.modules
-            .iter()
-            .any(|running| running.module.name == module && running.state == ServiceState::Running)
+    fn is_module_running(&self, module: &str) -> bool {
+        self.modules.iter().any(|module_instance| {
+            module_instance.module.name == module && module_instance.state == ServiceState::Running
+        })
     }
 
-    /// Whether it takes pushes.
-    pub fn distributes(&self) -> bool {
-        !self.stop_received && self.runs("distributor")
+    /// Whether the process accepts pushes from clients.
+    pub fn accepts_pushes(&self) -> bool {
+        !self.stop_received && self.is_module_running("distributor")
     }
 
-    /// Whether it answers queries as an ingester. One that still flushes before it leaves does. One that replays its log
-    /// does not: in Kubernetes a new pod has a new address, which the ring only learns when the ingester joins.
-    pub fn answers_queries(&self) -> bool {
-        let ingester = self.modules.iter().find(|running| running.work == Work::Ingester);
-        ingester.is_some_and(|it| (ServiceState::Running..=ServiceState::Stopping).contains(&it.state))
+    /// Whether the process responds to queries as an ingester. It does while it flushes before leaving. It
+    /// doesn't while it replays its write-ahead log, because in Kubernetes a new pod has a new address, which
+    /// the ring only learns when the ingester joins.
+    pub fn serves_ingester_queries(&self) -> bool {
+        let ingester = self.modules.iter().find(|module_instance| module_instance.work == RingRole::Ingester);
+        ingester.is_some_and(|module_instance| {
+            (ServiceState::Running..=ServiceState::Stopping).contains(&module_instance.state)
+        })
     }
 
-    /// Whether it answers queries.
-    pub fn queries(&self) -> bool {
-        !self.stop_received && self.runs("querier")
+    /// Whether the process accepts queries from clients.
+    pub fn accepts_queries(&self) -> bool {
+        !self.stop_received && self.is_module_running("querier")
     }
 
-    /// Sends a gRPC request to an address, over an open connection. `request` happens there. `failed` happens to the
-    /// caller with the error, after `timeout` if there is no answer by then.
-    fn call(
+    /// Sends a gRPC request over an open connection. The `request` event fires at `addr`. The `on_error`
+    /// event fires at the caller when the connection is refused, or after `timeout`.
+    fn call_grpc(
         &self,
         addr: &str,
         timeout: Duration,
         request: EventKind,
-        failed: impl FnOnce(String) -> EventKind,
+        on_error: impl FnOnce(String) -> EventKind,
         world: &mut World,
     ) {
-        const DEADLINE: &str = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
+        const DEADLINE_ERROR: &str = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
 
-        let host = HostPort::parse(addr).ip().and_then(|ip| world.host_at(at_port(ip, None)));
-        let lit = host.filter(|host| !world.hosts[*host as usize].dark);
-        let way = lit.and_then(|host| Some((host, world.network.pass(self.pod, host)?)));
-        let (after, error) = match way {
-            Some((host, way)) if world.hosts[host as usize].serves => {
+        let host = HostPort::parse(addr).ip().and_then(|ip| world.host_at(address_with_port(ip, None)));
+        let live_host = host.filter(|host| !world.hosts[*host as usize].dark);
+        let route = live_host.and_then(|host| Some((host, world.network.one_way_latency(self.pod, host)?)));
+        let (delay, error) = match route {
+            Some((host, latency)) if world.hosts[host as usize].serves => {
                 let epoch = world.hosts[host as usize].epoch;
-                world.plan(world.now + way, host, epoch, request);
-                // A process that dies or is paused before it answers never does.
-                (timeout, DEADLINE.into())
+                world.schedule(world.now + latency, host, epoch, request);
+                // A process that dies or is paused before it responds never will.
+                (timeout, DEADLINE_ERROR.into())
             }
-            Some((_, way)) => (way * 2, connection_refused(addr)),
-            None => (timeout, DEADLINE.into()),
+            Some((_, latency)) => (latency * 2, connection_refused(addr)),
+            None => (timeout, DEADLINE_ERROR.into()),
         };
-        world.plan(world.now + after, self.pod, self.epoch, failed(error));
+        world.schedule(world.now + delay, self.pod, self.epoch, on_error(error));
     }
 
-    /// Takes a push from a client.
-    pub(crate) fn push(&mut self, streams: &[Stream], world: &mut World) {
+    /// Handles a push from a client.
+    pub(crate) fn push(&mut self, streams: &[PushStream], world: &mut World) {
         let options = Arc::clone(&world.options);
         let mut keyed: Vec<KeyedStream> = Vec::new();
         for stream in streams {
@@ -98,33 +103,40 @@ impl Process {
                 &mut self.requests.shards,
             ));
         }
-        let is_distributor = |running: &&crate::sim::Running| running.module.name == "distributor";
-        if self.modules.iter().find(is_distributor).is_some_and(|it| it.state > ServiceState::Running) {
-            // The workers that send are already gone, so the push hangs and gets no answer.
+        let is_distributor =
+            |module_instance: &&crate::sim::ModuleInstance| module_instance.module.name == "distributor";
+        if self
+            .modules
+            .iter()
+            .find(is_distributor)
+            .is_some_and(|module_instance| module_instance.state > ServiceState::Running)
+        {
+            // The workers that send to ingesters have already stopped, so the push hangs without a response.
             return self.send_push(&keyed, Vec::new(), Vec::new(), world);
         }
         let health = self.health(world);
         let mut buffer = std::mem::take(&mut self.requests.buffer);
-        let planned = self.plan_push(&keyed, health, &mut buffer, world);
+        let routes = self.route_push(&keyed, health, &mut buffer, world);
         self.requests.buffer = buffer;
-        match planned {
-            Err(error) => self.push_decided(world.now, Some(error), Vec::new(), world),
+        match routes {
+            Err(error) => self.finish_push(world.now, Some(error), Vec::new(), world),
             Ok((sets, targets)) => self.send_push(&keyed, sets, targets, world),
         }
     }
 
-    /// The ingesters of each stream, by this process's own view, and the streams of each ingester.
+    /// Routes a push by this process's view of the ring. Returns each stream's replica count and allowed
+    /// errors, and each ingester's streams and address.
     #[expect(clippy::type_complexity, reason = "two lists that live for one call")]
-    fn plan_push(
+    fn route_push(
         &mut self,
         keyed: &[KeyedStream],
         health: HeartbeatHealth,
         buffer: &mut LookupBuffer,
         world: &World,
-    ) -> Result<(Vec<(usize, usize)>, Vec<(Target, Arc<str>)>), String> {
+    ) -> Result<(Vec<(usize, usize)>, Vec<(PushTarget, Arc<str>)>), String> {
         let Some(ring) = self.ring(RingKind::Ingester, world) else { return Err("empty ring".into()) };
         let mut sets = Vec::new();
-        let mut targets: Vec<(Target, Arc<str>)> = Vec::new();
+        let mut targets: Vec<(PushTarget, Arc<str>)> = Vec::new();
         for (stream, key) in keyed.iter().enumerate() {
             let set = ring
                 .get(key.hash_key, Operation::WRITE_NO_EXTEND, health, buffer)
@@ -132,13 +144,13 @@ impl Process {
             sets.push((set.instances.len(), set.max_errors));
             for instance in set.instances {
                 let addr = &ring.instance(*instance).addr;
-                match targets.iter_mut().find(|(_, known)| known == addr) {
+                match targets.iter_mut().find(|(_, target_addr)| target_addr == addr) {
                     Some((target, _)) => target.streams.push(stream),
                     None => {
-                        let target = Target {
+                        let target = PushTarget {
                             id: Arc::clone(ring.id(*instance)),
                             streams: vec![stream],
-                            answered: false,
+                            has_responded: false,
                         };
                         targets.push((target, Arc::clone(addr)));
                     }
@@ -152,25 +164,26 @@ impl Process {
         &mut self,
         keyed: &[KeyedStream],
         sets: Vec<(usize, usize)>,
-        targets: Vec<(Target, Arc<str>)>,
+        targets: Vec<(PushTarget, Arc<str>)>,
         world: &mut World,
     ) {
-        let id = self.requests.next;
-        self.requests.next += 1;
+        let id = self.requests.next_id;
+        self.requests.next_id += 1;
         let records: Vec<u32> = keyed.iter().map(|stream| world.ledger.add(stream.entries as u32)).collect();
         let timeout = world.options.workload.push_timeout.0;
         for (index, (target, addr)) in targets.iter().enumerate() {
             let instance = index as u32;
             let sent: Arc<[u32]> = target.streams.iter().map(|stream| records[*stream]).collect();
-            let push = PushIn { push: id, from: self.pod, from_epoch: self.epoch, instance, records: sent };
-            let failed =
+            let push =
+                IngesterPush { push: id, from: self.pod, from_epoch: self.epoch, instance, records: sent };
+            let on_error =
                 |error: String| EventKind::PushBack { push: id, instance, error: Some(error.into()) };
-            self.call(addr, timeout, EventKind::PushIn(Box::new(push)), failed, world);
+            self.call_grpc(addr, timeout, EventKind::PushIn(Box::new(push)), on_error, world);
         }
         let instances = targets.into_iter().map(|(target, _)| target).collect();
-        self.requests.pushes.push(Push {
+        self.requests.pushes.push(PendingPush {
             id,
-            begun: world.now,
+            started_at: world.now,
             tracker: PushTracker::new(sets),
             records,
             instances,
@@ -178,106 +191,112 @@ impl Process {
         });
     }
 
-    /// A push has reached this ingester.
-    pub(crate) fn push_in(&mut self, push: &PushIn, world: &mut World) {
-        let error = if self.stop_received || !self.runs("ingester") {
-            Some(Arc::from(SHUTTING_DOWN))
+    /// Handles a push that arrives at this ingester.
+    pub(crate) fn on_ingester_push(&mut self, push: &IngesterPush, world: &mut World) {
+        let error = if self.stop_received || !self.is_module_running("ingester") {
+            Some(Arc::from(SHUTTING_DOWN_ERROR))
         } else {
             for record in push.records.iter() {
-                world.ledger.copy(*record);
+                world.ledger.add_copy(*record);
                 self.requests.memory.push((world.now, *record));
             }
             None
         };
-        if let Some(way) = world.network.pass(self.pod, push.from) {
-            let what = EventKind::PushBack { push: push.push, instance: push.instance, error };
-            world.plan(world.now + way, push.from, push.from_epoch, what);
+        if let Some(latency) = world.network.one_way_latency(self.pod, push.from) {
+            let response = EventKind::PushBack { push: push.push, instance: push.instance, error };
+            world.schedule(world.now + latency, push.from, push.from_epoch, response);
         }
     }
 
-    /// An ingester has answered a push.
-    pub(crate) fn push_back(&mut self, id: u32, instance: u32, error: Option<Arc<str>>, world: &mut World) {
-        let Some(place) = self.requests.pushes.iter().position(|push| push.id == id) else { return };
-        let push = &mut self.requests.pushes[place];
+    pub(crate) fn on_push_response(
+        &mut self,
+        id: u32,
+        instance: u32,
+        error: Option<Arc<str>>,
+        world: &mut World,
+    ) {
+        let Some(index) = self.requests.pushes.iter().position(|push| push.id == id) else { return };
+        let push = &mut self.requests.pushes[index];
         let target = &mut push.instances[instance as usize];
-        if std::mem::replace(&mut target.answered, true) {
+        if std::mem::replace(&mut target.has_responded, true) {
             return;
         }
-        let answer = if error.is_some() { Answer::Error(ErrorFamily::Server) } else { Answer::Ok };
+        let response =
+            if error.is_some() { InstanceResponse::Error(ErrorFamily::Server) } else { InstanceResponse::Ok };
         if error.is_none() {
             push.written.push(Arc::clone(&target.id));
         }
         let streams = target.streams.clone();
-        match push.tracker.record(instance as usize, &streams, answer) {
+        match push.tracker.record(instance as usize, &streams, response) {
             None => {}
-            Some(Decision::Success) => {
-                let push = self.requests.pushes.swap_remove(place);
+            Some(BatchOutcome::Success) => {
+                let push = self.requests.pushes.swap_remove(index);
                 world.ledger.accept(&push.records);
-                self.push_decided(push.begun, None, push.written, world);
+                self.finish_push(push.started_at, None, push.written, world);
             }
-            Some(Decision::Failure { .. }) => {
-                let push = self.requests.pushes.swap_remove(place);
-                self.push_decided(push.begun, error.as_deref().map(String::from), push.written, world);
+            Some(BatchOutcome::Failure { .. }) => {
+                let push = self.requests.pushes.swap_remove(index);
+                self.finish_push(push.started_at, error.as_deref().map(String::from), push.written, world);
             }
         }
     }
 
-    fn push_decided(
+    fn finish_push(
         &mut self,
-        begun: Instant,
+        started_at: Instant,
         error: Option<String>,
         written: Vec<Arc<str>>,
         world: &mut World,
     ) {
-        world.mix(u64::from(error.is_some()) << 48 | u64::from(self.pod));
-        world.ledger.pushed(error.as_deref());
+        world.add_to_fingerprint(u64::from(error.is_some()) << 48 | u64::from(self.pod));
+        world.ledger.record_push(error.as_deref());
         if let Some(error) = &error {
-            let line = refused(&world.options.workload.tenant, world.now.since(begun), error);
-            world.repeat(self.pod, self.clock_offset, line);
+            let line = failed_push_line(&world.options.workload.tenant, world.now.since(started_at), error);
+            world.log_unfingerprinted(self.pod, self.clock_offset, line);
         }
-        world.note(Some(self.pod), JournalEvent::Push { error, written });
+        world.record(Some(self.pod), JournalEvent::Push { error, written });
     }
 
-    /// Asks the ingesters, as a query does.
+    /// Handles a query from a client by querying the ingesters.
     pub(crate) fn query(&mut self, world: &mut World) {
         let health = self.health(world);
         let mut buffer = std::mem::take(&mut self.requests.buffer);
-        let planned = match self.ring(RingKind::Ingester, world) {
+        let routes = match self.ring(RingKind::Ingester, world) {
             None => Err("empty ring".to_owned()),
             Some(ring) => ring
                 .replication_set_for_operation(Operation::READ, health, &mut buffer)
                 .map(|set| {
-                    let zones = set.zone_awareness_enabled;
-                    let group = |(place, instance): (usize, &u32)| {
-                        let group = if zones { ring.topology().zone_of(*instance) } else { place };
+                    let is_zone_aware = set.zone_awareness_enabled;
+                    let group = |(index, instance): (usize, &u32)| {
+                        let group = if is_zone_aware { ring.topology().zone_of(*instance) } else { index };
                         (group, Arc::clone(&ring.instance(*instance).addr))
                     };
-                    let asked = Vec::from_iter(set.instances.iter().enumerate().map(group));
-                    (asked, if zones { set.max_unavailable_zones } else { set.max_errors })
+                    let ingesters = Vec::from_iter(set.instances.iter().enumerate().map(group));
+                    (ingesters, if is_zone_aware { set.max_unavailable_zones } else { set.max_errors })
                 })
                 .map_err(|error| error.to_string()),
         };
         self.requests.buffer = buffer;
-        let (targets, max_errors) = match planned {
-            Ok(planned) => planned,
-            Err(error) => return self.query_decided(Some(error), 0, world),
+        let (targets, max_errors) = match routes {
+            Ok(routes) => routes,
+            Err(error) => return self.finish_query(Some(error), 0, world),
         };
-        let id = self.requests.next;
-        self.requests.next += 1;
+        let id = self.requests.next_id;
+        self.requests.next_id += 1;
         let timeout = world.options.workload.push_timeout.0;
-        for (place, (_, addr)) in targets.iter().enumerate() {
-            let instance = place as u32;
+        for (index, (_, addr)) in targets.iter().enumerate() {
+            let instance = index as u32;
             let request = EventKind::QueryIn { query: id, instance, from: self.pod, from_epoch: self.epoch };
-            let failed = |_| EventKind::QueryBack { query: id, instance, ok: false };
-            self.call(addr, timeout, request, failed, world);
+            let on_error = |_| EventKind::QueryBack { query: id, instance, ok: false };
+            self.call_grpc(addr, timeout, request, on_error, world);
         }
-        let asked = Vec::from_iter(targets.iter().map(|(group, _)| (*group, None)));
-        let groups = Query::groups(&asked, |_| true);
-        self.requests.queries.push(Query { id, asked, groups, max_errors });
+        let responses = Vec::from_iter(targets.iter().map(|(group, _)| (*group, None)));
+        let group_count = PendingQuery::count_groups(&responses, |_| true);
+        self.requests.queries.push(PendingQuery { id, responses, group_count, max_errors });
     }
 
-    /// A query has reached this ingester.
-    pub(crate) fn query_in(
+    /// Handles a query that arrives at this ingester.
+    pub(crate) fn on_ingester_query(
         &mut self,
         query: u32,
         instance: u32,
@@ -285,29 +304,33 @@ impl Process {
         from_epoch: u32,
         world: &mut World,
     ) {
-        let ok = self.answers_queries();
-        if let Some(way) = world.network.pass(self.pod, from) {
-            world.plan(world.now + way, from, from_epoch, EventKind::QueryBack { query, instance, ok });
+        let ok = self.serves_ingester_queries();
+        if let Some(latency) = world.network.one_way_latency(self.pod, from) {
+            world.schedule(
+                world.now + latency,
+                from,
+                from_epoch,
+                EventKind::QueryBack { query, instance, ok },
+            );
         }
     }
 
-    /// An ingester has answered a query.
-    pub(crate) fn query_back(&mut self, id: u32, instance: u32, ok: bool, world: &mut World) {
-        let Some(place) = self.requests.queries.iter().position(|query| query.id == id) else { return };
-        let query = &mut self.requests.queries[place];
-        query.asked[instance as usize].1.get_or_insert(ok);
+    pub(crate) fn on_query_response(&mut self, id: u32, instance: u32, ok: bool, world: &mut World) {
+        let Some(index) = self.requests.queries.iter().position(|query| query.id == id) else { return };
+        let query = &mut self.requests.queries[index];
+        query.responses[instance as usize].1.get_or_insert(ok);
         let Some(ok) = query.decision() else { return };
-        let asked = query.asked.len();
-        self.requests.queries.swap_remove(place);
+        let queried_count = query.responses.len();
+        self.requests.queries.swap_remove(index);
         let error =
             (!ok).then(|| "rpc error: code = Unavailable desc = too many failed ingesters".to_owned());
-        self.query_decided(error, asked, world);
+        self.finish_query(error, queried_count, world);
     }
 
-    fn query_decided(&mut self, error: Option<String>, asked: usize, world: &mut World) {
-        world.mix(u64::from(error.is_some()) << 49 | u64::from(self.pod));
-        world.ledger.queried(error.as_deref());
-        world.note(Some(self.pod), JournalEvent::Query { error, asked });
+    fn finish_query(&mut self, error: Option<String>, queried_count: usize, world: &mut World) {
+        world.add_to_fingerprint(u64::from(error.is_some()) << 49 | u64::from(self.pod));
+        world.ledger.record_query(error.as_deref());
+        world.record(Some(self.pod), JournalEvent::Query { error, asked: queried_count });
     }
 }
 
@@ -318,44 +341,47 @@ fn connection_refused(addr: &str) -> String {
     )
 }
 
-/// What dskit's request log says of a push that was answered with 500 (middleware/logging.go).
-fn refused(tenant: &str, took: Duration, error: &str) -> LogLine {
-    let message = format!("POST /loki/api/v1/push (500) {} Response: {error}\n", duration::format(took));
-    LogLine::new(Level::Warn, "logging.go:144", message).within("orgID", tenant.to_owned())
+/// The line that dskit's request log writes for a push that failed with status 500 (middleware/logging.go).
+fn failed_push_line(tenant: &str, elapsed: Duration, error: &str) -> LogLine {
+    let message = format!("POST /loki/api/v1/push (500) {} Response: {error}\n", duration::format(elapsed));
+    LogLine::new(Level::Warn, "logging.go:144", message).with_context("orgID", tenant.to_owned())
 }
 
-/// The streams that the workload's clients push, and how often each.
+/// Picks the streams that the workload's clients push.
 #[derive(Debug, Clone)]
 pub(crate) struct Clients {
-    /// Sums of the streams' shares.
-    sums: Arc<[u64]>,
+    /// The cumulative weights of the streams.
+    cumulative_weights: Arc<[u64]>,
 }
 
 impl Clients {
-    /// The clients that `options` describe.
     pub(crate) fn new(options: &Options) -> Self {
-        const WHOLE: u64 = 1 << 36;
+        const MAX_WEIGHT: u64 = 1 << 36;
 
         let workload = &options.workload;
         let mut sum = 0;
-        let sums = (1..=u64::from(workload.streams))
+        let cumulative_weights = (1..=u64::from(workload.streams))
             .map(|rank| {
-                sum += (WHOLE / rank.pow(workload.skew)).max(1);
+                sum += (MAX_WEIGHT / rank.pow(workload.skew)).max(1);
                 sum
             })
             .collect();
-        Self { sums }
+        Self { cumulative_weights }
     }
 
-    /// A push's streams, drawn by their shares.
-    pub(crate) fn draw(&self, options: &Options, prng: &mut crate::base::prng::Prng) -> Vec<Stream> {
-        let total = self.sums.last().copied().unwrap_or(1);
+    /// Draws the streams of one push, by weight.
+    pub(crate) fn draw_streams(
+        &self,
+        options: &Options,
+        prng: &mut crate::base::prng::Prng,
+    ) -> Vec<PushStream> {
+        let total = self.cumulative_weights.last().copied().unwrap_or(1);
         (0..options.workload.streams_per_push)
             .map(|_| {
                 let point = prng.below(total);
-                let place = self.sums.partition_point(|sum| *sum <= point);
-                let labels = Labels::from_pairs([("app", format!("app-{place}"))]);
-                Stream { labels, lines: options.workload.lines_per_stream }
+                let index = self.cumulative_weights.partition_point(|sum| *sum <= point);
+                let labels = Labels::from_pairs([("app", format!("app-{index}"))]);
+                PushStream { labels, lines: options.workload.lines_per_stream }
             })
             .collect()
     }

@@ -1,38 +1,35 @@
-//! The text format of Prometheus, version 0.0.4, as its Go client writes it: metrics by name, samples by labels.
+//! The Prometheus text format, version 0.0.4, as the Go client writes it: metrics sorted by name, samples
+//! sorted by labels.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// How the format calls itself.
 pub(super) const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
 /// Metrics with their samples.
 #[derive(Debug, Default)]
 pub(super) struct Exposition {
-    families: BTreeMap<String, Family>,
+    families: BTreeMap<String, MetricFamily>,
 }
 
 #[derive(Debug)]
-struct Family {
+struct MetricFamily {
     help: &'static str,
     kind: MetricKind,
-    samples: BTreeMap<Labels, f64>,
+    samples: BTreeMap<LabelPairs, f64>,
 }
 
-/// What kind a metric is of.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum MetricKind {
-    /// Only grows.
     Counter,
-    /// Goes up and down.
     Gauge,
 }
 
-/// Names and values, by name.
-type Labels = Vec<(&'static str, String)>;
+/// Label names and values, sorted by name.
+type LabelPairs = Vec<(&'static str, String)>;
 
 impl Exposition {
-    /// Adds one sample; `labels` stand in the order of their names.
+    /// Adds one sample. `labels` must be sorted by name.
     pub(super) fn add(
         &mut self,
         kind: MetricKind,
@@ -41,7 +38,7 @@ impl Exposition {
         labels: &[(&'static str, &str)],
         value: f64,
     ) {
-        let family = || Family { help, kind, samples: BTreeMap::new() };
+        let family = || MetricFamily { help, kind, samples: BTreeMap::new() };
         let labels = labels.iter().map(|(name, value)| (*name, (*value).to_owned())).collect();
         self.families.entry(name.into()).or_insert_with(family).samples.insert(labels, value);
     }
@@ -57,11 +54,11 @@ impl fmt::Display for Exposition {
             writeln!(f, "# HELP {name} {}\n# TYPE {name} {kind}", family.help)?;
             for (labels, value) in &family.samples {
                 f.write_str(name)?;
-                for (place, (label, text)) in labels.iter().enumerate() {
-                    let before = if place == 0 { '{' } else { ',' };
-                    write!(f, "{before}{label}=\"{}\"", escape(text))?;
+                for (index, (label, text)) in labels.iter().enumerate() {
+                    let separator = if index == 0 { '{' } else { ',' };
+                    write!(f, "{separator}{label}=\"{}\"", escape(text))?;
                 }
-                writeln!(f, "{} {}", if labels.is_empty() { "" } else { "}" }, number(*value))?;
+                writeln!(f, "{} {}", if labels.is_empty() { "" } else { "}" }, format_float(*value))?;
             }
         }
         Ok(())
@@ -73,10 +70,10 @@ fn escape(text: &str) -> String {
 }
 
 /// Go's `strconv.FormatFloat(value, 'g', -1, 64)` of a finite number.
-fn number(value: f64) -> String {
+fn format_float(value: f64) -> String {
     const PLAIN_EXPONENTS: std::ops::Range<i32> = -4..6;
 
-    // Rust's digits are the fewest that tell the number, as Go's are.
+    // Like Go, Rust prints the fewest digits that identify the number.
     let shortest = format!("{value:e}");
     let (digits, exponent) = shortest.split_once('e').unwrap_or((&shortest, "0"));
     let exponent: i32 = exponent.parse().unwrap_or_default();
@@ -105,12 +102,12 @@ mod tests {
             (-62_135_596_800.0, "-6.21355968e+10"),
         ];
         for (value, text) in cases {
-            assert_eq!(number(value), text);
+            assert_eq!(format_float(value), text);
         }
     }
 
     #[test]
-    fn metrics_stand_by_name_and_samples_by_label() {
+    fn metrics_are_sorted_by_name_and_samples_by_label() {
         let mut exposition = Exposition::default();
         exposition.add(MetricKind::Counter, "b_total", "Bees.", &[], 2.0);
         exposition.add(MetricKind::Gauge, "a", "Ays.", &[("key", "z\"\\\n"), ("state", "x")], 1.0);

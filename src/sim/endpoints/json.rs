@@ -1,11 +1,12 @@
-//! JSON as Go's `encoding/json` writes it: `<`, `>`, `&` and two line separators escaped, a newline at the end.
+//! JSON as Go's `encoding/json` writes it: `<`, `>`, `&`, U+2028 and U+2029 are escaped, and the output ends
+//! with a newline.
 
 use std::io;
 
 use serde::Serialize;
 use serde_json::ser::{CompactFormatter, Formatter, PrettyFormatter};
 
-/// `value` on one line, or indented by four spaces.
+/// Encodes `value` on one line, or indented by four spaces if `is_pretty`.
 pub(super) fn encode(value: &impl Serialize, is_pretty: bool) -> Result<String, serde_json::Error> {
     let mut out = Vec::new();
     if is_pretty {
@@ -26,8 +27,8 @@ fn serializer<F: Formatter>(
 
 struct GoFormatter<F>(F);
 
-/// Passes on what the layout is made of.
-macro_rules! pass_on {
+/// Delegates the layout methods to the inner formatter.
+macro_rules! delegate {
     ($($method:ident($($argument:ident: $kind:ty),*);)*) => {
         $(fn $method<W: ?Sized + io::Write>(&mut self, writer: &mut W $(, $argument: $kind)*) -> io::Result<()> {
             self.0.$method(writer $(, $argument)*)
@@ -36,7 +37,7 @@ macro_rules! pass_on {
 }
 
 impl<F: Formatter> Formatter for GoFormatter<F> {
-    pass_on! {
+    delegate! {
         begin_array();
         end_array();
         begin_array_value(first: bool);
@@ -56,10 +57,10 @@ impl<F: Formatter> Formatter for GoFormatter<F> {
     ) -> io::Result<()> {
         let is_escaped = |c: char| matches!(c, '<' | '>' | '&' | '\u{2028}' | '\u{2029}');
         let mut rest = fragment;
-        while let Some(at) = rest.find(is_escaped) {
-            let (plain, from) = rest.split_at(at);
+        while let Some(offset) = rest.find(is_escaped) {
+            let (plain, tail) = rest.split_at(offset);
             writer.write_all(plain.as_bytes())?;
-            let mut chars = from.chars();
+            let mut chars = tail.chars();
             if let Some(c) = chars.next() {
                 write!(writer, "\\u{:04x}", u32::from(c))?;
             }
@@ -74,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_html_might_obey_is_escaped_as_go_does() {
+    fn html_characters_are_escaped_as_in_go() {
         let text = encode(&"a<b>&\u{2028}\u{2029}\"\\\n\u{1}é", false).unwrap();
         assert_eq!(text, "\"a\\u003cb\\u003e\\u0026\\u2028\\u2029\\\"\\\\\\n\\u0001é\"\n");
     }

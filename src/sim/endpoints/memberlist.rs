@@ -6,8 +6,8 @@ use base64::prelude::BASE64_STANDARD;
 use serde::Serialize;
 
 use super::ring::ZERO_TIME;
-use super::{JSON, Response, TEXT, json, parameter};
-use crate::dskit::memberlist::{Memberlist, Meta, NodeRole, NodeState};
+use super::{JSON_CONTENT_TYPE, Response, TEXT_CONTENT_TYPE, json, query_parameter};
+use crate::dskit::memberlist::{Memberlist, NodeMeta, NodeRole, NodeState};
 use crate::dskit::ring::{Desc, wire};
 use crate::sim::kubernetes::pod::Pod;
 use crate::sim::process::Process;
@@ -17,33 +17,33 @@ use crate::sim::{StoreKind, World};
 /// dskit kv/memberlist/http_status_handler.go, `StatusPageData`.
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
-struct Page<'a> {
+struct StatusPageData<'a> {
     now: String,
-    /// The library's node has no field that JSON would show.
-    memberlist: Nothing,
-    sorted_members: Vec<Member<'a>>,
-    store: BTreeMap<&'static str, Value>,
+    /// memberlist's node has no field that appears in JSON.
+    memberlist: EmptyObject,
+    sorted_members: Vec<MemberJson<'a>>,
+    store: BTreeMap<&'static str, StoreValueJson>,
     store_sizes: BTreeMap<&'static str, usize>,
     total_store_size: usize,
     message_history_buffer_bytes: usize,
-    /// There is no message history.
-    sent_messages: Option<Nothing>,
-    received_messages: Option<Nothing>,
-    zone_aware_routing: Routing<'a>,
+    /// Always null, because the message history is not simulated.
+    sent_messages: Option<EmptyObject>,
+    received_messages: Option<EmptyObject>,
+    zone_aware_routing: ZoneRoutingJson<'a>,
 }
 
 #[derive(Serialize)]
-struct Nothing {}
+struct EmptyObject {}
 
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
-struct Member<'a> {
+struct MemberJson<'a> {
     name: &'a str,
     addr: Ipv4Addr,
     port: u16,
-    /// In base 64.
+    /// Base64-encoded.
     meta: Option<String>,
-    /// Always 0: the state that counts is another field, which is not shown.
+    /// Always 0, because memberlist keeps the real state in another field, which is not serialized.
     state: u8,
     #[serde(rename = "PMin")]
     p_min: u8,
@@ -61,7 +61,7 @@ struct Member<'a> {
 
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
-struct Value {
+struct StoreValueJson {
     version: u64,
     #[serde(rename = "CodecID")]
     codec_id: &'static str,
@@ -71,13 +71,13 @@ struct Value {
 
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
-struct Routing<'a> {
+struct ZoneRoutingJson<'a> {
     enabled: bool,
     zone: &'a str,
     role: &'static str,
 }
 
-/// A key's value, tombstones and all: what protobuf leaves out is left out (dskit ring/ring.proto).
+/// A key's value, including tombstones. Fields that protobuf omits are omitted (dskit ring/ring.proto).
 #[derive(Serialize)]
 struct RawDesc<'a> {
     ingesters: BTreeMap<&'a str, RawInstance<'a>>,
@@ -109,12 +109,11 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 impl Process {
-    /// Whether rings are kept by gossip here.
     pub(super) fn uses_memberlist(&self, world: &World) -> bool {
         world.options.store == StoreKind::Memberlist && !self.rings.is_empty()
     }
 
-    /// Whether the client of memberlist has a node to ask.
+    /// Whether the memberlist client has a running node.
     pub(super) fn has_node(&self) -> bool {
         matches!(self.kv_state, ServiceState::Running | ServiceState::Stopping)
     }
@@ -123,43 +122,53 @@ impl Process {
         if !self.uses_memberlist(world) {
             return Response::ok("text/plain", "This instance doesn't use memberlist.".into());
         }
-        for absent in ["downloadKey", "viewMsg", "deleteMessages"] {
-            if parameter(query, absent).is_some() {
-                return Response::silence(format!(
-                    "{absent} is not simulated; there is viewKey=KEY&format=json"
+        for unsupported in ["downloadKey", "viewMsg", "deleteMessages"] {
+            if query_parameter(query, unsupported).is_some() {
+                return Response::no_response(format!(
+                    "{unsupported} is not simulated; there is viewKey=KEY&format=json"
                 ));
             }
         }
-        if let Some(key) = parameter(query, "viewKey") {
-            return self.view_key(&key, &parameter(query, "format").unwrap_or_default(), world);
+        if let Some(key) = query_parameter(query, "viewKey") {
+            return self.view_key(&key, &query_parameter(query, "format").unwrap_or_default(), world);
         }
-        // The handler asks a node that is not there yet, or has failed: Go closes the connection.
-        let Some(swim) = &self.swim else { return Response::silence("memberlist has no node".into()) };
-        match json::encode(&self.status(swim, pod, world), false) {
-            Ok(body) => Response::ok(JSON, body),
+        // The handler dereferences a node that doesn't exist yet or has failed, and Go closes the connection.
+        let Some(swim) = &self.swim else { return Response::no_response("memberlist has no node".into()) };
+        match json::encode(&self.status_page_data(swim, pod, world), false) {
+            Ok(body) => Response::ok(JSON_CONTENT_TYPE, body),
             Err(error) => Response::error(500, error),
         }
     }
 
-    fn status<'a>(&'a self, swim: &'a Memberlist, pod: &'a Pod, world: &'a World) -> Page<'a> {
+    fn status_page_data<'a>(
+        &'a self,
+        swim: &'a Memberlist,
+        pod: &'a Pod,
+        world: &'a World,
+    ) -> StatusPageData<'a> {
         let routing = swim.config().zone_aware_routing;
-        let living = swim.members().iter().filter(|node| !node.dead_or_left());
-        let mut sorted_members = Vec::from_iter(living.map(|node| member(node, routing.is_some(), world)));
+        let live_nodes = swim.members().iter().filter(|node| !node.dead_or_left());
+        let mut sorted_members =
+            Vec::from_iter(live_nodes.map(|node| member_json(node, routing.is_some(), world)));
         sorted_members.sort_by_key(|member| member.name);
         let values = || self.kv.store.keys().map(|(key, value)| (world.key_name(key), value));
         let store_sizes = BTreeMap::from_iter(
             values().filter_map(|(name, value)| Some((name, wire::encode(value.desc()).ok()?.len()))),
         );
-        Page {
-            now: self.wall(world).to_rfc3339(),
-            memberlist: Nothing {},
+        StatusPageData {
+            now: self.wall_time(world).to_rfc3339(),
+            memberlist: EmptyObject {},
             sorted_members,
             store: values()
                 .map(|(name, value)| {
                     let codec_id = "ringDesc";
-                    let shown =
-                        Value { version: value.version, codec_id, deleted: false, update_time: ZERO_TIME };
-                    (name, shown)
+                    let value_json = StoreValueJson {
+                        version: value.version,
+                        codec_id,
+                        deleted: false,
+                        update_time: ZERO_TIME,
+                    };
+                    (name, value_json)
                 })
                 .collect(),
             total_store_size: store_sizes.values().sum(),
@@ -167,7 +176,7 @@ impl Process {
             message_history_buffer_bytes: 0,
             sent_messages: None,
             received_messages: None,
-            zone_aware_routing: Routing {
+            zone_aware_routing: ZoneRoutingJson {
                 enabled: routing.is_some(),
                 zone: if routing.is_some() { &pod.zone } else { "" },
                 role: role_name(routing.map(|routing| routing.role).unwrap_or_default()),
@@ -182,17 +191,19 @@ impl Process {
         let is_pretty = match format {
             "json" => false,
             "json-pretty" => true,
-            _ => return Response::silence("only format=json and format=json-pretty are simulated".into()),
+            _ => {
+                return Response::no_response("only format=json and format=json-pretty are simulated".into());
+            }
         };
-        match json::encode(&raw(value.desc()), is_pretty) {
-            Ok(body) => Response::ok(TEXT, body),
+        match json::encode(&raw_desc(value.desc()), is_pretty) {
+            Ok(body) => Response::ok(TEXT_CONTENT_TYPE, body),
             Err(error) => Response::error(500, error),
         }
     }
 }
 
-fn member<'a>(node: &NodeState, has_meta: bool, world: &'a World) -> Member<'a> {
-    Member {
+fn member_json<'a>(node: &NodeState, has_meta: bool, world: &'a World) -> MemberJson<'a> {
+    MemberJson {
         name: &world.names[node.name.0 as usize],
         addr: Ipv4Addr::from(node.address.ip),
         port: node.address.port,
@@ -208,7 +219,7 @@ fn member<'a>(node: &NodeState, has_meta: bool, world: &'a World) -> Member<'a> 
 }
 
 /// dskit kv/memberlist/node_meta.go: version, role, the zone's length, the zone.
-fn encode_meta(meta: Meta, world: &World) -> Vec<u8> {
+fn encode_meta(meta: NodeMeta, world: &World) -> Vec<u8> {
     let zone = &world.zones[usize::from(meta.zone.0)];
     let role = match meta.role {
         NodeRole::Member => 1,
@@ -226,7 +237,7 @@ const fn role_name(role: NodeRole) -> &'static str {
     }
 }
 
-fn raw(desc: &Desc) -> RawDesc<'_> {
+fn raw_desc(desc: &Desc) -> RawDesc<'_> {
     let ingesters = desc.ingesters.iter().map(|(id, instance)| {
         let raw = RawInstance {
             addr: &instance.addr,

@@ -10,18 +10,18 @@ use std::collections::BTreeMap;
 use super::exposition::Exposition;
 use super::exposition::MetricKind::{Counter, Gauge};
 use crate::base::time::WallTime;
-use crate::dskit::kv::{View, tombstones};
+use crate::dskit::kv::{DescView, count_tombstones};
 use crate::dskit::lifecycle::{Lifecycler, RingKind};
 use crate::dskit::ring::{Desc, HeartbeatHealth, InstanceDesc, InstanceState};
 use crate::sim::World;
 use crate::sim::process::Process;
-use crate::sim::process::modules::{ServiceState, Work};
+use crate::sim::process::modules::{RingRole, ServiceState};
 use crate::sim::process::ring_slot::RingSlot;
 
-/// How metrics call an instance whose heartbeat is too old; the page writes it in capitals.
+/// The `state` label of an instance whose heartbeat is too old. `/ring` writes it in capitals.
 const UNHEALTHY: &str = "Unhealthy";
 
-/// All states that a ring's metrics tell, whether or not an instance has them.
+/// The states that a ring's metrics always report, even if no instance is in them.
 const STATES: [&str; 5] = [
     UNHEALTHY,
     InstanceState::Active.name(),
@@ -31,7 +31,7 @@ const STATES: [&str; 5] = [
 ];
 
 impl Process {
-    /// The `/metrics` page.
+    /// The response of `/metrics`.
     pub(super) fn metrics(&self, world: &World) -> Exposition {
         let mut out = Exposition::default();
         for slot in &self.rings {
@@ -56,8 +56,8 @@ impl Process {
     fn client_metrics(&self, slot: &RingSlot, world: &World, out: &mut Exposition) {
         let name = slot.kind.name();
         let empty = Desc::default();
-        let has_begun = self.client_of(slot.kind) != Some(ServiceState::Waiting);
-        let view = View::new(self.desc(slot.kind).filter(|_| has_begun).unwrap_or(&empty));
+        let has_begun = self.client_state(slot.kind) != Some(ServiceState::Waiting);
+        let view = DescView::new(self.desc(slot.kind).filter(|_| has_begun).unwrap_or(&empty));
         let tokens: usize = view.iter().map(|(_, instance)| instance.tokens.len()).sum();
         out.add(
             Gauge,
@@ -69,8 +69,8 @@ impl Process {
         if !has_begun {
             return;
         }
-        // A client only counts when its ring changes. An instance that falls silent while nothing else changes stays
-        // ACTIVE.
+        // A ring client only updates its counts when the ring changes. An instance that stops sending
+        // heartbeats while nothing else changes stays ACTIVE.
         let counted_at = self.ring_changed_at(slot, world);
         let health = HeartbeatHealth::at(counted_at, self.heartbeat_timeout);
         let mut states = BTreeMap::from(STATES.map(|state| (state, (0_usize, 0_i64))));
@@ -92,10 +92,10 @@ impl Process {
         }
     }
 
-    /// How far the module is that watches a ring.
-    fn client_of(&self, kind: RingKind) -> Option<ServiceState> {
-        let watches = |work: Work| matches!(work, Work::Client(of) | Work::Member(of, _) if of == kind);
-        self.modules.iter().find(|running| watches(running.work)).map(|running| running.state)
+    /// The state of the module that watches a ring.
+    fn client_state(&self, kind: RingKind) -> Option<ServiceState> {
+        let watches = |work: RingRole| matches!(work, RingRole::Client(ring) | RingRole::Member(ring, _) if ring == kind);
+        self.modules.iter().find(|instance| watches(instance.work)).map(|instance| instance.state)
     }
 
     fn ring_changed_at(&self, slot: &RingSlot, world: &World) -> WallTime {
@@ -111,8 +111,8 @@ impl Process {
         };
         let labels = [("name", kind.name())];
         let id = &lifecycler.identity().id;
-        let own = self.view(kind).and_then(|view| view.get(id));
-        let read_only = f64::from(u8::from(own.is_some_and(|own| own.read_only)));
+        let own_entry = self.view(kind).and_then(|view| view.get(id));
+        let read_only = f64::from(u8::from(own_entry.is_some_and(|entry| entry.read_only)));
         let help = "Set to 1 if this lifecycler's instance entry is in read-only state.";
         out.add(Gauge, format!("{prefix}lifecycler_read_only"), help, &labels, read_only);
         match lifecycler {
@@ -142,7 +142,7 @@ impl Process {
 
     fn store_metrics(&self, world: &World, out: &mut Exposition) {
         let counters = &self.kv.counters;
-        let plain = [
+        let counter_values = [
             ("cas_attempt_total", "Attempted CAS operations", counters.cas_attempts),
             ("cas_failure_total", "Failed CAS operations", counters.cas_failures),
             ("cas_success_total", "Successful CAS operations", counters.cas_successes),
@@ -169,41 +169,53 @@ impl Process {
                 counters.state_pushes,
             ),
         ];
-        for (name, help, value) in plain {
-            out.add(Counter, client(name), help, &[], value as f64);
+        for (name, help, value) in counter_values {
+            out.add(Counter, client_metric_name(name), help, &[], value as f64);
         }
         let node = self.swim.as_ref().filter(|_| self.has_node());
         let members = node.map_or(0, |node| node.num_members());
         let help = "Number of members in memberlist cluster";
-        out.add(Gauge, client("cluster_members_count"), help, &[], members as f64);
+        out.add(Gauge, client_metric_name("cluster_members_count"), help, &[], members as f64);
         let score = node.map_or(0, |node| node.health_score());
         let help = "Health score of this cluster. Lower value is better. 0 = healthy";
-        out.add(Gauge, client("cluster_node_health_score"), help, &[], score.into());
+        out.add(Gauge, client_metric_name("cluster_node_health_score"), help, &[], score.into());
         let help = "Number of values in KV Store";
-        out.add(Gauge, client("kv_store_count"), help, &[], self.kv.store.keys().count() as f64);
+        out.add(Gauge, client_metric_name("kv_store_count"), help, &[], self.kv.store.keys().count() as f64);
         for (key, value) in self.kv.store.keys() {
             let labels = [("key", world.key_name(key))];
             let help = "Number of tombstones currently present in KV store values";
-            let present = tombstones(value.desc()) as f64;
-            out.add(Gauge, client("kv_store_value_tombstones"), help, &labels, present);
+            let present = count_tombstones(value.desc()) as f64;
+            out.add(Gauge, client_metric_name("kv_store_value_tombstones"), help, &labels, present);
             let help = "Total number of tombstones which have been removed from KV store values";
             let removed = value.tombstones_removed as f64;
-            out.add(Counter, client("kv_store_value_tombstones_removed_total"), help, &labels, removed);
+            out.add(
+                Counter,
+                client_metric_name("kv_store_value_tombstones_removed_total"),
+                help,
+                &labels,
+                removed,
+            );
         }
         let queues = [("gossip", self.kv.queued_gossip()), ("local", self.kv.queued_local())];
         for (queue, messages) in queues {
             let help = "Number of user messages in the broadcast queue";
             let messages = if node.is_some() { messages } else { 0 };
-            out.add(Gauge, client("messages_in_broadcast_queue"), help, &[("queue", queue)], messages as f64);
+            out.add(
+                Gauge,
+                client_metric_name("messages_in_broadcast_queue"),
+                help,
+                &[("queue", queue)],
+                messages as f64,
+            );
         }
         let help = "Total size of messages waiting in the broadcast queue";
         let bytes = self.kv.queued_bytes() as f64;
-        out.add(Gauge, client("messages_in_broadcast_queue_bytes"), help, &[], bytes);
+        out.add(Gauge, client_metric_name("messages_in_broadcast_queue_bytes"), help, &[], bytes);
     }
 
     fn transport_metrics(&self, out: &mut Exposition) {
         let counters = &self.writers.counters;
-        let plain = [
+        let counter_values = [
             ("incoming_streams_total", "Number of incoming memberlist streams", counters.incoming_streams),
             (
                 "outgoing_stream_errors_total",
@@ -237,33 +249,33 @@ impl Process {
             ),
             ("packets_sent_total", "Number of memberlist packets sent", counters.packets_sent),
         ];
-        for (name, help, value) in plain {
+        for (name, help, value) in counter_values {
             out.add(Counter, format!("loki_memberlist_tcp_transport_{name}"), help, &[], value as f64);
         }
     }
 }
 
-fn client(name: &str) -> String {
+fn client_metric_name(name: &str) -> String {
     format!("loki_memberlist_client_{name}")
 }
 
 fn state_name(instance: &InstanceDesc, health: HeartbeatHealth) -> &'static str {
-    if health.covers(instance.timestamp) { instance.state.name() } else { UNHEALTHY }
+    if health.is_recent(instance.timestamp) { instance.state.name() } else { UNHEALTHY }
 }
 
-/// The members of each zone that owns tokens, up to 32 zones.
-fn zone_metrics(name: &str, view: View<'_>, health: HeartbeatHealth, out: &mut Exposition) {
-    const MOST_ZONES: usize = 32;
+/// Adds the member counts of each zone that owns tokens, for up to 32 zones.
+fn zone_metrics(name: &str, view: DescView<'_>, health: HeartbeatHealth, out: &mut Exposition) {
+    const MAX_ZONES: usize = 32;
 
     let mut zones = BTreeMap::new();
     for (_, instance) in view.iter().filter(|(_, instance)| !instance.tokens.is_empty()) {
         zones.insert(&*instance.zone, STATES.map(|state| (state, 0_usize)));
     }
-    let mut zones = BTreeMap::from_iter(zones.into_iter().take(MOST_ZONES));
+    let mut zones = BTreeMap::from_iter(zones.into_iter().take(MAX_ZONES));
     for (_, instance) in view.iter() {
         let state = state_name(instance, health);
         let counts = zones.get_mut(&*instance.zone).into_iter().flatten();
-        counts.filter(|(counted, _)| *counted == state).for_each(|(_, members)| *members += 1);
+        counts.filter(|(candidate, _)| *candidate == state).for_each(|(_, members)| *members += 1);
     }
     for (zone, counts) in zones {
         for (state, members) in counts {

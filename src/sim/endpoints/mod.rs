@@ -1,8 +1,9 @@
-//! The pages of a simulated process, as a real one would return them.
+//! The HTTP endpoints of a simulated process, which respond as a real one would.
 //!
-//! Models loki pkg/loki/{loki,modules,status}.go, dskit ring/ring_http.go, kv/memberlist/http_status_handler.go and
-//! the metrics of both. Every request is a GET with `Accept: application/json`. Differs: only has paths related to
-//! rings; the process's local time is UTC; ring pages stay up to date while the process stops.
+//! Models loki pkg/loki/{loki,modules,status}.go, dskit ring/ring_http.go,
+//! kv/memberlist/http_status_handler.go and the metrics of both. Every request is a GET with
+//! `Accept: application/json`. Differs: only ring-related paths exist; the process's local time is UTC; ring
+//! endpoints stay up to date while the process stops.
 
 mod exposition;
 mod json;
@@ -17,67 +18,70 @@ use super::process::Process;
 use super::process::modules::ServiceState;
 use super::{Simulation, World};
 
-/// What a process answers.
+/// An HTTP response from a simulated process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Response {
-    /// The HTTP status; 0 if there is no answer. The body then says why.
+    /// The HTTP status, or 0 if there is no response, in which case `body` gives the reason.
     pub status: u16,
     /// `Content-Type`, with its parameters.
     pub content_type: &'static str,
     pub body: String,
 }
 
-const TEXT: &str = "text/plain; charset=utf-8";
-const JSON: &str = "application/json";
+const TEXT_CONTENT_TYPE: &str = "text/plain; charset=utf-8";
+const JSON_CONTENT_TYPE: &str = "application/json";
 
-/// What the process of a pod answers at this instant to `GET path`; the path may have a query.
-/// A request to `/ready` can make an ingester ready, so it changes the simulation as it would change the process. To
-/// make it part of the run's record, use the command [`super::Command::Ready`] instead. All other pages change
-/// nothing.
-pub fn page(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
+/// The response of a pod's process to `GET path` at this instant. The path may include a query.
+///
+/// A request to `/ready` can make an ingester ready, so it changes the simulation as it would change the
+/// process. To make it part of the run's record, use the command [`super::Command::Ready`] instead. All other
+/// endpoints are read-only.
+pub fn http_get(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
     let Some(pod) = simulation.pods.get_mut(pod as usize) else {
-        return Response::silence(format!("there is no pod {pod}"));
+        return Response::no_response(format!("there is no pod {pod}"));
     };
     let world = &mut simulation.world;
     let Some(mut process) = pod.process.take() else {
-        return Response::silence(format!("{} is down", pod.name));
+        return Response::no_response(format!("{} is down", pod.name));
     };
     let response = if pod.paused {
-        Response::silence(format!("{} is paused", pod.name))
+        Response::no_response(format!("{} is paused", pod.name))
     } else if !process.serves_http() {
-        Response::silence(format!("{} does not serve HTTP yet", pod.name))
+        Response::no_response(format!("{} does not serve HTTP yet", pod.name))
     } else {
-        process.page(path, pod, world)
+        process.handle_get(path, pod, world)
     };
     pod.process = Some(process);
     response
 }
 
 impl Process {
-    /// Routes exist once all modules are built and their server runs. It goes on while all others stop.
+    /// Routes exist once all modules are built and the server module runs. The server keeps running while the
+    /// other modules stop.
     pub(crate) fn serves_http(&self) -> bool {
-        let answers = |state| matches!(state, ServiceState::Running | ServiceState::Lingering);
-        self.modules.iter().any(|running| running.module.name == "server" && answers(running.state))
+        let is_serving = |state| matches!(state, ServiceState::Running | ServiceState::Lingering);
+        self.modules.iter().any(|instance| instance.module.name == "server" && is_serving(instance.state))
     }
 
-    fn page(&mut self, path: &str, pod: &Pod, world: &mut World) -> Response {
+    fn handle_get(&mut self, path: &str, pod: &Pod, world: &mut World) -> Response {
         let (path, query) = path.split_once('?').unwrap_or((path, ""));
         match path {
             "/ready" => {
                 let (status, body) = self.ready(world);
-                Response { status, content_type: TEXT, body }
+                Response { status, content_type: TEXT_CONTENT_TYPE, body }
             }
-            "/services" => Response::ok(TEXT, self.services()),
+            "/services" => Response::ok(TEXT_CONTENT_TYPE, self.services()),
             "/memberlist" => self.memberlist_page(query, pod, world),
             "/metrics" => Response::ok(exposition::CONTENT_TYPE, self.metrics(world).to_string()),
             _ => self.ring_page(path, world).unwrap_or_else(Response::not_found),
         }
     }
 
-    /// The modules; the real order is that of a map.
+    /// The body of `/services`. Real Loki lists the modules in map order.
     fn services(&self) -> String {
-        let line =
-            |running: &super::Running| format!("{} => {}\n", running.module.name, running.state.name());
+        let line = |instance: &super::ModuleInstance| {
+            format!("{} => {}\n", instance.module.name, instance.state.name())
+        };
         self.modules.iter().map(line).collect()
     }
 }
@@ -89,19 +93,18 @@ impl Response {
 
     /// Go's `http.Error`.
     fn error(status: u16, text: impl fmt::Display) -> Self {
-        Self { status, content_type: TEXT, body: format!("{text}\n") }
+        Self { status, content_type: TEXT_CONTENT_TYPE, body: format!("{text}\n") }
     }
 
     fn not_found() -> Self {
         Self::error(404, "404 page not found")
     }
 
-    /// No answer at all.
-    fn silence(why: String) -> Self {
-        Self { status: 0, content_type: "", body: why }
+    fn no_response(reason: String) -> Self {
+        Self { status: 0, content_type: "", body: reason }
     }
 
-    /// The status line's words.
+    /// The reason phrase of the status line.
     pub const fn reason(&self) -> &'static str {
         match self.status {
             200 => "OK",
@@ -114,8 +117,8 @@ impl Response {
     }
 }
 
-/// The first value of a query's parameter (Go's `url.ParseQuery`); pairs that do not decode are passed over.
-fn parameter(query: &str, name: &str) -> Option<String> {
+/// The first value of a query parameter. As in Go's `url.ParseQuery`, pairs that do not decode are skipped.
+fn query_parameter(query: &str, name: &str) -> Option<String> {
     let pairs = query.split('&').map(|pair| pair.split_once('=').unwrap_or((pair, "")));
     pairs
         .filter(|(key, _)| unescape(key).is_some_and(|key| key == name))
@@ -146,12 +149,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_parameter_is_decoded_and_the_first_of_several_counts() {
+    fn parameters_are_decoded_and_the_first_one_wins() {
         let query = "format=json&viewKey=collectors%2Fring&viewKey=other&a+b=%zz&empty";
-        assert_eq!(parameter(query, "viewKey").unwrap(), "collectors/ring");
-        assert_eq!(parameter(query, "format").unwrap(), "json");
-        assert_eq!(parameter(query, "empty").unwrap(), "");
-        assert_eq!(parameter(query, "a b"), None);
-        assert_eq!(parameter("", "viewKey"), None);
+        assert_eq!(query_parameter(query, "viewKey").unwrap(), "collectors/ring");
+        assert_eq!(query_parameter(query, "format").unwrap(), "json");
+        assert_eq!(query_parameter(query, "empty").unwrap(), "");
+        assert_eq!(query_parameter(query, "a b"), None);
+        assert_eq!(query_parameter("", "viewKey"), None);
     }
 }

@@ -2,18 +2,18 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::{JSON, Response, json};
+use super::{JSON_CONTENT_TYPE, Response, json};
 use crate::base::time::WallTime;
-use crate::dskit::kv::View;
+use crate::dskit::kv::DescView;
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{Desc, HeartbeatHealth, InstanceDesc, ShownState};
+use crate::dskit::ring::{Desc, DisplayedState, HeartbeatHealth, InstanceDesc};
 use crate::sim::process::Process;
-use crate::sim::process::modules::{ServiceState, Work};
+use crate::sim::process::modules::{RingRole, ServiceState};
 use crate::sim::{StoreKind, World};
 
 /// dskit ring/ring_http.go, `httpResponse`.
 #[derive(Serialize)]
-struct Page<'a> {
+struct RingResponse<'a> {
     /// An empty ring's list is null.
     shards: Option<Vec<Shard<'a>>>,
     now: String,
@@ -36,43 +36,44 @@ struct Shard<'a> {
 pub(super) const ZERO_TIME: &str = "0001-01-01T00:00:00Z";
 
 impl Process {
-    /// A ring's page, if this process serves it.
+    /// The response of a ring's endpoint, if this process serves `path`.
     pub(super) fn ring_page(&self, path: &str, world: &World) -> Option<Response> {
         let kind = RingKind::ALL.into_iter().find(|kind| kind.preset(false).page == path)?;
-        if let Some(page) = self.page_without_ring(kind) {
+        if let Some(page) = self.disabled_ring_page(kind) {
             return Some(page);
         }
-        let watcher = self.server_of(kind)?;
+        let server_state = self.serving_module_state(kind)?;
         let desc = if reads_store(kind) {
             match self.read_store(kind, world) {
                 Ok(desc) => desc,
                 Err(response) => return Some(response),
             }
-        } else if watcher == ServiceState::Waiting {
+        } else if server_state == ServiceState::Waiting {
             None
         } else {
             self.desc(kind).cloned()
         };
         let health = self.health(world);
-        Some(render(&desc.unwrap_or_default(), health, self.wall(world)))
+        Some(render(&desc.unwrap_or_default(), health, self.wall_time(world)))
     }
 
-    /// How far the module is that serves a ring's page.
-    fn server_of(&self, kind: RingKind) -> Option<ServiceState> {
-        let is_server = |work: Work| match work {
-            // The ring client serves the ingesters' page. The module that owns a ring serves its page.
-            Work::Client(RingKind::Ingester) => kind == RingKind::Ingester,
-            Work::Client(RingKind::PatternIngester) => false,
-            Work::Client(watched) => watched == kind,
-            Work::Member(joined, _) => joined == kind,
-            Work::None | Work::Memberlist | Work::Ingester => false,
+    /// The state of the module that serves a ring's endpoint.
+    fn serving_module_state(&self, kind: RingKind) -> Option<ServiceState> {
+        let is_server = |work: RingRole| match work {
+            // The ring client serves the ingester ring's endpoint. Other endpoints are served by the module
+            // that owns the ring.
+            RingRole::Client(RingKind::Ingester) => kind == RingKind::Ingester,
+            RingRole::Client(RingKind::PatternIngester) => false,
+            RingRole::Client(watched) => watched == kind,
+            RingRole::Member(joined, _) => joined == kind,
+            RingRole::None | RingRole::Memberlist | RingRole::Ingester => false,
         };
-        self.modules.iter().find(|running| is_server(running.work)).map(|running| running.state)
+        self.modules.iter().find(|instance| is_server(instance.work)).map(|instance| instance.state)
     }
 
-    /// Distributors and rulers whose ring is switched off say so, in HTML whatever was asked for
-    /// (loki pkg/distributor/http.go:231-250, pkg/ruler/base/ruler.go:515-533).
-    fn page_without_ring(&self, kind: RingKind) -> Option<Response> {
+    /// Distributors and rulers whose ring is disabled say so in HTML, regardless of the `Accept` header (loki
+    /// pkg/distributor/http.go:231-250, pkg/ruler/base/ruler.go:515-533).
+    fn disabled_ring_page(&self, kind: RingKind) -> Option<Response> {
         let (module, title, text) = match kind {
             RingKind::Distributor => (
                 "distributor",
@@ -82,17 +83,19 @@ impl Process {
             RingKind::Ruler => ("ruler", "Cortex Ruler Status", "Ruler running with shards disabled"),
             _ => return None,
         };
-        let is_off =
-            |running: &crate::sim::Running| running.module.name == module && running.work == Work::None;
-        self.modules.iter().any(is_off).then(|| Response::ok("text/html", note(title, text)))
+        let is_disabled = |instance: &crate::sim::ModuleInstance| {
+            instance.module.name == module && instance.work == RingRole::None
+        };
+        self.modules.iter().any(is_disabled).then(|| Response::ok("text/html", html_notice(title, text)))
     }
 
-    /// A ring as the store has it, without tombstones; the answer itself when the store has none to give.
+    /// Reads a ring from the store, without tombstones. If the store is unavailable, the error is the
+    /// response to send.
     fn read_store(&self, kind: RingKind, world: &World) -> Result<Option<Desc>, Response> {
         let Some(slot) = self.slot(kind) else { return Ok(None) };
         if world.options.store != StoreKind::Memberlist {
             if world.central.is_down() {
-                return Err(Response::error(500, world.options.store.unreachable()));
+                return Err(Response::error(500, world.options.store.unreachable_error()));
             }
             let (_, desc) = world.central.get(self.store_owner(world), slot.key);
             return Ok(desc.map(Arc::unwrap_or_clone));
@@ -102,24 +105,24 @@ impl Process {
                 Ok(self.kv.store.get(slot.key).map(|value| value.desc().clone()))
             }
             ServiceState::Waiting | ServiceState::Starting => {
-                Err(Response::silence("the page waits until memberlist runs".into()))
+                Err(Response::no_response("the page waits until memberlist runs".into()))
             }
             state => Err(Response::error(500, format_args!("unexpected state: {}", state.name()))),
         }
     }
 }
 
-/// Whether a ring's page is its lifecycler's, which reads the store, and not its client's.
+/// Whether a ring's endpoint is served by its lifecycler, which reads the store, rather than by its client.
 const fn reads_store(kind: RingKind) -> bool {
     matches!(kind, RingKind::Distributor | RingKind::PatternIngester)
 }
 
 fn render(desc: &Desc, health: HeartbeatHealth, now: WallTime) -> Response {
     let shard = |(id, instance): (_, _)| shard(id, instance, health);
-    let shards = Vec::from_iter(View::new(desc).iter().map(shard));
-    let page = Page { shards: (!shards.is_empty()).then_some(shards), now: now.to_rfc3339() };
+    let shards = Vec::from_iter(DescView::new(desc).iter().map(shard));
+    let page = RingResponse { shards: (!shards.is_empty()).then_some(shards), now: now.to_rfc3339() };
     match json::encode(&page, false) {
-        Ok(body) => Response::ok(JSON, body),
+        Ok(body) => Response::ok(JSON_CONTENT_TYPE, body),
         Err(error) => Response::error(500, error),
     }
 }
@@ -127,23 +130,23 @@ fn render(desc: &Desc, health: HeartbeatHealth, now: WallTime) -> Response {
 fn shard<'a>(id: &'a Arc<str>, instance: &'a InstanceDesc, health: HeartbeatHealth) -> Shard<'a> {
     Shard {
         id,
-        state: ShownState::of(instance, health).name(),
+        state: DisplayedState::from_instance(instance, health).name(),
         address: &instance.addr,
         timestamp: WallTime::from_unix_secs(instance.timestamp).to_rfc3339(),
-        registered_timestamp: if_known(instance.registered_timestamp),
+        registered_timestamp: format_optional_time(instance.registered_timestamp),
         read_only: instance.read_only,
-        read_only_updated_timestamp: if_known(instance.read_only_updated_timestamp),
+        read_only_updated_timestamp: format_optional_time(instance.read_only_updated_timestamp),
         zone: &instance.zone,
         tokens: (!instance.tokens.is_empty()).then(|| instance.tokens.as_slice()),
     }
 }
 
-/// Unix seconds where 0 stands for an unknown time.
-fn if_known(unix_secs: i64) -> String {
+/// Formats Unix seconds, where 0 means that the time is unknown.
+fn format_optional_time(unix_secs: i64) -> String {
     if unix_secs == 0 { ZERO_TIME.to_owned() } else { WallTime::from_unix_secs(unix_secs).to_rfc3339() }
 }
 
-fn note(title: &str, text: &str) -> String {
+fn html_notice(title: &str, text: &str) -> String {
     let lines = [
         "",
         "\t\t\t<!DOCTYPE html>",

@@ -10,13 +10,13 @@ use crate::dskit::ring::Desc;
 pub struct Event {
     /// The pod, or [`WORLD`] if the event concerns no single pod.
     pub pod: u32,
-    /// The process that it is for, so that a restarted process does not get events of its predecessor. 0 is for the
-    /// pod, whatever runs in it.
+    /// Identifies the pod's process, so that a restarted process does not get its predecessor's events. 0
+    /// addresses the pod itself, whichever process runs in it.
     pub epoch: u32,
     pub what: EventKind,
 }
 
-/// Takes the place of a pod's number in events that concern no single pod.
+/// The pod index of events that concern no single pod.
 pub(crate) const WORLD: u32 = u32::MAX;
 
 /// Kinds of events. Large ones are boxed to keep scheduling cheap.
@@ -27,15 +27,15 @@ pub enum EventKind {
     /// The process has built its modules.
     Modules,
     Terminate,
-    /// A timer of memberlist.
-    Swim(memberlist::Timer),
+    /// A memberlist timer fires.
+    Swim(memberlist::MemberlistTimer),
     /// A packet arrives.
-    Packet(Box<Arrival>),
+    Packet(Box<PacketArrival>),
     /// Another process opens a stream.
-    StreamIn(Box<StreamIn>),
-    /// The answer on an own stream arrives.
-    StreamBack(Box<StreamBack>),
-    /// An own stream fails.
+    StreamIn(Box<StreamRequest>),
+    /// The reply arrives on a stream that this process opened.
+    StreamBack(Box<StreamReply>),
+    /// A stream that this process opened fails.
     StreamFailed {
         exchange: u32,
         error: StreamError,
@@ -45,88 +45,87 @@ pub enum EventKind {
         to: Address,
     },
     Lifecycler {
-        /// Which of the process's rings.
+        /// The index of the ring in the process.
         ring: u8,
-        timer: lifecycle::Timer,
+        timer: lifecycle::LifecyclerTimer,
     },
-    /// The next try of a compare-and-swap.
+    /// The next attempt of a compare-and-swap.
     Cas {
         run: u32,
     },
-    /// A central store's answer to a read.
+    /// The central store's response to a read.
     CentralRead {
         run: u32,
-        /// The version, and the ring; nothing if the store did not answer.
+        /// The version and the ring, or `None` if the store did not respond.
         answer: Option<Box<(u64, Option<Arc<Desc>>)>>,
     },
-    /// A central store's answer to a write.
+    /// The central store's response to a write.
     CentralWritten {
         run: u32,
-        /// Whether it was written; nothing if the store did not answer.
+        /// Whether the write succeeded, or `None` if the store did not respond.
         written: Option<bool>,
     },
-    /// A central store tells a watcher of a change.
+    /// The central store notifies a watcher of a change.
     CentralNotice {
-        /// Which of the process's rings.
+        /// The index of the ring in the process.
         ring: u8,
         desc: Arc<Desc>,
     },
-    /// A wait during the join is over.
+    /// A delay during the join ends.
     Join {
         token: u32,
     },
-    /// Time to join once more.
+    /// The rejoin interval has elapsed.
     Rejoin,
-    /// A flush is over.
+    /// A flush has finished.
     Flushed {
-        /// Which of the process's rings.
+        /// The index of the ring in the process.
         ring: u8,
     },
-    /// A compactor checks which one should compact.
+    /// A compactor checks whether it is the leader.
     LeaderPoll,
-    /// A module's own ending is over.
+    /// A module has finished stopping.
     ModuleStopped {
         module: u8,
     },
-    /// Checks whether the own messages are sent.
+    /// A leaving process checks whether its local broadcasts have been sent.
     LeavePoll,
     /// Sending the leave message took too long.
     LeaveTimeout,
-    /// The write-ahead log is read.
+    /// The write-ahead log has been replayed.
     WalReplayed,
-    /// A push is at an ingester.
-    PushIn(Box<PushIn>),
-    /// An ingester's answer to a push.
+    /// A push arrives at an ingester.
+    PushIn(Box<IngesterPush>),
+    /// An ingester's response to a push.
     PushBack {
         push: u32,
-        /// Which of its ingesters.
+        /// The index of the ingester among those that the push went to.
         instance: u32,
-        /// Its error, if any.
         error: Option<Arc<str>>,
     },
-    /// A query is at an ingester.
+    /// A query arrives at an ingester.
     QueryIn {
         query: u32,
-        /// Which of its ingesters.
+        /// The index of the ingester among those that the query went to.
         instance: u32,
         from: u32,
-        /// The run of that pod, as a restarted process must not get the answer.
+        /// The sender's epoch, so that a restarted process does not get the response.
         from_epoch: u32,
     },
-    /// An ingester's answer to a query.
+    /// An ingester's response to a query.
     QueryBack {
         query: u32,
-        /// Which of its ingesters.
+        /// The index of the ingester among those that the query went to.
         instance: u32,
         ok: bool,
     },
     /// The pod's container starts.
     Start,
-    /// Its orchestrator asks whether it is ready.
+    /// The orchestrator probes the pod's readiness.
     Probe,
-    /// Its termination grace period is over.
+    /// The pod's termination grace period ends.
     GraceOver,
-    /// A command's time has come.
+    /// The command with this index is due.
     Command(u32),
     /// The next push of the workload.
     Push,
@@ -138,33 +137,33 @@ pub enum EventKind {
 
 /// A packet with its sender.
 #[derive(Debug, Clone)]
-pub struct Arrival {
+pub struct PacketArrival {
     pub id: u64,
-    /// Which pod sent it.
+    /// The index of the sending pod.
     pub sender: u32,
-    /// The sender's address, as the packet says.
+    /// The sender's address, as stated in the packet.
     pub from: Address,
     pub packet: Packet<<MemberlistKv as Delegate>::Batch>,
 }
 
-/// A stream's first half.
+/// The request of a push/pull exchange.
 #[derive(Debug, Clone)]
-pub struct StreamIn {
+pub struct StreamRequest {
     pub id: u64,
-    /// Which pod opened it.
+    /// The index of the pod that opened the stream.
     pub sender: u32,
-    /// The run of that pod, as a restarted process must not get the answer.
+    /// The sender's epoch, so that a restarted process does not get the reply.
     pub epoch: u32,
     pub exchange: u32,
     /// The full state of the sender.
     pub state: PushPull<<MemberlistKv as Delegate>::State>,
 }
 
-/// A stream's second half.
+/// The reply of a push/pull exchange.
 #[derive(Debug, Clone)]
-pub struct StreamBack {
+pub struct StreamReply {
     pub id: u64,
-    /// The number that it was opened with.
+    /// The exchange ID from the request.
     pub exchange: u32,
     /// The full state of the other side before the merge.
     pub state: PushPull<<MemberlistKv as Delegate>::State>,
@@ -174,42 +173,42 @@ pub struct StreamBack {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StreamError {
     Refused,
-    /// The connection attempt gets no answer.
+    /// The connection attempt gets no response.
     DialTimeout,
-    /// The connection was opened, but no answer comes.
+    /// The connection was opened, but no reply comes.
     ReadTimeout,
-    /// The other side closed it: it belongs to another cluster.
+    /// The other side closed the stream because it belongs to another cluster.
     Closed,
 }
 
 /// A push on its way to one ingester.
 #[derive(Debug, Clone)]
-pub struct PushIn {
-    /// Its number at the distributor.
+pub struct IngesterPush {
+    /// The push's ID at the distributor.
     pub push: u32,
     pub from: u32,
-    /// The run of that pod, as a restarted process must not get the answer.
+    /// The sender's epoch, so that a restarted process does not get the response.
     pub from_epoch: u32,
-    /// Which of the push's ingesters this is.
+    /// The index of the ingester among those that the push goes to.
     pub instance: u32,
-    /// The records of what is pushed to it.
+    /// The ledger records that this ingester receives.
     pub records: Arc<[u32]>,
 }
 
 impl EventKind {
-    /// The number of the message that arrives, if one does.
-    pub fn message(&self) -> Option<u64> {
+    /// The ID of the arriving message, if this event delivers one.
+    pub fn message_id(&self) -> Option<u64> {
         match self {
             Self::Packet(arrival) => Some(arrival.id),
             Self::StreamIn(stream) => Some(stream.id),
-            Self::StreamBack(back) => Some(back.id),
+            Self::StreamBack(reply) => Some(reply.id),
             _ => None,
         }
     }
 }
 
 impl StreamError {
-    /// The error as Go words it.
+    /// The error message that Go produces.
     pub fn text(self, to: Address) -> String {
         match self {
             Self::Refused => format!("dial tcp {to}: connect: connection refused"),

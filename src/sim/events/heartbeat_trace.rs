@@ -1,41 +1,43 @@
-//! How the heartbeat that is followed spreads: who has heard it from whom.
+//! Traces how one heartbeat spreads: which pod received it from which.
 
-use super::journal::Heartbeat;
+use super::journal::TracedHeartbeat;
 use crate::base::time::Instant;
-use crate::dskit::kv::{Batch, MemberlistKv, Updates};
+use crate::dskit::kv::{Batch, MemberlistKv, MessageRegistry};
 use crate::dskit::memberlist::{Delegate, PushPull};
 
-/// The message that brought the followed heartbeat to a pod.
+/// The message that brought the traced heartbeat to a pod.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct News {
-    /// The message's number.
+pub struct HeartbeatDelivery {
+    /// The message's ID.
     pub id: u64,
     pub from: u32,
     pub to: u32,
-    /// When the pod took it in: later than it arrived if the pod was paused.
+    /// When the pod processed the message. This is later than its arrival if the pod was paused.
     pub heard: Instant,
 }
 
-/// What brings a process messages about rings.
+/// The part of a network message that carries ring updates.
 #[derive(Clone, Copy)]
-pub(crate) enum Carrier<'a> {
+pub(crate) enum GossipPayload<'a> {
     Packet(Option<&'a Batch>),
-    /// One half of a full exchange.
-    Exchange(&'a Everything),
+    /// The request or the reply of a full state exchange.
+    Exchange(&'a FullState),
 }
 
-pub(crate) type Everything = PushPull<<MemberlistKv as Delegate>::State>;
+pub(crate) type FullState = PushPull<<MemberlistKv as Delegate>::State>;
 
-impl Carrier<'_> {
-    /// Whether it has this heartbeat or a later one.
-    pub(crate) fn has(self, heartbeat: &Heartbeat, updates: &Updates) -> bool {
+impl GossipPayload<'_> {
+    /// Whether the payload contains this heartbeat or a later one.
+    pub(crate) fn contains(self, heartbeat: &TracedHeartbeat, updates: &MessageRegistry) -> bool {
         match self {
-            Self::Packet(batch) => {
-                batch.is_some_and(|batch| batch.about(&heartbeat.id, updates).any(|one| heartbeat.is_in(one)))
-            }
-            Self::Exchange(half) => {
-                half.user_state.iter().flat_map(|all| all.iter()).any(|one| heartbeat.is_in(one))
-            }
+            Self::Packet(batch) => batch.is_some_and(|batch| {
+                batch.messages_about(&heartbeat.id, updates).any(|message| heartbeat.is_in(message))
+            }),
+            Self::Exchange(state) => state
+                .user_state
+                .iter()
+                .flat_map(|messages| messages.iter())
+                .any(|message| heartbeat.is_in(message)),
         }
     }
 }

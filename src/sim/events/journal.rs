@@ -8,23 +8,22 @@ use crate::dskit::memberlist;
 use crate::dskit::ring::InstanceState;
 use crate::sim::MessageKind;
 
-/// A record of what happened, with a limited size, oldest first.
+/// A bounded log of simulation events, oldest first.
 ///
-/// Full pages are shared between copies, so a checkpoint costs one page at most.
+/// Clones share their full pages, so a checkpoint costs at most one page.
 #[derive(Debug, Clone)]
 pub struct Journal {
-    full: VecDeque<Arc<[JournalEntry]>>,
-    last: Vec<JournalEntry>,
+    full_pages: VecDeque<Arc<[JournalEntry]>>,
+    current_page: Vec<JournalEntry>,
     limit: usize,
     dropped: u64,
-    /// Entries that are no messages, since the beginning.
-    told: u64,
+    /// How many entries other than network messages have been written.
+    non_message_count: u64,
 }
 
-/// Entries of a page.
-const PAGE: usize = 256;
+const ENTRIES_PER_PAGE: usize = 256;
 
-/// One thing that happened.
+/// An event with its time and pod.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JournalEntry {
     pub at: Instant,
@@ -35,26 +34,30 @@ pub struct JournalEntry {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum JournalEvent {
-    /// A process wrote a line.
+    /// A process logged a line.
     Log {
         line: Arc<LogLine>,
-        /// The process's own clock.
+        /// The time on the process's own clock.
         clock: WallTime,
     },
-    /// A command was carried out.
+    /// A command was executed.
     Fault {
         text: String,
-        /// Whether it takes something from the cluster, see [`Command::hurts`](crate::sim::Command::hurts).
+        /// Whether the command can harm the cluster; see [`Command::is_harmful`](super::Command::is_harmful).
         hurts: bool,
     },
     Started {
-        /// How often this pod has started.
+        /// How many times this pod has started.
         run: u32,
     },
-    /// A process is gone.
-    Exited { reason: Exit },
-    /// The state of a member changed for a process's memberlist.
-    Member { name: Arc<str>, state: memberlist::State },
+    Exited {
+        reason: ExitReason,
+    },
+    /// The state of a member changed in a process's memberlist.
+    Member {
+        name: Arc<str>,
+        state: memberlist::MemberState,
+    },
     /// The state of an instance changed in a process's copy of a ring.
     Instance {
         ring: &'static str,
@@ -65,79 +68,78 @@ pub enum JournalEvent {
     /// A pod's readiness, as its orchestrator sees it.
     Readiness {
         ready: bool,
-        /// What `/ready` said.
+        /// The response body of `/ready`.
         body: String,
     },
     /// A push succeeded or failed.
     Push {
         /// Loki's error, if it failed.
         error: Option<String>,
-        /// The instances it was written to.
+        /// The instances that the push was written to.
         written: Vec<Arc<str>>,
     },
     /// A query succeeded or failed.
     Query {
         /// Loki's error, if it failed.
         error: Option<String>,
-        /// How many ingesters were asked.
+        /// How many ingesters were queried.
         asked: usize,
     },
     /// A packet was sent.
     Packet {
         id: u64,
         to: u32,
-        /// When it arrives; `None` if never, because nothing answers or listens there.
+        /// The arrival time, or `None` if the destination doesn't respond or isn't listening.
         arrives: Option<Instant>,
         kind: MessageKind,
-        /// How many messages it carries besides.
+        /// How many piggybacked messages the packet carries.
         messages: u32,
-        /// Approximate.
+        /// The approximate size.
         bytes: u32,
-        /// Whether it carries the heartbeat that is followed.
+        /// Whether the packet carries the traced heartbeat.
         followed: bool,
     },
-    /// One half of a full exchange was sent.
+    /// The request or the reply of a full state exchange was sent.
     PushPull {
         id: u64,
         to: u32,
-        /// When it arrives; `None` if never: the stream could not be opened.
+        /// The arrival time, or `None` if the stream could not be opened.
         arrives: Option<Instant>,
-        /// Whether it is the answer to the other half.
+        /// Whether this is the reply.
         answer: bool,
         /// Whether the exchange is part of a join.
         join: bool,
-        /// Its size, about; 0 if nothing was sent.
+        /// The approximate size, or 0 if nothing was sent.
         bytes: u32,
-        /// Whether it carries the heartbeat that is followed.
+        /// Whether the state includes the traced heartbeat.
         followed: bool,
     },
 }
 
-/// A heartbeat that is followed through the cluster: the first one of an instance after `after`.
+/// A heartbeat whose spread through the cluster is traced: an instance's first one later than `after`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Heartbeat {
-    /// Of which ring.
+pub struct TracedHeartbeat {
+    /// The key of the ring.
     pub key: Key,
-    /// Whose.
+    /// The instance's ID.
     pub id: Arc<str>,
-    /// Unix seconds; the heartbeat is later.
+    /// In Unix seconds. The heartbeat's timestamp is greater than this.
     pub after: i64,
-    /// When the first message with it left; `None` before that.
+    /// When the first message carrying the heartbeat was sent, if one has been.
     pub sent: Option<Instant>,
 }
 
-impl Heartbeat {
-    /// Whether a change of a ring contains this heartbeat or a later one.
+impl TracedHeartbeat {
+    /// Whether a ring update contains this heartbeat or a later one.
     pub(crate) fn is_in(&self, message: &KvMessage) -> bool {
         let entry = (message.key == self.key).then(|| message.change.ingesters.get(&self.id));
         entry.flatten().is_some_and(|entry| entry.timestamp > self.after)
     }
 }
 
-/// Why a process is gone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Exit {
-    /// It was asked to stop, and did.
+pub enum ExitReason {
+    /// The process shut down gracefully.
     Stopped,
     Killed,
     Failed,
@@ -146,70 +148,76 @@ pub enum Exit {
 impl Journal {
     /// An empty journal that keeps the newest `limit` entries, and up to a page more.
     pub fn new(limit: usize) -> Self {
-        Self { full: VecDeque::new(), last: Vec::new(), limit, dropped: 0, told: 0 }
+        Self {
+            full_pages: VecDeque::new(),
+            current_page: Vec::new(),
+            limit,
+            dropped: 0,
+            non_message_count: 0,
+        }
     }
 
-    /// Adds an entry.
-    pub fn write(&mut self, at: Instant, pod: Option<u32>, what: JournalEvent) {
-        self.told += u64::from(!what.is_message());
+    pub fn write(&mut self, at: Instant, pod: Option<u32>, event: JournalEvent) {
+        self.non_message_count += u64::from(!event.is_message());
         if self.limit == 0 {
             self.dropped += 1;
             return;
         }
-        self.last.push(JournalEntry { at, pod, what });
-        if self.last.len() == PAGE {
-            self.full.push_back(std::mem::take(&mut self.last).into());
-            while (self.full.len() - 1) * PAGE >= self.limit {
-                self.drop_page();
+        self.current_page.push(JournalEntry { at, pod, what: event });
+        if self.current_page.len() == ENTRIES_PER_PAGE {
+            self.full_pages.push_back(std::mem::take(&mut self.current_page).into());
+            while (self.full_pages.len() - 1) * ENTRIES_PER_PAGE >= self.limit {
+                self.drop_oldest_page();
             }
         }
     }
 
-    /// Forgets what is older than this, by whole pages.
-    pub(crate) fn forget_before(&mut self, at: Instant) {
+    /// Drops the full pages whose entries are all older than `at`.
+    pub(crate) fn drop_before(&mut self, at: Instant) {
         let is_old = |page: &Arc<[JournalEntry]>| page.last().is_some_and(|last| last.at < at);
-        while self.full.front().is_some_and(is_old) {
-            self.drop_page();
+        while self.full_pages.front().is_some_and(is_old) {
+            self.drop_oldest_page();
         }
     }
 
-    /// Drops the oldest page.
-    fn drop_page(&mut self) {
-        self.full.pop_front();
-        self.dropped += PAGE as u64;
+    fn drop_oldest_page(&mut self) {
+        self.full_pages.pop_front();
+        self.dropped += ENTRIES_PER_PAGE as u64;
     }
 
-    /// All entries that are kept.
+    /// All entries that have not been dropped.
     pub fn entries(&self) -> impl DoubleEndedIterator<Item = &JournalEntry> {
-        self.full.iter().flat_map(|page| page.iter()).chain(&self.last)
+        self.full_pages.iter().flat_map(|page| page.iter()).chain(&self.current_page)
     }
 
-    /// How many entries were written since the beginning.
-    pub fn written(&self) -> u64 {
-        self.dropped + (self.full.len() * PAGE + self.last.len()) as u64
+    /// How many entries have been written, including dropped ones.
+    pub fn total_written(&self) -> u64 {
+        self.dropped + (self.full_pages.len() * ENTRIES_PER_PAGE + self.current_page.len()) as u64
     }
 
-    /// How many of them are not messages. This number does not depend on whether messages are recorded.
-    pub fn told(&self) -> u64 {
-        self.told
+    /// How many entries other than network messages have been written. This number does not depend on whether
+    /// messages are recorded.
+    pub fn non_message_count(&self) -> u64 {
+        self.non_message_count
     }
 
-    /// The entries after the first `seen` ones, as far as they are kept.
-    pub fn since(&self, seen: u64) -> impl Iterator<Item = &JournalEntry> {
-        let skip = usize::try_from(seen.saturating_sub(self.dropped)).unwrap_or(usize::MAX);
-        let pages = (skip / PAGE).min(self.full.len());
-        let rest = self.full.iter().skip(pages).flat_map(|page| page.iter()).chain(&self.last);
-        rest.skip(skip - pages * PAGE)
+    /// The entries after the first `offset` ever written, except those that have been dropped.
+    pub fn since(&self, offset: u64) -> impl Iterator<Item = &JournalEntry> {
+        let skip = usize::try_from(offset.saturating_sub(self.dropped)).unwrap_or(usize::MAX);
+        let skipped_pages = (skip / ENTRIES_PER_PAGE).min(self.full_pages.len());
+        let rest =
+            self.full_pages.iter().skip(skipped_pages).flat_map(|page| page.iter()).chain(&self.current_page);
+        rest.skip(skip - skipped_pages * ENTRIES_PER_PAGE)
     }
 }
 
 impl JournalEvent {
-    /// Whether it tells of a message on the wire, which only some journals do.
+    /// Whether the event is a network message, which only some journals record.
     pub const fn is_message(&self) -> bool {
         matches!(self, Self::Packet { .. } | Self::PushPull { .. })
     }
 
-    /// Its kind, in a word; what the command line prints.
+    /// The name of the event's kind, as the CLI prints it.
     pub fn kind(&self) -> &'static str {
         match self {
             Self::Log { .. } => "log",
@@ -234,24 +242,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newest_entries_are_kept_and_the_count_goes_on() {
+    fn keeps_the_newest_entries_and_counts_all() {
         let mut journal = Journal::new(300);
         let write = |journal: &mut Journal, pod| {
             journal.write(Instant::START, Some(pod), JournalEvent::Started { run: 1 })
         };
         (0..2000).for_each(|pod| write(&mut journal, pod));
-        let kept = Vec::from_iter(journal.entries().filter_map(|entry| entry.pod));
-        assert!((300..300 + 2 * PAGE).contains(&kept.len()), "{}", kept.len());
-        assert_eq!(kept.last(), Some(&1999));
-        assert!(kept.windows(2).all(|pair| pair[0] + 1 == pair[1]));
-        assert_eq!(journal.written(), 2000);
+        let retained = Vec::from_iter(journal.entries().filter_map(|entry| entry.pod));
+        assert!((300..300 + 2 * ENTRIES_PER_PAGE).contains(&retained.len()), "{}", retained.len());
+        assert_eq!(retained.last(), Some(&1999));
+        assert!(retained.windows(2).all(|pair| pair[0] + 1 == pair[1]));
+        assert_eq!(journal.total_written(), 2000);
         assert_eq!(Vec::from_iter(journal.since(1997).filter_map(|entry| entry.pod)), [1997, 1998, 1999]);
-        assert_eq!(journal.since(0).count(), kept.len());
+        assert_eq!(journal.since(0).count(), retained.len());
         let later = Instant::START + Duration::from_secs(1);
         journal.write(later, None, JournalEvent::Started { run: 1 });
-        journal.forget_before(later);
-        assert_eq!(journal.written(), 2001);
-        assert!((1..=PAGE).contains(&journal.entries().count()));
+        journal.drop_before(later);
+        assert_eq!(journal.total_written(), 2001);
+        assert!((1..=ENTRIES_PER_PAGE).contains(&journal.entries().count()));
         assert_eq!(journal.since(2000).count(), 1);
     }
 }

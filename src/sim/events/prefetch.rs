@@ -1,61 +1,63 @@
-//! Fetches the memory that the next events need.
+//! Prefetches the memory that the next events need.
 //!
-//! Each event is for another process. In a large cluster its memory has left the processor's cache since its last event, and
-//! the event waits for one pointer after the other. A processor can wait for many reads at once, though, if none depends on
-//! another. So this reads what a group of events needs, one level of pointers at a time. It changes nothing.
+//! Each event is for a different process. In a large cluster, that process's memory has left the CPU cache
+//! since its last event, so the event stalls on one pointer after another. A CPU can overlap many reads if
+//! they are independent, so this module reads the memory for a batch of events, one level of pointers at a
+//! time. It changes no state.
 
 use super::event::Event;
 use crate::sim::{Pod, Process, Scheduler};
 
-/// How many events make a group.
-pub(crate) const EVENTS: u64 = 16;
+pub(crate) const BATCH_SIZE: u64 = 16;
 
-/// How many of them are packets and rounds of gossip, with some to spare.
-const PACKETS: usize = 14;
-const ROUNDS: usize = 5;
+/// How many events in a batch are packets and gossip rounds, with some margin.
+const PACKETS_PER_BATCH: usize = 14;
+const ROUNDS_PER_BATCH: usize = 5;
 
-/// Smaller clusters stay in the cache.
-const FEWEST_PODS: usize = 600;
+/// Smaller clusters fit in the CPU cache and need no prefetching.
+const MIN_PODS: usize = 600;
 
 #[inline(never)]
-pub(crate) fn fetch(pods: &[Pod], scheduler: &Scheduler<Event>) {
-    if pods.len() < FEWEST_PODS {
+pub(crate) fn prefetch_batch(pods: &[Pod], scheduler: &Scheduler<Event>) {
+    if pods.len() < MIN_PODS {
         return;
     }
     let [packets, rounds] = scheduler.lanes();
-    let (mut receivers, mut senders) = ([None; PACKETS], [None; ROUNDS]);
-    let mut sum = find(pods, packets, &mut receivers) ^ find(pods, rounds, &mut senders);
+    let (mut receivers, mut senders) = ([None; PACKETS_PER_BATCH], [None; ROUNDS_PER_BATCH]);
+    let mut checksum =
+        find_processes(pods, packets, &mut receivers) ^ find_processes(pods, rounds, &mut senders);
     for depth in 0..3 {
         for process in senders.iter().flatten() {
-            sum ^= read(process, depth, true);
+            checksum ^= touch_process(process, depth, true);
         }
         for process in receivers.iter().flatten() {
-            sum ^= read(process, depth, false);
+            checksum ^= touch_process(process, depth, false);
         }
     }
-    std::hint::black_box(sum);
+    std::hint::black_box(checksum);
 }
 
-/// Finds the processes of the first events.
-fn find<'a>(
+/// Fills `processes` with the target of each of the first events. The returned checksum keeps the reads from
+/// being optimized away.
+fn find_processes<'a>(
     pods: &'a [Pod],
     events: impl Iterator<Item = &'a Event>,
-    found: &mut [Option<&'a Process>],
+    processes: &mut [Option<&'a Process>],
 ) -> usize {
-    let mut sum = 0;
-    for (process, event) in found.iter_mut().zip(events) {
+    let mut checksum = 0;
+    for (process, event) in processes.iter_mut().zip(events) {
         let Some(pod) = pods.get(event.pod as usize) else { continue };
-        sum ^= pod.epoch as usize ^ usize::from(pod.paused);
+        checksum ^= pod.epoch as usize ^ usize::from(pod.paused);
         *process = pod.process.as_deref();
     }
-    sum
+    checksum
 }
 
 #[inline(always)]
-fn read(process: &Process, depth: u8, sends: bool) -> usize {
-    let mut sum = process.epoch as usize ^ usize::from(process.exit.is_some());
+fn touch_process(process: &Process, depth: u8, is_sender: bool) -> usize {
+    let mut checksum = process.epoch as usize ^ usize::from(process.exit.is_some());
     if let Some(swim) = &process.swim {
-        sum ^= swim.fetch(depth, sends);
+        checksum ^= swim.prefetch(depth, is_sender);
     }
-    sum ^ process.kv.fetch(depth, sends) ^ process.writers.fetch(depth, sends)
+    checksum ^ process.kv.prefetch(depth, is_sender) ^ process.writers.prefetch(depth, is_sender)
 }

@@ -2,7 +2,7 @@
 
 use crate::sim::Scenario;
 
-/// The text of a scenario. The site serves the same files.
+/// Embeds a scenario's JSON. The site serves the same files.
 macro_rules! file {
     ($name:literal) => {
         include_str!(concat!("../../../public/scenarios/", $name, ".json"))
@@ -77,25 +77,24 @@ catalog! {
     ],
 }
 
-/// All scenarios by kind, for a menu: the heading, and what is under it.
+/// All scenarios grouped for a menu, each group with its heading.
 pub fn groups() -> impl Iterator<Item = (&'static str, Vec<Scenario>)> {
     let parse = |(_, text): &(&str, &str)| Scenario::parse(text).ok();
     GROUPS.iter().map(move |(heading, files)| (*heading, files.iter().filter_map(parse).collect()))
 }
 
-/// The names, in the order of the groups.
+/// The scenario names, in display order.
 pub fn names() -> impl Iterator<Item = &'static str> {
     files().map(|(name, _)| name)
 }
 
-/// All scenarios, in the order of the groups.
+/// All scenarios, in display order.
 pub fn all() -> impl Iterator<Item = Scenario> {
     files().filter_map(|(_, text)| Scenario::parse(text).ok())
 }
 
-/// The scenario of this name.
 pub fn find(name: &str) -> Option<Scenario> {
-    let (_, text) = files().find(|(known, _)| *known == name)?;
+    let (_, text) = files().find(|(candidate, _)| *candidate == name)?;
     Scenario::parse(text).ok()
 }
 
@@ -107,28 +106,32 @@ fn files() -> impl Iterator<Item = (&'static str, &'static str)> {
 mod tests {
     use super::*;
     use crate::sim::Span;
-    use crate::sim::experiment::Report;
+    use crate::sim::experiment::ScenarioReport;
 
-    /// The fingerprints of scenarios as they come, each with its own seed. Links have them, so they stay.
-    const PRINTS: &str = include_str!("../../../tests/fixtures/fingerprints.txt");
+    /// The fingerprint of each built-in scenario with its default seed. Links contain these, so they must not
+    /// change.
+    const FINGERPRINTS: &str = include_str!("../../../tests/fixtures/fingerprints.txt");
 
-    /// With 3 seeds, or as many as `RINGSIDE_SEEDS` says.
+    /// Runs 3 seeds, or `RINGSIDE_SEEDS` if that is set.
     #[test]
     fn every_expectation_of_every_scenario_holds_whatever_the_seed() {
         let seeds = std::env::var("RINGSIDE_SEEDS").map_or(3, |seeds| seeds.parse().unwrap());
         for (scenario, seed) in
             all().flat_map(|scenario| (1..=seeds).map(move |seed| (scenario.clone(), seed)))
         {
-            let report = Report::of(&Scenario { seed, ..scenario.clone() }).unwrap();
+            let report = ScenarioReport::run(&Scenario { seed, ..scenario.clone() }).unwrap();
             assert!(report.is_as_expected(), "seed {seed}: {}", report.to_text());
-            let print = format!("{} {:016x}", scenario.name, report.simulation.fingerprint());
-            let known = PRINTS.lines().find(|line| line.split(' ').next() == Some(&scenario.name));
-            assert!(seed != scenario.seed || known.is_none_or(|known| known == print), "now {print}");
+            let actual = format!("{} {:016x}", scenario.name, report.simulation.fingerprint());
+            let expected = FINGERPRINTS.lines().find(|line| line.split(' ').next() == Some(&scenario.name));
+            assert!(
+                seed != scenario.seed || expected.is_none_or(|expected| expected == actual),
+                "now {actual}"
+            );
         }
     }
 
     #[test]
-    fn every_scenario_parses_under_its_own_name_and_says_what_it_shows() {
+    fn every_scenario_parses_and_is_documented() {
         for (name, text) in files() {
             let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{name}: {error}"));
             assert_eq!(scenario.name, name);
@@ -141,19 +144,20 @@ mod tests {
 
     #[test]
     fn every_file_is_in_one_group_once() {
-        let mut told = Vec::from_iter(groups().flat_map(|(_, scenarios)| scenarios).map(|it| it.name));
-        told.sort_unstable();
+        let mut listed =
+            Vec::from_iter(groups().flat_map(|(_, scenarios)| scenarios).map(|scenario| scenario.name));
+        listed.sort_unstable();
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/public/scenarios");
         let names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
         let mut names = Vec::from_iter(names.map(|name| name.to_str().unwrap().replace(".json", "")));
         names.sort_unstable();
-        assert_eq!(told, names);
+        assert_eq!(listed, names);
     }
 
     #[test]
-    fn the_twins_differ_in_the_store_alone() {
-        let twins = ["consul-outage", "memberlist-has-no-outage"].map(|name| find(name).unwrap());
-        let [consul, mut memberlist] = twins;
+    fn outage_scenarios_differ_only_in_the_store() {
+        let pair = ["consul-outage", "memberlist-has-no-outage"].map(|name| find(name).unwrap());
+        let [consul, mut memberlist] = pair;
         assert_eq!((&consul.steps, consul.until), (&memberlist.steps, memberlist.until));
         assert_ne!(consul.options, memberlist.options);
         memberlist.options.store = consul.options.store;
@@ -161,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn stories_with_and_without_a_setting_differ_in_it_alone() {
+    fn paired_scenarios_differ_only_in_one_setting() {
         let [stays, mut rejoins] = ["split-that-stays", "split-and-rejoin"].map(|name| find(name).unwrap());
         assert_ne!(stays.options, rejoins.options);
         rejoins.options.memberlist.rejoin_interval = stays.options.memberlist.rejoin_interval;

@@ -1,27 +1,27 @@
 //! Checks the expectations of a scenario.
 
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::ShownState;
+use crate::dskit::ring::DisplayedState;
 use crate::sim::{Condition, JournalEvent, Process, Simulation};
 
-/// Why a condition does not hold; `Ok` if it does.
-pub(super) fn holds(condition: &Condition, simulation: &Simulation) -> Result<(), String> {
+/// Returns the reason as an error if the condition does not hold.
+pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) -> Result<(), String> {
     match condition {
         Condition::RingState { via, ring, id, state } => {
-            let ring = simulation.known_ring(ring).map_err(|error| error.to_string())?;
-            let process = process(simulation, via)?;
-            same(&shown(process, simulation, ring, id), state)
+            let ring = simulation.find_ring(ring).map_err(|error| error.to_string())?;
+            let process = running_process(simulation, via)?;
+            check_equal(&displayed_state(process, simulation, ring, id), state)
         }
         Condition::Members { via, count } => {
-            let members = process(simulation, via)?
+            let members = running_process(simulation, via)?
                 .swim
                 .as_ref()
                 .map_or(0, crate::dskit::memberlist::Memberlist::num_members);
-            same(&members.to_string(), &count.to_string())
+            check_equal(&members.to_string(), &count.to_string())
         }
         Condition::Ready { pod, ready } => {
-            let index = simulation.known_pod(pod).map_err(|error| error.to_string())?;
-            let (status, body) = simulation.copy_ready(index);
+            let index = simulation.find_pod(pod).map_err(|error| error.to_string())?;
+            let (status, body) = simulation.peek_ready(index);
             if (status == 200) == *ready {
                 Ok(())
             } else {
@@ -29,56 +29,58 @@ pub(super) fn holds(condition: &Condition, simulation: &Simulation) -> Result<()
             }
         }
         Condition::Logged { pod, text, times } => {
-            let count = logged(simulation, pod, text)?;
+            let count = count_log_lines(simulation, pod, text)?;
             if count >= *times { Ok(()) } else { Err(format!("logged {count} times")) }
         }
-        Condition::NeverLogged { pod, text } => match logged(simulation, pod, text)? {
+        Condition::NeverLogged { pod, text } => match count_log_lines(simulation, pod, text)? {
             0 => Ok(()),
             count => Err(format!("logged {count} times")),
         },
         Condition::PushesFailed { min, max } => {
-            within(simulation.world.ledger.tally.pushes_failed, *min, *max)
+            check_range(simulation.world.ledger.tally.pushes_failed, *min, *max)
         }
         Condition::QueriesFailed { min, max } => {
-            within(simulation.world.ledger.tally.queries_failed, *min, *max)
+            check_range(simulation.world.ledger.tally.queries_failed, *min, *max)
         }
         Condition::Errors { text, min, max } => {
             let errors = simulation.world.ledger.errors.iter().filter(|(error, _)| error.contains(text));
-            within(errors.map(|(_, count)| *count).sum(), *min, *max)
+            check_range(errors.map(|(_, count)| *count).sum(), *min, *max)
         }
-        Condition::LinesLost { min, max } => within(simulation.world.ledger.tally.lines_lost, *min, *max),
-        Condition::Agreement {} => disagreement(simulation).map_or(Ok(()), Err),
+        Condition::LinesLost { min, max } => {
+            check_range(simulation.world.ledger.tally.lines_lost, *min, *max)
+        }
+        Condition::Agreement {} => find_disagreement(simulation).map_or(Ok(()), Err),
     }
 }
 
-/// Two live processes whose copies of the ingesters' ring differ, in words.
-pub(super) fn disagreement(simulation: &Simulation) -> Option<String> {
+/// Describes the first two live processes whose copies of the ingester ring differ.
+pub(super) fn find_disagreement(simulation: &Simulation) -> Option<String> {
     let live = simulation.pods.iter().filter(|pod| !pod.paused && !pod.foreign);
     let mut views = live.filter_map(|pod| Some((pod, pod.process.as_ref()?.view(RingKind::Ingester))));
-    let (first, mine) = views.next()?;
-    let (other, _) = views.find(|(_, theirs)| match (mine, *theirs) {
-        (Some(mine), Some(theirs)) => mine.first_difference(theirs).is_some(),
-        (mine, theirs) => mine.is_some() != theirs.is_some(),
+    let (first, first_view) = views.next()?;
+    let (other, _) = views.find(|(_, other_view)| match (first_view, *other_view) {
+        (Some(first_view), Some(other_view)) => first_view.first_difference(other_view).is_some(),
+        (first_view, other_view) => first_view.is_some() != other_view.is_some(),
     })?;
     Some(format!("{} and {} see different rings", first.name, other.name))
 }
 
-fn process<'a>(simulation: &'a Simulation, name: &str) -> Result<&'a Process, String> {
-    let pod = simulation.known_pod(name).map_err(|error| error.to_string())?;
+fn running_process<'a>(simulation: &'a Simulation, name: &str) -> Result<&'a Process, String> {
+    let pod = simulation.find_pod(name).map_err(|error| error.to_string())?;
     simulation.pods[pod as usize].process.as_deref().ok_or_else(|| format!("{name} is down"))
 }
 
-/// How a process's ring page shows an instance now.
-fn shown(process: &Process, simulation: &Simulation, ring: RingKind, id: &str) -> String {
+/// The state that a process's `/ring` currently shows for an instance.
+fn displayed_state(process: &Process, simulation: &Simulation, ring: RingKind, id: &str) -> String {
     let health = process.health(&simulation.world);
     match process.view(ring).and_then(|view| view.get(id)) {
         None => "absent".into(),
-        Some(entry) => ShownState::of(entry, health).to_string(),
+        Some(entry) => DisplayedState::from_instance(entry, health).to_string(),
     }
 }
 
-fn logged(simulation: &Simulation, name: &str, text: &str) -> Result<u64, String> {
-    let pod = simulation.known_pod(name).map_err(|error| error.to_string())?;
+fn count_log_lines(simulation: &Simulation, name: &str, text: &str) -> Result<u64, String> {
+    let pod = simulation.find_pod(name).map_err(|error| error.to_string())?;
     let lines =
         simulation.world.journal.entries().filter(|entry| entry.pod == Some(pod)).filter(
             |entry| match &entry.what {
@@ -89,10 +91,10 @@ fn logged(simulation: &Simulation, name: &str, text: &str) -> Result<u64, String
     Ok(lines.count() as u64)
 }
 
-fn same(found: &str, expected: &str) -> Result<(), String> {
-    if found == expected { Ok(()) } else { Err(format!("found {found}")) }
+fn check_equal(actual: &str, expected: &str) -> Result<(), String> {
+    if actual == expected { Ok(()) } else { Err(format!("found {actual}")) }
 }
 
-fn within(found: u64, min: u64, max: u64) -> Result<(), String> {
-    if (min..=max).contains(&found) { Ok(()) } else { Err(format!("found {found}")) }
+fn check_range(actual: u64, min: u64, max: u64) -> Result<(), String> {
+    if (min..=max).contains(&actual) { Ok(()) } else { Err(format!("found {actual}")) }
 }

@@ -7,4 +7,7 @@ mod report;
 pub mod rolling_update;
 pub mod swarm;
 
-pub use report::{Checked, Report};
+pub use report::{ExpectationResult, ScenarioReport};
+
+#[doc(hidden)]
+pub use crate::compat::in_sim_experiment::*;

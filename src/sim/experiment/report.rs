@@ -5,16 +5,16 @@ use serde_json::{Value, json};
 use super::expect;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::ShownState;
+use crate::dskit::ring::DisplayedState;
 use crate::sim::{Condition, Expectation, Scenario, Simulation, SimulationError, Span};
 
 /// The result of a scenario.
 #[derive(Debug, Clone)]
-pub struct Report {
+pub struct ScenarioReport {
     /// The cluster at the end.
     pub simulation: Simulation,
-    /// The expectations, in the order of their times.
-    pub checked: Vec<Checked>,
+    /// The result of each expectation, in chronological order.
+    pub checked: Vec<ExpectationResult>,
     name: String,
     seed: u64,
     until: Span,
@@ -22,31 +22,31 @@ pub struct Report {
 
 /// An expectation and its result.
 #[derive(Debug, Clone)]
-pub struct Checked {
+pub struct ExpectationResult {
     /// When it was checked.
     pub at: Span,
     pub condition: Condition,
-    /// What was found instead.
+    /// What was found instead, if the condition did not hold.
     pub failure: Option<String>,
 }
 
-impl Report {
+impl ScenarioReport {
     /// Runs a scenario to its end, and checks its expectations on the way.
-    pub fn of(scenario: &Scenario) -> Result<Self, SimulationError> {
-        let mut simulation = Simulation::of(scenario)?;
-        let mut expected = Vec::from_iter(scenario.expect.iter());
-        expected.sort_by_key(|expectation| expectation.at.unwrap_or(scenario.until));
-        let mut checked = Vec::new();
-        for Expectation { at, condition } in expected {
+    pub fn run(scenario: &Scenario) -> Result<Self, SimulationError> {
+        let mut simulation = Simulation::from_scenario(scenario)?;
+        let mut expectations = Vec::from_iter(scenario.expect.iter());
+        expectations.sort_by_key(|expectation| expectation.at.unwrap_or(scenario.until));
+        let mut results = Vec::new();
+        for Expectation { at, condition } in expectations {
             let at = at.unwrap_or(scenario.until);
             simulation.run_until(Instant::START + at.0);
-            let failure = expect::holds(condition, &simulation).err();
-            checked.push(Checked { at, condition: condition.clone(), failure });
+            let failure = expect::check_condition(condition, &simulation).err();
+            results.push(ExpectationResult { at, condition: condition.clone(), failure });
         }
         simulation.run_until(Instant::START + scenario.until.0);
         Ok(Self {
             simulation,
-            checked,
+            checked: results,
             name: scenario.name.clone(),
             seed: scenario.seed,
             until: scenario.until,
@@ -55,7 +55,7 @@ impl Report {
 
     /// Whether every expectation held.
     pub fn is_as_expected(&self) -> bool {
-        self.checked.iter().all(|checked| checked.failure.is_none())
+        self.checked.iter().all(|result| result.failure.is_none())
     }
 
     /// The summary as one JSON object.
@@ -74,7 +74,7 @@ impl Report {
                 "paused": pod.paused,
                 "ready": pod.ready,
                 "runs": pod.epoch,
-                "ring": self.states(pod.index),
+                "ring": self.state_counts(pod.index),
             }))),
             "tally": tally,
             "errors": self.simulation.world.ledger.errors,
@@ -106,7 +106,7 @@ impl Report {
                 (true, true) => "paused",
                 (true, false) => "up",
             };
-            let _ = writeln!(out, "  {:width$}  {up:6}  {}", pod.name, self.states(pod.index));
+            let _ = writeln!(out, "  {:width$}  {up:6}  {}", pod.name, self.state_counts(pod.index));
         }
         if simulation.pods.len() > 50 {
             let _ = writeln!(out, "  and {} more", simulation.pods.len() - 50);
@@ -127,11 +127,11 @@ impl Report {
         for (error, count) in &simulation.world.ledger.errors {
             let _ = writeln!(out, "  {count} x {error}");
         }
-        for checked in &self.checked {
-            let condition = serde_json::to_string(&checked.condition).unwrap_or_default();
-            let _ = match &checked.failure {
-                None => writeln!(out, "held    at {}: {condition}", checked.at),
-                Some(found) => writeln!(out, "FAILED  at {}: {condition}: {found}", checked.at),
+        for result in &self.checked {
+            let condition = serde_json::to_string(&result.condition).unwrap_or_default();
+            let _ = match &result.failure {
+                None => writeln!(out, "held    at {}: {condition}", result.at),
+                Some(found) => writeln!(out, "FAILED  at {}: {condition}: {found}", result.at),
             };
         }
         let _ = writeln!(out, "fingerprint {:016x}", simulation.fingerprint());
@@ -139,15 +139,15 @@ impl Report {
     }
 
     /// How many ingesters a pod sees in each state, such as `3 ACTIVE`.
-    fn states(&self, pod: u32) -> String {
+    fn state_counts(&self, pod: u32) -> String {
         let world = &self.simulation.world;
         let Some(process) = &self.simulation.pods[pod as usize].process else { return "-".into() };
         let Some(view) = process.view(RingKind::Ingester) else { return "no ring".into() };
         let health = process.health(world);
         let mut counts: Vec<(&str, usize)> = Vec::new();
         for (_, entry) in view.iter() {
-            let state = ShownState::of(entry, health).name();
-            match counts.iter_mut().find(|(known, _)| *known == state) {
+            let state = DisplayedState::from_instance(entry, health).name();
+            match counts.iter_mut().find(|(name, _)| *name == state) {
                 Some((_, count)) => *count += 1,
                 None => counts.push((state, 1)),
             }

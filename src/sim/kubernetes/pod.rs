@@ -13,97 +13,94 @@ use crate::sim::network::dns::DEFAULT_PORT;
 use crate::sim::process::Process;
 use crate::sim::{Span, Target, World};
 
-/// One pod of the cluster.
 #[derive(Debug, Clone)]
 pub struct Pod {
     pub index: u32,
-    /// Its name, which is its instances' ID.
+    /// The pod's name, which is also its instance ID in every ring.
     pub name: Arc<str>,
     pub group: u32,
-    /// Its number in the group.
+    /// The pod's index in its group.
     pub ordinal: usize,
     pub zone: Arc<str>,
     pub zone_number: u16,
-    /// Whether it is its zone's bridge.
+    /// Whether the pod is its zone's bridge for zone-aware routing.
     pub is_bridge: bool,
-    /// Whether it belongs to another cluster.
+    /// Whether the pod belongs to another cluster.
     pub foreign: bool,
     pub target: Target,
-    /// The number of its current or last process; 0 before the first.
+    /// Counts the pod's processes: 0 before the first starts, then 1, 2 and so on.
     pub epoch: u32,
-    /// The process, if one runs.
     pub process: Option<Box<Process>>,
     /// Whether the process is paused (SIGSTOP).
     pub paused: bool,
-    /// Whether its orchestrator considers it ready.
+    /// Whether the orchestrator considers the pod ready.
     pub ready: bool,
-    /// How far its machine's clock is ahead, in nanoseconds.
+    /// How far the machine's clock is ahead, in nanoseconds.
     pub clock_offset: i64,
-    /// The tokens files on its disk.
+    /// The tokens files on the pod's disk.
     pub tokens: BTreeMap<RingKind, Tokens>,
-    /// Whether its disk takes no more writes.
     pub disk_full: bool,
-    /// The records in its write-ahead log.
+    /// The records in the pod's write-ahead log.
     pub(crate) wal: Vec<(Instant, u32)>,
     pub(crate) wal_replay: Option<Span>,
-    pub(crate) next_init: NextInit,
+    pub(crate) next_init: InitOverride,
     pub(crate) final_sleep: Option<Span>,
-    pub(crate) bind: Bind,
+    pub(crate) bind: BindConfig,
     pub(crate) backlog: Vec<EventKind>,
     pub(crate) crashes: u32,
     pub(crate) probe_failures: u32,
 }
 
-/// How long a pod's next process takes to start, if that differs from the options.
+/// Overrides how long a pod's next process takes to start.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct NextInit {
-    /// Until memberlist starts.
-    pub(crate) takes: Option<Span>,
-    /// From there to the first module.
-    pub(crate) modules: Option<Span>,
+pub(crate) struct InitOverride {
+    /// The time until memberlist starts.
+    pub(crate) memberlist_delay: Option<Span>,
+    /// The time from the start of memberlist to the first module.
+    pub(crate) modules_delay: Option<Span>,
 }
 
-/// What a pod's memberlist binds to and advertises.
+/// The addresses that a pod's memberlist binds to and advertises.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Bind {
-    pub(crate) bind: String,
-    pub(crate) advertise: String,
-    pub(crate) taken: bool,
+pub(crate) struct BindConfig {
+    pub(crate) bind_addr: String,
+    pub(crate) advertise_addr: String,
+    pub(crate) is_port_taken: bool,
 }
 
 impl Pod {
-    /// How many records its process and its log hold.
-    pub(crate) fn records(&self) -> usize {
+    /// How many records the pod holds in memory and in its write-ahead log.
+    pub(crate) fn record_count(&self) -> usize {
         self.wal.len() + self.process.as_ref().map_or(0, |process| process.requests.in_memory())
     }
 
-    /// Whether a process runs.
+    /// Whether a process is running.
     pub fn is_up(&self) -> bool {
         self.process.is_some()
     }
 
-    /// Whether a process runs and isn't paused.
-    pub fn responds(&self) -> bool {
+    /// Whether a process is running and isn't paused.
+    pub fn is_responsive(&self) -> bool {
         self.is_up() && !self.paused
     }
 
-    /// Whether it is an ingester of this cluster.
+    /// Whether the pod is an ingester of this cluster.
     pub fn is_ingester(&self) -> bool {
         !self.foreign && self.target.has_ingester()
     }
 
-    /// How many records its write-ahead log holds that no process has in memory.
-    pub fn in_wal(&self) -> usize {
+    /// How many records are in the write-ahead log but not in a process's memory.
+    pub fn wal_record_count(&self) -> usize {
         self.wal.len()
     }
 
-    /// How long the replay of the write-ahead log takes.
-    pub(crate) fn wal_replay(&mut self, world: &World) -> Duration {
-        let asked = self.wal_replay.take().unwrap_or(world.options.ingester.wal_replay);
-        if world.options.ingester.wal { asked.0 } else { Duration::ZERO }
+    /// How long the next replay of the write-ahead log takes. Consumes the pod's override.
+    pub(crate) fn take_wal_replay_time(&mut self, world: &World) -> Duration {
+        let duration = self.wal_replay.take().unwrap_or(world.options.ingester.wal_replay);
+        if world.options.ingester.wal { duration.0 } else { Duration::ZERO }
     }
 
-    /// Writes or deletes a tokens file, unless the disk is full.
+    /// Writes a tokens file unless the disk is full, or deletes it if `tokens` is `None`.
     pub(crate) fn save_tokens(&mut self, kind: RingKind, tokens: Option<Tokens>) {
         match tokens {
             Some(tokens) if !self.disk_full => {
@@ -116,35 +113,34 @@ impl Pod {
         }
     }
 
-    /// Where its memberlist says that it listens.
-    pub(crate) fn advertised(&self, world: &World) -> Address {
-        let own = world.hosts[self.index as usize].ip;
-        let ip = self.bind.advertise.parse::<std::net::Ipv4Addr>().map_or(own, u32::from);
+    pub(crate) fn advertised_address(&self, world: &World) -> Address {
+        let pod_ip = world.hosts[self.index as usize].ip;
+        let ip = self.bind.advertise_addr.parse::<std::net::Ipv4Addr>().map_or(pod_ip, u32::from);
         Address { ip, port: DEFAULT_PORT }
     }
 
-    /// The one address that its memberlist listens at, if it is not the pod's own.
-    pub(crate) fn listens_elsewhere(&self) -> Option<u32> {
-        let address = self.bind.bind.parse::<std::net::Ipv4Addr>().ok()?;
+    /// The IP that memberlist binds to, or `None` if it binds to all interfaces.
+    pub(crate) fn specific_bind_ip(&self) -> Option<u32> {
+        let address = self.bind.bind_addr.parse::<std::net::Ipv4Addr>().ok()?;
         (!address.is_unspecified()).then(|| u32::from(address))
     }
 
-    /// Why its transport cannot be made, in Go's words.
+    /// Go's error message if the memberlist transport cannot bind.
     pub(crate) fn bind_error(&self, own_ip: u32) -> Option<String> {
         let bind = &self.bind;
-        let address = if bind.bind.is_empty() { "0.0.0.0" } else { &bind.bind };
+        let address = if bind.bind_addr.is_empty() { "0.0.0.0" } else { &bind.bind_addr };
         if address.parse::<std::net::IpAddr>().is_err() {
             return Some(format!("could not parse bind addr {address:?} as IP address"));
         }
-        let failed = |why: &str| {
+        let listen_error = |reason: &str| {
             Some(format!(
-                "failed to start TCP listener on {address:?} port {DEFAULT_PORT}: listen tcp {address}:{DEFAULT_PORT}: bind: {why}"
+                "failed to start TCP listener on {address:?} port {DEFAULT_PORT}: listen tcp {address}:{DEFAULT_PORT}: bind: {reason}"
             ))
         };
-        if bind.taken {
-            return failed("address already in use");
+        if bind.is_port_taken {
+            return listen_error("address already in use");
         }
-        let elsewhere = self.listens_elsewhere().filter(|ip| *ip != own_ip && ip >> 24 != 127);
-        elsewhere.and_then(|_| failed("cannot assign requested address"))
+        let foreign_ip = self.specific_bind_ip().filter(|ip| *ip != own_ip && ip >> 24 != 127);
+        foreign_ip.and_then(|_| listen_error("cannot assign requested address"))
     }
 }

@@ -1,131 +1,134 @@
-//! How StatefulSets restart: as Kubernetes updates one of them (kubernetes pkg/controller/statefulset
-//! stateful_set_control.go), and as Grafana's rollout operator updates a group of them (rollout-operator
+//! Rolling restarts, either as Kubernetes updates one StatefulSet (kubernetes pkg/controller/statefulset
+//! stateful_set_control.go), or as Grafana's rollout operator updates a group of them (rollout-operator
 //! pkg/controller/controller.go).
 
 use std::time::Duration;
 
 use crate::sim::Simulation;
 use crate::sim::events::event::{EventKind, WORLD};
-use crate::sim::simulation::{Rollout, Set, Stage};
+use crate::sim::simulation::{OperatorSet, RestartStage, Rollout};
 
-/// How often a rollout looks whether it can go on.
-const LOOK: Duration = Duration::from_millis(500);
+/// How often a rollout checks whether it can continue.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 impl Simulation {
-    /// Begins a rollout of a group.
     pub(crate) fn begin_rollout(&mut self, group: usize) {
-        let left = self.restarted(group);
-        let is_empty = left.is_empty();
-        self.begin(if is_empty { Rollout::Over } else { Rollout::Update { left, stage: Stage::Stop } });
+        let remaining = self.pods_to_restart(group);
+        let is_empty = remaining.is_empty();
+        self.start_rollout(if is_empty {
+            Rollout::Finished
+        } else {
+            Rollout::RollingUpdate { remaining, stage: RestartStage::Stop }
+        });
     }
 
-    /// Lets the rollout operator restart groups.
-    pub(crate) fn begin_operator_rollout(&mut self, groups: &[usize], at_once: Option<usize>) {
-        let set = |group: &usize| {
-            let pods = self.restarted(*group);
+    /// Starts a rollout of `groups` by the rollout operator.
+    pub(crate) fn begin_operator_rollout(&mut self, groups: &[usize], max_unavailable: Option<usize>) {
+        let new_set = |group: &usize| {
+            let pods = self.pods_to_restart(*group);
             // The Helm chart asks for 33 %, rounded up.
-            let at_once = at_once.unwrap_or((pods.len() * 33).div_ceil(100)).max(1);
-            Set { left: pods.clone(), pods, stopping: Vec::new(), at_once }
+            let max_unavailable = max_unavailable.unwrap_or((pods.len() * 33).div_ceil(100)).max(1);
+            OperatorSet { remaining: pods.clone(), pods, stopping: Vec::new(), max_unavailable }
         };
-        let sets = groups.iter().map(set).collect();
-        self.begin(Rollout::Operator(sets));
+        let sets = groups.iter().map(new_set).collect();
+        self.start_rollout(Rollout::Operator(sets));
     }
 
-    fn begin(&mut self, rollout: Rollout) {
+    fn start_rollout(&mut self, rollout: Rollout) {
         self.rollouts.push(rollout);
         let index = self.rollouts.len() as u32 - 1;
-        self.world.plan(self.world.now, WORLD, 0, EventKind::Rollout(index));
+        self.world.schedule(self.world.now, WORLD, 0, EventKind::Rollout(index));
     }
 
-    /// The pods of a group that a rollout restarts.
-    fn restarted(&self, group: usize) -> Vec<u32> {
+    fn pods_to_restart(&self, group: usize) -> Vec<u32> {
         let group = &self.groups[group];
-        group.pods.iter().take(group.wanted).copied().collect()
+        group.pods.iter().take(group.desired).copied().collect()
     }
 
-    /// Whether pods are still to be restarted.
+    /// Whether a rollout is in progress.
     pub fn is_rolling(&self) -> bool {
-        self.rollouts.iter().any(|rollout| !matches!(rollout, Rollout::Over))
+        self.rollouts.iter().any(|rollout| !matches!(rollout, Rollout::Finished))
     }
 
-    /// Does a rollout's next step, if its time has come.
-    pub(crate) fn roll(&mut self, index: usize) {
+    /// Takes a rollout's next step, if it can continue.
+    pub(crate) fn advance_rollout(&mut self, index: usize) {
         let Some(rollout) = self.rollouts.get_mut(index) else { return };
         self.rollouts[index] = match std::mem::take(rollout) {
-            Rollout::Update { left, stage } => self.update(left, stage),
-            Rollout::Operator(sets) => self.operate(sets),
-            Rollout::Over => return,
+            Rollout::RollingUpdate { remaining, stage } => self.advance_update(remaining, stage),
+            Rollout::Operator(sets) => self.advance_operator(sets),
+            Rollout::Finished => return,
         };
-        self.world.plan(self.world.now + LOOK, WORLD, 0, EventKind::Rollout(index as u32));
+        self.world.schedule(self.world.now + POLL_INTERVAL, WORLD, 0, EventKind::Rollout(index as u32));
     }
 
-    fn update(&mut self, mut left: Vec<u32>, stage: Stage) -> Rollout {
-        let awaited = left.last().copied();
-        left.retain(|pod| self.is_wanted(*pod));
-        let Some(pod) = left.last().copied() else { return Rollout::Over };
+    fn advance_update(&mut self, mut remaining: Vec<u32>, stage: RestartStage) -> Rollout {
+        let awaited = remaining.last().copied();
+        remaining.retain(|pod| self.is_wanted(*pod));
+        let Some(pod) = remaining.last().copied() else { return Rollout::Finished };
         let stage = match stage {
-            _ if awaited != Some(pod) => Stage::Stop,
-            Stage::Stop => {
+            _ if awaited != Some(pod) => RestartStage::Stop,
+            RestartStage::Stop => {
                 self.terminate(pod);
-                Stage::WaitForExit
+                RestartStage::WaitForExit
             }
-            Stage::WaitForExit if !self.pods[pod as usize].is_up() => {
-                self.replace(pod);
-                Stage::WaitForReady
+            RestartStage::WaitForExit if !self.pods[pod as usize].is_up() => {
+                self.schedule_replacement(pod);
+                RestartStage::WaitForReady
             }
-            Stage::WaitForReady if self.is_ready(pod) => {
-                left.pop();
-                Stage::Stop
+            RestartStage::WaitForReady if self.is_ready(pod) => {
+                remaining.pop();
+                RestartStage::Stop
             }
-            waits => waits,
+            unchanged => unchanged,
         };
-        if left.is_empty() { Rollout::Over } else { Rollout::Update { left, stage } }
+        if remaining.is_empty() { Rollout::Finished } else { Rollout::RollingUpdate { remaining, stage } }
     }
 
-    fn operate(&mut self, mut sets: Vec<Set>) -> Rollout {
+    fn advance_operator(&mut self, mut sets: Vec<OperatorSet>) -> Rollout {
         for set in &mut sets {
             set.pods.retain(|pod| self.is_wanted(*pod));
-            set.left.retain(|pod| self.is_wanted(*pod));
+            set.remaining.retain(|pod| self.is_wanted(*pod));
             set.stopping.retain(|pod| self.is_wanted(*pod));
             let stopping = std::mem::take(&mut set.stopping).into_iter();
             let (running, ended): (Vec<u32>, Vec<u32>) =
                 stopping.partition(|pod| self.pods[*pod as usize].is_up());
             set.stopping = running;
-            ended.into_iter().for_each(|pod| self.replace(pod));
+            ended.into_iter().for_each(|pod| self.schedule_replacement(pod));
         }
-        let is_away = |set: &Set, pod: u32| set.stopping.contains(&pod) || !self.is_ready(pod);
-        let away = |set: &Set| set.pods.iter().filter(|pod| is_away(set, **pod)).count();
-        let away = Vec::from_iter(sets.iter().map(away));
-        let mut unready = (0..sets.len()).filter(|set| away[*set] > 0);
+        let is_unavailable = |set: &OperatorSet, pod: u32| set.stopping.contains(&pod) || !self.is_ready(pod);
+        let count_unavailable =
+            |set: &OperatorSet| set.pods.iter().filter(|pod| is_unavailable(set, **pod)).count();
+        let unavailable = Vec::from_iter(sets.iter().map(count_unavailable));
+        let mut unready = (0..sets.len()).filter(|set| unavailable[*set] > 0);
         let next = match (unready.next(), unready.next()) {
             // The operator first finishes the StatefulSet that has unready pods, and waits if several have some.
             (Some(only), None) => only,
             (Some(_), Some(_)) => return Rollout::Operator(sets),
-            (None, _) => match sets.iter().position(|set| !set.left.is_empty()) {
+            (None, _) => match sets.iter().position(|set| !set.remaining.is_empty()) {
                 Some(next) => next,
-                None => return Rollout::Over,
+                None => return Rollout::Finished,
             },
         };
         let set = &mut sets[next];
-        let free = set.at_once.saturating_sub(away[next]).min(set.left.len());
-        let deleted = Vec::from_iter(set.left.drain(..free));
+        let budget = set.max_unavailable.saturating_sub(unavailable[next]).min(set.remaining.len());
+        let deleted = Vec::from_iter(set.remaining.drain(..budget));
         set.stopping.extend(&deleted);
         deleted.into_iter().for_each(|pod| self.terminate(pod));
         Rollout::Operator(sets)
     }
 
-    /// Whether a pod still belongs to its group: the group may shrink meanwhile.
+    /// Whether a pod still belongs to its group, which may be scaled down during the rollout.
     fn is_wanted(&self, pod: u32) -> bool {
-        !self.is_scaled_away(&self.pods[pod as usize])
+        !self.is_scaled_down(&self.pods[pod as usize])
     }
 
-    /// Starts the next process of a pod whose last one has ended.
-    fn replace(&mut self, pod: u32) {
+    /// Schedules the next process of a pod whose previous one has ended.
+    fn schedule_replacement(&mut self, pod: u32) {
         let at = self.world.now + self.world.options.deployment.replacement.0;
-        self.world.plan(at, pod, 0, EventKind::Start);
+        self.world.schedule(at, pod, 0, EventKind::Start);
     }
 
-    /// Whether Kubernetes considers a pod ready. Without probes, it is as soon as it runs.
+    /// Whether Kubernetes considers a pod ready. Without probes, a pod is ready as soon as it runs.
     pub fn is_ready(&self, pod: u32) -> bool {
         let has_probes = self.world.options.deployment.readiness_period.0 > Duration::ZERO;
         self.pods.get(pod as usize).is_some_and(|pod| pod.is_up() && (pod.ready || !has_probes))

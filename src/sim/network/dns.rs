@@ -5,29 +5,29 @@ use crate::base::time::Instant;
 use crate::dskit::memberlist::Address;
 use crate::sim::DnsOptions;
 
-/// The names of the cluster: one headless service in front of all pods.
+/// The cluster's DNS: one headless service in front of all pods.
 #[derive(Debug, Clone)]
 pub struct Dns {
     options: DnsOptions,
-    down: bool,
-    /// The changes of the published addresses: when, which address, and whether it was added or removed.
-    published: Vec<Published>,
+    is_down: bool,
+    /// The additions and removals of addresses, each with the time when it takes effect.
+    changes: Vec<RecordChange>,
     cached: Option<(Instant, Vec<u32>)>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Published {
-    since: Instant,
+struct RecordChange {
+    effective_at: Instant,
     ip: u32,
-    listed: bool,
+    is_listed: bool,
 }
 
-/// The answer to a question.
+/// The result of a DNS lookup.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Answer {
-    /// These addresses, in their order.
+pub enum DnsAnswer {
+    /// The addresses, in the order in which they were published.
     Addresses(Vec<u32>),
-    /// There is no such name, or it has no address.
+    /// The name doesn't exist or has no addresses.
     NoSuchHost,
     Timeout,
 }
@@ -35,14 +35,13 @@ pub enum Answer {
 /// `host:port`, where either may be missing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct HostPort<'a> {
-    /// The host, a name or an address.
+    /// A host name or an IP address.
     pub host: &'a str,
-    /// The port, if given.
     pub port: Option<u16>,
 }
 
 impl<'a> HostPort<'a> {
-    /// Takes `host:port` or `host` apart.
+    /// Parses `host:port` or `host`.
     pub(crate) fn parse(text: &'a str) -> Self {
         match text.rsplit_once(':') {
             Some((host, port)) if port.parse::<u16>().is_ok() => Self { host, port: port.parse().ok() },
@@ -50,7 +49,7 @@ impl<'a> HostPort<'a> {
         }
     }
 
-    /// The host as an address, if it is one.
+    /// The host as an IPv4 address, or `None` if it is a name.
     pub(crate) fn ip(self) -> Option<u32> {
         self.host.parse::<Ipv4Addr>().ok().map(u32::from)
     }
@@ -59,7 +58,7 @@ impl<'a> HostPort<'a> {
 impl Dns {
     /// A name server without any addresses.
     pub fn new(options: &DnsOptions) -> Self {
-        Self { options: options.clone(), down: false, published: Vec::new(), cached: None }
+        Self { options: options.clone(), is_down: false, changes: Vec::new(), cached: None }
     }
 
     /// Whether pods are listed before they are ready.
@@ -69,69 +68,68 @@ impl Dns {
 
     /// How long a lookup takes: five seconds if the server is down.
     pub fn latency(&self) -> Duration {
-        if self.down { Duration::from_secs(5) } else { self.options.latency.0 }
+        if self.is_down { Duration::from_secs(5) } else { self.options.latency.0 }
     }
 
-    /// The address of the server, as errors show it.
+    /// The server's address as it appears in error messages.
     pub fn server(&self) -> &str {
         &self.options.server
     }
 
-    /// Whether the name server is down.
     pub fn is_down(&self) -> bool {
-        self.down
+        self.is_down
     }
 
-    /// Whether the server is away.
     pub fn set_down(&mut self, down: bool) {
-        self.down = down;
+        self.is_down = down;
     }
 
-    /// Adds an address to the service or removes it. Answers show that after a while.
-    pub fn publish(&mut self, now: Instant, ip: u32, listed: bool) {
-        let since = now + self.options.update_delay.0;
-        self.published.push(Published { since, ip, listed });
+    /// Adds an address to the service or removes it. Lookups reflect the change after `update_delay`.
+    pub fn publish(&mut self, now: Instant, ip: u32, is_listed: bool) {
+        let effective_at = now + self.options.update_delay.0;
+        self.changes.push(RecordChange { effective_at, ip, is_listed });
     }
 
-    /// Lists an address since before the run began.
-    pub(crate) fn list(&mut self, ip: u32) {
-        self.published.push(Published { since: Instant::START, ip, listed: true });
+    /// Publishes an address as if it had been listed before the run began.
+    pub(crate) fn publish_initial(&mut self, ip: u32) {
+        self.changes.push(RecordChange { effective_at: Instant::START, ip, is_listed: true });
     }
 
-    /// Asks for a name's addresses.
-    pub fn resolve(&mut self, now: Instant, host: &str) -> Answer {
-        if self.down {
-            return Answer::Timeout;
+    pub fn resolve(&mut self, now: Instant, host: &str) -> DnsAnswer {
+        if self.is_down {
+            return DnsAnswer::Timeout;
         }
-        if !self.options.names_service(host) {
-            return Answer::NoSuchHost;
+        if !self.options.is_service_name(host) {
+            return DnsAnswer::NoSuchHost;
         }
-        let fresh =
-            |since: Instant| self.options.cache.0 > Duration::ZERO && now.since(since) < self.options.cache.0;
+        let is_fresh = |cached_at: Instant| {
+            self.options.cache.0 > Duration::ZERO && now.since(cached_at) < self.options.cache.0
+        };
         let addresses = match &self.cached {
-            Some((since, addresses)) if fresh(*since) => addresses.clone(),
+            Some((cached_at, addresses)) if is_fresh(*cached_at) => addresses.clone(),
             _ => {
-                let addresses = self.listed(now);
+                let addresses = self.listed_addresses(now);
                 self.cached = Some((now, addresses.clone()));
                 addresses
             }
         };
-        if addresses.is_empty() { Answer::NoSuchHost } else { Answer::Addresses(addresses) }
+        if addresses.is_empty() { DnsAnswer::NoSuchHost } else { DnsAnswer::Addresses(addresses) }
     }
 
-    /// The addresses that are listed now, in the order in which they came.
-    fn listed(&mut self, now: Instant) -> Vec<u32> {
+    /// The addresses that are listed at `now`, in the order in which they were published.
+    fn listed_addresses(&mut self, now: Instant) -> Vec<u32> {
         let mut listed: Vec<u32> = Vec::new();
-        for change in self.published.iter().filter(|change| change.since <= now) {
+        for change in self.changes.iter().filter(|change| change.effective_at <= now) {
             listed.retain(|ip| *ip != change.ip);
-            if change.listed {
+            if change.is_listed {
                 listed.push(change.ip);
             }
         }
-        // What is settled is kept in one line an address.
-        let settled = listed.iter().map(|ip| Published { since: Instant::START, ip: *ip, listed: true });
-        let pending = self.published.iter().filter(|change| change.since > now).copied();
-        self.published = settled.chain(pending).collect();
+        // Compact the changes that have taken effect into one record per address.
+        let applied =
+            listed.iter().map(|ip| RecordChange { effective_at: Instant::START, ip: *ip, is_listed: true });
+        let pending = self.changes.iter().filter(|change| change.effective_at > now).copied();
+        self.changes = applied.chain(pending).collect();
         listed
     }
 }
@@ -139,8 +137,8 @@ impl Dns {
 /// The default port of memberlist addresses without one (ml, `DefaultPort`).
 pub(crate) const DEFAULT_PORT: u16 = 7946;
 
-/// `ip` with a port.
-pub(crate) fn at_port(ip: u32, port: Option<u16>) -> Address {
+/// Combines `ip` with `port`, or with the default port.
+pub(crate) fn address_with_port(ip: u32, port: Option<u16>) -> Address {
     Address { ip, port: port.unwrap_or(DEFAULT_PORT) }
 }
 
@@ -150,23 +148,23 @@ mod tests {
     use crate::sim::Span;
 
     #[test]
-    fn an_address_shows_after_the_delay_and_goes_after_it() {
+    fn addresses_appear_and_disappear_after_the_update_delay() {
         let mut dns = Dns::new(&DnsOptions { update_delay: Span::secs(1), ..DnsOptions::default() });
         let at = |secs: u64| Instant::START + Duration::from_secs(secs);
         dns.publish(at(0), 1, true);
-        assert_eq!(dns.resolve(at(0), "gossip-ring"), Answer::NoSuchHost);
-        assert_eq!(dns.resolve(at(1), "gossip-ring.loki.svc"), Answer::Addresses(vec![1]));
+        assert_eq!(dns.resolve(at(0), "gossip-ring"), DnsAnswer::NoSuchHost);
+        assert_eq!(dns.resolve(at(1), "gossip-ring.loki.svc"), DnsAnswer::Addresses(vec![1]));
         dns.publish(at(2), 2, true);
         dns.publish(at(2), 1, false);
-        assert_eq!(dns.resolve(at(2), "gossip-ring"), Answer::Addresses(vec![1]));
-        assert_eq!(dns.resolve(at(3), "gossip-ring"), Answer::Addresses(vec![2]));
-        assert_eq!(dns.resolve(at(3), "gossip-ringer"), Answer::NoSuchHost);
+        assert_eq!(dns.resolve(at(2), "gossip-ring"), DnsAnswer::Addresses(vec![1]));
+        assert_eq!(dns.resolve(at(3), "gossip-ring"), DnsAnswer::Addresses(vec![2]));
+        assert_eq!(dns.resolve(at(3), "gossip-ringer"), DnsAnswer::NoSuchHost);
         dns.set_down(true);
-        assert_eq!(dns.resolve(at(3), "gossip-ring"), Answer::Timeout);
+        assert_eq!(dns.resolve(at(3), "gossip-ring"), DnsAnswer::Timeout);
     }
 
     #[test]
-    fn a_cached_answer_stays_for_its_time() {
+    fn answers_are_cached_until_they_expire() {
         let mut dns = Dns::new(&DnsOptions {
             update_delay: Span::ZERO,
             cache: Span::secs(30),
@@ -174,14 +172,14 @@ mod tests {
         });
         let at = |secs: u64| Instant::START + Duration::from_secs(secs);
         dns.publish(at(0), 1, true);
-        assert_eq!(dns.resolve(at(1), "gossip-ring"), Answer::Addresses(vec![1]));
+        assert_eq!(dns.resolve(at(1), "gossip-ring"), DnsAnswer::Addresses(vec![1]));
         dns.publish(at(2), 2, true);
-        assert_eq!(dns.resolve(at(30), "gossip-ring"), Answer::Addresses(vec![1]));
-        assert_eq!(dns.resolve(at(31), "gossip-ring"), Answer::Addresses(vec![1, 2]));
+        assert_eq!(dns.resolve(at(30), "gossip-ring"), DnsAnswer::Addresses(vec![1]));
+        assert_eq!(dns.resolve(at(31), "gossip-ring"), DnsAnswer::Addresses(vec![1, 2]));
     }
 
     #[test]
-    fn hosts_and_ports_come_apart() {
+    fn parses_host_and_port() {
         assert_eq!(HostPort::parse("a.b:7946"), HostPort { host: "a.b", port: Some(7946) });
         assert_eq!(HostPort::parse("a.b"), HostPort { host: "a.b", port: None });
         assert_eq!(HostPort::parse("127.0.0.1:1").ip(), Some(0x7f00_0001));

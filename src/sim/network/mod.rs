@@ -1,8 +1,8 @@
 //! The network: latency, packet loss and faults.
 //!
-//! A connection without an answer hangs until its timeout; one to a host without the process is refused after a round
-//! trip. TCP hides packet loss: a lost segment is sent again after a second while connecting, and after at least 200
-//! ms while sending.
+//! A connection that gets no response hangs until its timeout. A connection to a host without a running
+//! process is refused after a round trip. TCP hides packet loss: a lost segment is retransmitted after a
+//! second while connecting, and after at least 200 ms while sending.
 
 pub(super) mod addresses;
 pub(super) mod dns;
@@ -15,28 +15,28 @@ use litemap::LiteMap;
 
 use super::NetworkOptions;
 use crate::base::prng::{Prng, Ratio};
-use crate::base::time::nanos_of;
+use crate::base::time::saturating_nanos;
 
-/// The network between hosts, which are numbered.
+/// The network between hosts, which are identified by index.
 #[derive(Debug, Clone)]
 pub struct Network {
     options: NetworkOptions,
     latency: Latency,
     seed: u64,
-    /// Draws made so far by each host, so that a draw depends on its sender's history alone.
-    drawn: Vec<u64>,
-    zone: Vec<u16>,
-    part: Vec<u16>,
+    /// How many random draws each host has made, so that a draw depends only on its sender's history.
+    draw_counts: Vec<u64>,
+    host_zones: Vec<u16>,
+    host_partitions: Vec<u16>,
     partitioned: bool,
-    /// The links that have trouble one way, by the host where they begin and the one where they end.
-    links: LiteMap<u32, LiteMap<u32, Link>>,
+    /// One-way link faults, by source host and then by destination host.
+    link_faults: LiteMap<u32, LiteMap<u32, LinkFaults>>,
     blocked_ports: LiteMap<u32, ()>,
     loss: Ratio,
 }
 
-/// What is wrong with a link.
+/// The faults on one direction of a link.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
-struct Link {
+struct LinkFaults {
     is_cut: bool,
     delay: Option<Duration>,
     loss: Option<Ratio>,
@@ -44,71 +44,70 @@ struct Link {
 
 /// The result of a connection attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Dial {
-    /// It is open after `connected`, and data sent at once arrives after `delivered`.
+pub enum DialResult {
+    /// The connection opens after `connected`, and data sent right away arrives after `delivered`.
     Open {
-        /// From the start of dialling until the sender knows that it is open.
+        /// From the start of dialling until the sender knows that the connection is open.
         connected: Duration,
         /// From the start of dialling until the receiver has the data.
         delivered: Duration,
-        /// A second copy's arrival, where packets are doubled.
+        /// When a second copy arrives, if the packet is duplicated.
         doubled: Option<Duration>,
     },
     /// The machine refuses the connection after this time.
     Refused(Duration),
-    /// No answer ever comes, as from a dead machine.
+    /// No response ever comes, as from a dead machine.
     Silence,
 }
 
-/// [`Dial::Open`] in nanoseconds.
+/// [`DialResult::Open`] in nanoseconds.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Way {
+pub(super) struct DialTiming {
     pub(super) connected: u64,
     pub(super) delivered: u64,
-    pub(super) doubled: Option<u64>,
+    pub(super) duplicate: Option<u64>,
 }
 
-/// Why no connection opens.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Failure {
-    /// After so many nanoseconds.
+pub(super) enum DialFailure {
+    /// Refused after this many nanoseconds.
     Refused(u64),
-    Silence,
+    NoResponse,
 }
 
-/// How long one way takes, in nanoseconds.
+/// The one-way latency, in nanoseconds.
 #[derive(Debug, Clone, Copy)]
 struct Latency {
-    least: u64,
-    /// How many different times there are.
+    min: u64,
+    /// The number of possible values, starting at `min`.
     span: u64,
     between_zones: u64,
 }
 
 impl Latency {
-    fn of(options: &NetworkOptions) -> Self {
-        let (least, most) = (nanos_of(options.latency_min.0), nanos_of(options.latency_max.0));
-        let between_zones = nanos_of(options.latency_between_zones.0);
-        Self { least, span: most.saturating_sub(least).saturating_add(1), between_zones }
+    fn from_options(options: &NetworkOptions) -> Self {
+        let (min, max) = (saturating_nanos(options.latency_min.0), saturating_nanos(options.latency_max.0));
+        let between_zones = saturating_nanos(options.latency_between_zones.0);
+        Self { min, span: max.saturating_sub(min).saturating_add(1), between_zones }
     }
 }
 
-const CONNECT_RETRY: Duration = Duration::from_secs(1);
-const SEND_RETRY: Duration = Duration::from_millis(200);
-const TRIES: u32 = 6;
+const CONNECT_RETRY_DELAY: Duration = Duration::from_secs(1);
+const SEND_RETRY_DELAY: Duration = Duration::from_millis(200);
+const MAX_RETRANSMITS: u32 = 6;
 
 impl Network {
     /// A healthy network.
     pub fn new(options: &NetworkOptions, seed: u64) -> Self {
         Self {
             options: options.clone(),
-            latency: Latency::of(options),
+            latency: Latency::from_options(options),
             seed,
-            drawn: Vec::new(),
-            zone: Vec::new(),
-            part: Vec::new(),
+            draw_counts: Vec::new(),
+            host_zones: Vec::new(),
+            host_partitions: Vec::new(),
             partitioned: false,
-            links: LiteMap::new_vec(),
+            link_faults: LiteMap::new_vec(),
             blocked_ports: LiteMap::new_vec(),
             loss: options.loss(),
         }
@@ -116,102 +115,119 @@ impl Network {
 
     /// Adds the next host.
     pub fn add_host(&mut self, zone: u16) {
-        self.drawn.push(0);
-        self.zone.push(zone);
-        self.part.push(0);
+        self.draw_counts.push(0);
+        self.host_zones.push(zone);
+        self.host_partitions.push(0);
     }
 
-    /// A host opens a connection to another's port and sends. All random numbers are drawn first, so that cutting a
-    /// link does not change later ones.
-    pub fn dial(&mut self, from: u32, to: u32, memberlist_port: bool, timeout: Duration) -> Dial {
-        self.open(from, to, memberlist_port, nanos_of(timeout)).map_or(Dial::Silence, |way| Dial::Open {
-            connected: Duration::from_nanos(way.connected),
-            delivered: Duration::from_nanos(way.delivered),
-            doubled: way.doubled.map(Duration::from_nanos),
-        })
+    /// Opens a connection from one host to another and sends data. All random numbers are drawn first, so
+    /// that cutting a link does not change later draws.
+    pub fn dial(&mut self, from: u32, to: u32, memberlist_port: bool, timeout: Duration) -> DialResult {
+        self.dial_nanos(from, to, memberlist_port, saturating_nanos(timeout)).map_or(
+            DialResult::Silence,
+            |timing| DialResult::Open {
+                connected: Duration::from_nanos(timing.connected),
+                delivered: Duration::from_nanos(timing.delivered),
+                doubled: timing.duplicate.map(Duration::from_nanos),
+            },
+        )
     }
 
-    /// The same in nanoseconds, for every packet; `None` is silence.
+    /// The per-packet form of `dial`, in nanoseconds. Returns `None` if there is no response.
     #[inline]
-    pub(super) fn open(&mut self, from: u32, to: u32, memberlist_port: bool, timeout: u64) -> Option<Way> {
-        let drawn = &mut self.drawn.as_mut_slice()[from as usize];
-        let draw = Draw { seed: self.seed, from, to, serial: *drawn };
-        *drawn += 1;
-        let zones = self.zone.as_slice();
-        let Latency { least, span, between_zones } = self.latency;
-        let fixed = least + if zones[from as usize] == zones[to as usize] { 0 } else { between_zones };
-        let spread = |part: u64| fixed + part * (span >> 32) + ((part * (span & 0xffff_ffff)) >> 32);
-        let word = draw.word(0);
-        let connected = spread(word & 0xffff_ffff) + spread(word >> 32);
-        let delivered = connected + spread(draw.word(1) & 0xffff_ffff);
-        let mut way = Way { connected, delivered, doubled: None };
-        if self.is_troubled() || self.loss.millionths() > 0 || self.options.duplication > 0 {
-            way = self.with_trouble(way, draw, memberlist_port)?;
+    pub(super) fn dial_nanos(
+        &mut self,
+        from: u32,
+        to: u32,
+        memberlist_port: bool,
+        timeout: u64,
+    ) -> Option<DialTiming> {
+        let draw_count = &mut self.draw_counts.as_mut_slice()[from as usize];
+        let draw = ConnectionRandom { seed: self.seed, from, to, serial: *draw_count };
+        *draw_count += 1;
+        let zones = self.host_zones.as_slice();
+        let Latency { min, span, between_zones } = self.latency;
+        let base_latency = min + if zones[from as usize] == zones[to as usize] { 0 } else { between_zones };
+        let one_way =
+            |random: u64| base_latency + random * (span >> 32) + ((random * (span & 0xffff_ffff)) >> 32);
+        let bits = draw.bits(0);
+        let connected = one_way(bits & 0xffff_ffff) + one_way(bits >> 32);
+        let delivered = connected + one_way(draw.bits(1) & 0xffff_ffff);
+        let mut timing = DialTiming { connected, delivered, duplicate: None };
+        if self.has_faults() || self.loss.millionths() > 0 || self.options.duplication > 0 {
+            timing = self.apply_faults(timing, draw, memberlist_port)?;
         }
-        (way.connected <= timeout).then_some(way)
+        (timing.connected <= timeout).then_some(timing)
     }
 
-    /// What faults make of a connection.
+    /// Applies cuts, delays, loss and duplication to a connection's timing.
     #[inline(never)]
-    fn with_trouble(&self, way: Way, draw: Draw, memberlist_port: bool) -> Option<Way> {
-        if self.is_silent(draw.from, draw.to, memberlist_port) {
+    fn apply_faults(
+        &self,
+        timing: DialTiming,
+        draw: ConnectionRandom,
+        memberlist_port: bool,
+    ) -> Option<DialTiming> {
+        if self.is_unreachable(draw.from, draw.to, memberlist_port) {
             return None;
         }
         let (link, link_back) = (self.link(draw.from, draw.to), self.link(draw.to, draw.from));
-        let delay = |link: Link| link.delay.map_or(0, nanos_of);
-        let mut connected = way.connected + delay(link) + delay(link_back);
-        let mut sending = way.delivered - way.connected + delay(link);
-        let mut doubled = None;
-        let (loss, loss_back) = (self.loss_of(link), self.loss_of(link_back));
+        let delay = |link: LinkFaults| link.delay.map_or(0, saturating_nanos);
+        let mut connected = timing.connected + delay(link) + delay(link_back);
+        let mut sending = timing.delivered - timing.connected + delay(link);
+        let mut duplicate = None;
+        let (loss, loss_back) = (self.effective_loss(link), self.effective_loss(link_back));
         if loss.max(loss_back) > Ratio::ZERO || self.options.duplication > 0 {
-            let mut prng = Prng::stream(draw.word(2), "loss", 0);
-            connected += nanos_of(retries(&mut prng, CONNECT_RETRY, &[loss, loss_back]));
-            sending += nanos_of(retries(&mut prng, SEND_RETRY, &[loss]));
+            let mut prng = Prng::stream(draw.bits(2), "loss", 0);
+            connected +=
+                saturating_nanos(retransmit_delay(&mut prng, CONNECT_RETRY_DELAY, &[loss, loss_back]));
+            sending += saturating_nanos(retransmit_delay(&mut prng, SEND_RETRY_DELAY, &[loss]));
             if prng.chance(self.options.duplication()) {
-                doubled = Some(connected + sending + sending);
+                duplicate = Some(connected + sending + sending);
             }
         }
-        Some(Way { connected, delivered: connected + sending, doubled })
+        Some(DialTiming { connected, delivered: connected + sending, duplicate })
     }
 
-    /// The time for one way over an open connection; `None` if nothing gets through.
-    pub fn pass(&mut self, from: u32, to: u32) -> Option<Duration> {
-        self.open(from, to, false, u64::MAX).map(|way| Duration::from_nanos(way.delivered - way.connected))
+    /// The one-way latency over an open connection, or `None` if nothing gets through.
+    pub fn one_way_latency(&mut self, from: u32, to: u32) -> Option<Duration> {
+        self.dial_nanos(from, to, false, u64::MAX)
+            .map(|timing| Duration::from_nanos(timing.delivered - timing.connected))
     }
 
-    /// How much gets lost one way: what the link loses, or the whole network if that is more.
-    fn loss_of(&self, link: Link) -> Ratio {
+    /// The one-way loss of a link: its own or the whole network's, whichever is higher.
+    fn effective_loss(&self, link: LinkFaults) -> Ratio {
         link.loss.map_or(self.loss, |loss| self.loss.max(loss))
     }
 
-    fn link(&self, from: u32, to: u32) -> Link {
-        self.links.get(&from).and_then(|links| links.get(&to)).copied().unwrap_or_default()
+    fn link(&self, from: u32, to: u32) -> LinkFaults {
+        self.link_faults.get(&from).and_then(|links| links.get(&to)).copied().unwrap_or_default()
     }
 
-    fn set_link(&mut self, from: u32, to: u32, link: Link) {
-        let links = self.links.entry(from).or_insert_with(LiteMap::new_vec);
-        if link == Link::default() {
+    fn set_link(&mut self, from: u32, to: u32, link: LinkFaults) {
+        let links = self.link_faults.entry(from).or_insert_with(LiteMap::new_vec);
+        if link == LinkFaults::default() {
             links.remove(&to)
         } else {
             links.insert(to, link)
         };
         if links.is_empty() {
-            self.links.remove(&from);
+            self.link_faults.remove(&from);
         }
     }
 
-    fn troubled_links(&self) -> impl Iterator<Item = (u32, u32, &Link)> {
-        self.links.iter().flat_map(|(from, links)| links.iter().map(|(to, link)| (*from, *to, link)))
+    fn faulty_links(&self) -> impl Iterator<Item = (u32, u32, &LinkFaults)> {
+        self.link_faults.iter().flat_map(|(from, links)| links.iter().map(|(to, link)| (*from, *to, link)))
     }
 
     #[inline(always)]
-    fn is_troubled(&self) -> bool {
-        self.partitioned || !self.links.is_empty() || !self.blocked_ports.is_empty()
+    fn has_faults(&self) -> bool {
+        self.partitioned || !self.link_faults.is_empty() || !self.blocked_ports.is_empty()
     }
 
     /// Whether no connection from one host to the other is possible.
-    fn is_silent(&self, from: u32, to: u32, memberlist_port: bool) -> bool {
-        // Both ways are needed: an answer that does not come back is no answer.
+    fn is_unreachable(&self, from: u32, to: u32, memberlist_port: bool) -> bool {
+        // A connection needs both directions, because the reply has to come back.
         !self.reaches(from, to)
             || !self.reaches(to, from)
             || memberlist_port && from != to && self.blocked_ports.contains_key(&to)
@@ -219,40 +235,40 @@ impl Network {
 
     /// Whether segments from one host reach the other.
     pub fn reaches(&self, from: u32, to: u32) -> bool {
-        self.is_same_part(from, to) && !self.link(from, to).is_cut
+        self.in_same_partition(from, to) && !self.link(from, to).is_cut
     }
 
-    /// Whether no partition separates two hosts. A host that does not exist is in no part.
-    pub fn is_same_part(&self, a: u32, b: u32) -> bool {
-        let part = |host: u32| self.part.get(host as usize);
-        part(a).is_some() && part(a) == part(b)
+    /// Whether no partition separates two hosts. A host that does not exist is in no partition.
+    pub fn in_same_partition(&self, a: u32, b: u32) -> bool {
+        let partition_of = |host: u32| self.host_partitions.get(host as usize);
+        partition_of(a).is_some() && partition_of(a) == partition_of(b)
     }
 
-    /// Puts hosts into parts that hear only themselves; one number for each host.
-    pub fn partition(&mut self, part: Vec<u16>) {
-        self.partitioned = part.iter().any(|one| *one != part[0]);
-        self.part = part;
+    /// Assigns each host a partition number. Hosts only reach hosts with the same number.
+    pub fn partition(&mut self, host_partitions: Vec<u16>) {
+        self.partitioned = host_partitions.iter().any(|partition| *partition != host_partitions[0]);
+        self.host_partitions = host_partitions;
     }
 
-    /// Drops everything one way.
+    /// Drops all traffic in one direction.
     pub fn cut(&mut self, from: u32, to: u32) {
-        self.set_link(from, to, Link { is_cut: true, ..self.link(from, to) });
+        self.set_link(from, to, LinkFaults { is_cut: true, ..self.link(from, to) });
     }
 
-    /// Slows everything one way.
-    pub fn clog(&mut self, from: u32, to: u32, delay: Duration) {
-        self.set_link(from, to, Link { delay: Some(delay), ..self.link(from, to) });
+    /// Delays all traffic in one direction.
+    pub fn set_link_delay(&mut self, from: u32, to: u32, delay: Duration) {
+        self.set_link(from, to, LinkFaults { delay: Some(delay), ..self.link(from, to) });
     }
 
-    /// Loses this share of everything one way. Zero means as much as in the whole network.
-    pub fn lose(&mut self, from: u32, to: u32, loss: Ratio) {
+    /// Sets the loss in one direction. Zero falls back to the whole network's loss.
+    pub fn set_link_loss(&mut self, from: u32, to: u32, loss: Ratio) {
         let loss = (loss > Ratio::ZERO).then_some(loss);
-        self.set_link(from, to, Link { loss, ..self.link(from, to) });
+        self.set_link(from, to, LinkFaults { loss, ..self.link(from, to) });
     }
 
-    /// Removes cut, delay and loss one way. Partitions stay.
-    pub fn mend(&mut self, from: u32, to: u32) {
-        self.set_link(from, to, Link::default());
+    /// Removes the cut, delay and loss in one direction. Partitions stay.
+    pub fn heal_link(&mut self, from: u32, to: u32) {
+        self.set_link(from, to, LinkFaults::default());
     }
 
     /// Blocks or opens a host's memberlist port.
@@ -264,10 +280,10 @@ impl Network {
         }
     }
 
-    /// Other latencies and other duplication from now on. Loss has [`Self::set_loss`].
+    /// Changes latency and duplication. Use [`Self::set_loss`] to change the loss.
     pub fn set_options(&mut self, options: &NetworkOptions) {
         self.options = options.clone();
-        self.latency = Latency::of(options);
+        self.latency = Latency::from_options(options);
     }
 
     /// Sets the share of lost segments.
@@ -275,21 +291,21 @@ impl Network {
         self.loss = loss;
     }
 
-    /// Removes every partition, cut, delay, lossy link and blocked port, and any loss that was added later.
+    /// Removes every partition, cut, delay, lossy link and blocked port, and resets the loss to the
+    /// configured value.
     pub fn heal(&mut self) {
-        self.links.clear();
+        self.link_faults.clear();
         self.blocked_ports.clear();
-        self.part.fill(0);
+        self.host_partitions.fill(0);
         self.partitioned = false;
         self.loss = self.options.loss();
     }
 
-    /// Whether anything is cut, clogged, blocked or lost more than it was.
+    /// Whether the network has no faults, and its loss is at the configured value.
     pub fn is_healthy(&self) -> bool {
-        !self.is_troubled() && self.loss == self.options.loss()
+        !self.has_faults() && self.loss == self.options.loss()
     }
 
-    /// Whether it is partitioned.
     pub fn is_partitioned(&self) -> bool {
         self.partitioned
     }
@@ -299,56 +315,57 @@ impl Network {
         self.loss
     }
 
-    /// The one-way cuts, by host.
+    /// The one-way cuts, as `(from, to)`.
     pub fn cuts(&self) -> impl Iterator<Item = (u32, u32)> {
-        self.troubled_links().filter_map(|(from, to, link)| link.is_cut.then_some((from, to)))
+        self.faulty_links().filter_map(|(from, to, link)| link.is_cut.then_some((from, to)))
     }
 
-    /// What takes longer one way, and by how much, by host.
-    pub fn clogs(&self) -> impl Iterator<Item = (u32, u32, Duration)> {
-        self.troubled_links().filter_map(|(from, to, link)| Some((from, to, link.delay?)))
+    /// The one-way delays, as `(from, to, delay)`.
+    pub fn link_delays(&self) -> impl Iterator<Item = (u32, u32, Duration)> {
+        self.faulty_links().filter_map(|(from, to, link)| Some((from, to, link.delay?)))
     }
 
-    /// What loses segments one way, and how many of them, by host.
-    pub fn losses(&self) -> impl Iterator<Item = (u32, u32, Ratio)> {
-        self.troubled_links().filter_map(|(from, to, link)| Some((from, to, link.loss?)))
+    /// The one-way losses, as `(from, to, loss)`.
+    pub fn link_losses(&self) -> impl Iterator<Item = (u32, u32, Ratio)> {
+        self.faulty_links().filter_map(|(from, to, link)| Some((from, to, link.loss?)))
     }
 
-    /// The hosts whose memberlist port is blocked, by number.
+    /// The indices of the hosts whose memberlist port is blocked.
     pub fn blocked_ports(&self) -> impl Iterator<Item = u32> {
         self.blocked_ports.keys().copied()
     }
 }
 
-/// Waiting for segments that had to be sent again, of which each gets lost with its own chance; each try takes
-/// twice as long as the one before.
-fn retries(prng: &mut Prng, first: Duration, segments: &[Ratio]) -> Duration {
+/// The time spent on retransmissions. Each segment is lost with its own probability, and the delay doubles
+/// with each attempt.
+fn retransmit_delay(prng: &mut Prng, initial_delay: Duration, segment_losses: &[Ratio]) -> Duration {
     let mut waited = Duration::ZERO;
-    let mut pause = first;
-    for _ in 0..TRIES {
-        let lost = segments.iter().fold(false, |lost, loss| prng.chance(*loss) | lost);
+    let mut delay = initial_delay;
+    for _ in 0..MAX_RETRANSMITS {
+        let lost = segment_losses.iter().fold(false, |lost, loss| prng.chance(*loss) | lost);
         if !lost {
             return waited;
         }
-        waited += pause;
-        pause *= 2;
+        waited += delay;
+        delay *= 2;
     }
     waited
 }
 
-/// The chance of one connection: a function of who dials whom and how often the dialler did.
+/// The randomness of one connection: a function of the seed, both hosts, and how often the source has
+/// dialled.
 #[derive(Clone, Copy)]
-struct Draw {
+struct ConnectionRandom {
     seed: u64,
     from: u32,
     to: u32,
     serial: u64,
 }
 
-impl Draw {
+impl ConnectionRandom {
     #[inline(always)]
-    fn word(self, index: u64) -> u64 {
-        // SplitMix64's finisher over the name of the draw.
+    fn bits(self, index: u64) -> u64 {
+        // SplitMix64's finalizer, applied to the draw's identity.
         let mut z = self.seed
             ^ (u64::from(self.from) << 32 | u64::from(self.to)).wrapping_mul(0x9e37_79b9_7f4a_7c15)
             ^ (self.serial << 2 | index).wrapping_mul(0xd1b5_4a32_d192_ed03);
@@ -375,10 +392,12 @@ mod tests {
     }
 
     #[test]
-    fn a_connection_takes_a_round_trip_and_its_data_one_way_more() {
+    fn connecting_takes_a_round_trip_and_data_one_more_hop() {
         let mut network = network(2);
         for _ in 0..100 {
-            let Dial::Open { connected, delivered, doubled } = network.dial(0, 1, true, CONNECT_RETRY) else {
+            let DialResult::Open { connected, delivered, doubled } =
+                network.dial(0, 1, true, CONNECT_RETRY_DELAY)
+            else {
                 panic!("silence on a healthy network");
             };
             assert!((2..=6).contains(&connected.as_millis()), "{connected:?}");
@@ -388,56 +407,67 @@ mod tests {
     }
 
     #[test]
-    fn cutting_a_cable_moves_no_draw_elsewhere() {
-        let (mut whole, mut cut) = (network(3), network(3));
+    fn cutting_a_link_does_not_change_other_draws() {
+        let (mut intact, mut cut) = (network(3), network(3));
         cut.cut(0, 1);
         for _ in 0..10 {
-            assert_eq!(cut.dial(0, 1, true, CONNECT_RETRY), Dial::Silence);
-            whole.dial(0, 1, true, CONNECT_RETRY);
-            assert_eq!(whole.dial(0, 2, true, CONNECT_RETRY), cut.dial(0, 2, true, CONNECT_RETRY));
-            assert_eq!(whole.dial(2, 0, true, CONNECT_RETRY), cut.dial(2, 0, true, CONNECT_RETRY));
+            assert_eq!(cut.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Silence);
+            intact.dial(0, 1, true, CONNECT_RETRY_DELAY);
+            assert_eq!(
+                intact.dial(0, 2, true, CONNECT_RETRY_DELAY),
+                cut.dial(0, 2, true, CONNECT_RETRY_DELAY)
+            );
+            assert_eq!(
+                intact.dial(2, 0, true, CONNECT_RETRY_DELAY),
+                cut.dial(2, 0, true, CONNECT_RETRY_DELAY)
+            );
         }
     }
 
     #[test]
-    fn loss_delays_and_silences_but_healing_ends_it() {
+    fn loss_causes_timeouts_until_healed() {
         let mut network = network(2);
         network.set_loss(Ratio::from_millionths(300_000));
         let dials = Vec::from_iter((0..1000).map(|_| network.dial(0, 1, true, Duration::from_secs(2))));
-        let silent = dials.iter().filter(|dial| **dial == Dial::Silence).count();
-        assert!((150..400).contains(&silent), "{silent}");
+        let timeouts = dials.iter().filter(|dial| **dial == DialResult::Silence).count();
+        assert!((150..400).contains(&timeouts), "{timeouts}");
         network.heal();
         assert!(network.is_healthy());
-        assert!(matches!(network.dial(0, 1, true, CONNECT_RETRY), Dial::Open { .. }));
+        assert!(matches!(network.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
     }
 
     #[test]
-    fn a_blocked_port_is_silent_to_others_and_open_to_itself() {
+    fn a_blocked_port_is_reachable_only_from_its_own_host() {
         let mut network = network(2);
         network.block_port(1, true);
-        assert_eq!(network.dial(0, 1, true, CONNECT_RETRY), Dial::Silence);
-        assert!(matches!(network.dial(1, 0, true, CONNECT_RETRY), Dial::Open { .. }));
-        assert!(matches!(network.dial(1, 1, true, CONNECT_RETRY), Dial::Open { .. }));
-        assert!(matches!(network.dial(0, 1, false, CONNECT_RETRY), Dial::Open { .. }));
+        assert_eq!(network.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Silence);
+        assert!(matches!(network.dial(1, 0, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
+        assert!(matches!(network.dial(1, 1, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
+        assert!(matches!(network.dial(0, 1, false, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
         network.block_port(1, false);
-        assert!(matches!(network.dial(0, 1, true, CONNECT_RETRY), Dial::Open { .. }));
+        assert!(matches!(network.dial(0, 1, true, CONNECT_RETRY_DELAY), DialResult::Open { .. }));
     }
 
     #[test]
-    fn a_lossy_link_delays_what_crosses_it_either_way_and_nothing_else() {
-        let (mut whole, mut lossy) = (network(3), network(3));
-        lossy.lose(0, 1, Ratio::from_millionths(500_000));
-        let silent = |network: &mut Network, from, to| {
-            (0..200).filter(|_| network.dial(from, to, true, CONNECT_RETRY) == Dial::Silence).count()
+    fn a_lossy_link_affects_both_directions_and_no_other_link() {
+        let (mut intact, mut lossy) = (network(3), network(3));
+        lossy.set_link_loss(0, 1, Ratio::from_millionths(500_000));
+        let count_timeouts = |network: &mut Network, from, to| {
+            (0..200)
+                .filter(|_| network.dial(from, to, true, CONNECT_RETRY_DELAY) == DialResult::Silence)
+                .count()
         };
-        // A connection needs both ways, whichever side opens it.
-        assert!((50..150).contains(&silent(&mut lossy, 0, 1)));
-        assert!((50..150).contains(&silent(&mut lossy, 1, 0)));
+        // A connection needs both directions, whichever side opens it.
+        assert!((50..150).contains(&count_timeouts(&mut lossy, 0, 1)));
+        assert!((50..150).contains(&count_timeouts(&mut lossy, 1, 0)));
         for _ in 0..50 {
-            assert_eq!(whole.dial(2, 1, true, CONNECT_RETRY), lossy.dial(2, 1, true, CONNECT_RETRY));
+            assert_eq!(
+                intact.dial(2, 1, true, CONNECT_RETRY_DELAY),
+                lossy.dial(2, 1, true, CONNECT_RETRY_DELAY)
+            );
         }
-        lossy.mend(0, 1);
+        lossy.heal_link(0, 1);
         assert!(lossy.is_healthy());
-        assert_eq!(silent(&mut lossy, 0, 1), 0);
+        assert_eq!(count_timeouts(&mut lossy, 0, 1), 0);
     }
 }

@@ -1,63 +1,61 @@
 use crate::dskit::kv::KvMessage;
-use crate::dskit::memberlist::{Head, PushPull};
+use crate::dskit::memberlist::{ProbeMessage, PushPull};
 
-/// Counts everything sent since the start by kind, whether it arrived or not.
+/// Counts every message sent since the start, by kind, whether or not it arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Traffic {
-    sent: [Sent; MessageKind::ALL.len()],
-    /// Of all kinds.
+    sent: [TrafficTotals; MessageKind::ALL.len()],
+    /// The total over all kinds.
     messages: u64,
 }
 
-/// How much was sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Sent {
-    /// Messages: packets, and halves of full exchanges.
+pub struct TrafficTotals {
+    /// Packets, plus the requests and replies of full state exchanges.
     pub messages: u64,
-    /// Their sizes on the wire, about.
+    /// The approximate size on the wire.
     pub bytes: u64,
 }
 
-/// The kinds of messages between memberlists.
+/// The kinds of messages between memberlist nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MessageKind {
     Ping,
     Ack,
     /// Asks another node to ping the target.
     IndirectPing,
-    /// Reports that the target did not answer.
+    /// Reports that the target did not respond.
     Nack,
     Gossip,
-    /// One half of a full exchange, over a stream.
+    /// The request or the reply of a full state exchange, over a stream.
     PushPull,
 }
 
 impl Traffic {
-    /// The total of one kind.
-    pub fn of(&self, kind: MessageKind) -> Sent {
+    pub fn by_kind(&self, kind: MessageKind) -> TrafficTotals {
         self.sent[kind as usize]
     }
 
     /// The total of all kinds.
-    pub fn total(&self) -> Sent {
-        self.sent.iter().fold(Sent::default(), |sum, sent| Sent {
+    pub fn total(&self) -> TrafficTotals {
+        self.sent.iter().fold(TrafficTotals::default(), |sum, sent| TrafficTotals {
             messages: sum.messages + sent.messages,
             bytes: sum.bytes + sent.bytes,
         })
     }
 
-    /// Counts one more, and returns its number, from 0.
+    /// Counts a message, and returns its zero-based ID.
     #[inline]
-    pub(crate) fn count(&mut self, kind: MessageKind, bytes: u32) -> u64 {
-        let number = self.messages;
+    pub(crate) fn record(&mut self, kind: MessageKind, bytes: u32) -> u64 {
+        let id = self.messages;
         self.messages += 1;
         let sent = &mut self.sent[kind as usize];
         sent.messages += 1;
         sent.bytes += u64::from(bytes);
-        number
+        id
     }
 
-    /// How many messages were sent: the number that the next one gets.
+    /// How many messages have been sent, which is also the ID of the next one.
     #[inline]
     pub fn messages(&self) -> u64 {
         self.messages
@@ -68,18 +66,17 @@ impl MessageKind {
     pub const ALL: [Self; 6] =
         [Self::Ping, Self::Ack, Self::IndirectPing, Self::Nack, Self::Gossip, Self::PushPull];
 
-    /// What a packet with this head is.
-    pub const fn of(head: Option<Head>) -> Self {
+    /// The kind of a packet with this head.
+    pub const fn from_head(head: Option<ProbeMessage>) -> Self {
         match head {
             None => Self::Gossip,
-            Some(Head::Ping { .. }) => Self::Ping,
-            Some(Head::IndirectPing { .. }) => Self::IndirectPing,
-            Some(Head::Ack { .. }) => Self::Ack,
-            Some(Head::Nack { .. }) => Self::Nack,
+            Some(ProbeMessage::Ping { .. }) => Self::Ping,
+            Some(ProbeMessage::IndirectPing { .. }) => Self::IndirectPing,
+            Some(ProbeMessage::Ack { .. }) => Self::Ack,
+            Some(ProbeMessage::Nack { .. }) => Self::Nack,
         }
     }
 
-    /// Its name in a word or two.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Ping => "ping",
@@ -92,13 +89,13 @@ impl MessageKind {
     }
 }
 
-/// The size of one half of a full exchange on the wire, about.
+/// The approximate wire size of the request or the reply of a full state exchange.
 pub(crate) fn exchange_bytes(state: &PushPull<std::sync::Arc<[std::sync::Arc<KvMessage>]>>) -> u32 {
-    /// A MessagePack map of seven fields, with a name as Loki makes them and an IPv4 address.
-    const MEMBER: usize = 82;
+    /// A MessagePack map of seven fields, with a typical Loki node name and an IPv4 address.
+    const MEMBER_BYTES: usize = 82;
 
     let values = state.user_state.iter().flat_map(|values| values.iter());
-    let bytes = state.nodes.len() * MEMBER + values.map(|value| value.bytes).sum::<usize>();
+    let bytes = state.nodes.len() * MEMBER_BYTES + values.map(|value| value.bytes).sum::<usize>();
     u32::try_from(bytes).unwrap_or(u32::MAX)
 }
 
@@ -107,11 +104,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn messages_of_all_kinds_are_numbered_together_and_counted_apart() {
+    fn ids_are_shared_and_totals_are_per_kind() {
         let mut traffic = Traffic::default();
         let kinds = [MessageKind::Ping, MessageKind::Gossip, MessageKind::Ping];
-        assert_eq!(kinds.map(|kind| traffic.count(kind, 10)), [0, 1, 2]);
-        assert_eq!(traffic.of(MessageKind::Ping), Sent { messages: 2, bytes: 20 });
-        assert_eq!(traffic.total(), Sent { messages: 3, bytes: 30 });
+        assert_eq!(kinds.map(|kind| traffic.record(kind, 10)), [0, 1, 2]);
+        assert_eq!(traffic.by_kind(MessageKind::Ping), TrafficTotals { messages: 2, bytes: 20 });
+        assert_eq!(traffic.total(), TrafficTotals { messages: 3, bytes: 30 });
     }
 }

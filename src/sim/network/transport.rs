@@ -1,66 +1,71 @@
 use std::time::Duration;
 
-use crate::base::time::{Instant, nanos_of};
-use crate::dskit::memberlist::{Address, Name};
+use crate::base::time::{Instant, saturating_nanos};
+use crate::dskit::memberlist::{Address, NodeName};
 
-/// The few writers that all packets of a process go through.
+/// The pool of writers that all of a process's packets go through.
 ///
-/// Models dskit kv/memberlist/tcp_transport.go:469-511: each packet opens its own connection, using one of a few
-/// writers. If none is free in time, the packet is dropped, and memberlist never knows.
+/// Models dskit kv/memberlist/tcp_transport.go:469-511: each packet opens its own connection, using one of a
+/// few writers. If none is free in time, the packet is dropped without memberlist being told.
 #[derive(Debug, Clone)]
-pub struct Writers {
+pub struct WriterPool {
     free_at: Vec<Instant>,
     /// In nanoseconds.
-    patience: u64,
+    acquire_timeout: u64,
     /// Counters for the process's metrics.
     pub counters: TransportCounters,
 }
 
-/// What `loki_memberlist_tcp_transport_*` counts.
+/// The values of `loki_memberlist_tcp_transport_*`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct TransportCounters {
     /// Packets given to the writers.
     pub packets_sent: u64,
     pub packets_sent_bytes: u64,
-    /// Packets that could not be delivered, refused or unanswered.
+    /// Packets whose connection was refused or timed out.
     pub packets_sent_errors: u64,
     /// Packets that found no free writer.
     pub packets_dropped: u64,
     pub packets_received: u64,
     pub packets_received_bytes: u64,
     pub outgoing_streams: u64,
-    /// Streams that could not be opened, refused or unanswered.
+    /// Streams whose connection was refused or timed out.
     pub outgoing_stream_errors: u64,
     pub incoming_streams: u64,
 }
 
-/// Streams that a process has opened and not seen the end of.
+/// The streams that a process has opened and that are still pending.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Exchanges {
+pub(crate) struct OpenExchanges {
     pub(crate) open: Vec<Exchange>,
-    pub(crate) next: u32,
+    pub(crate) next_id: u32,
 }
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Exchange {
     pub(crate) id: u32,
     pub(crate) to: Address,
-    /// The other node; unknown during a join.
-    pub(crate) name: Option<Name>,
+    /// The peer's name, which is unknown during a join.
+    pub(crate) name: Option<NodeName>,
 }
 
-impl Writers {
-    /// `count` idle writers; a packet waits at most `patience` for one.
-    pub fn new(count: usize, patience: Duration) -> Self {
-        let patience = nanos_of(patience);
-        Self { free_at: vec![Instant::START; count.max(1)], patience, counters: TransportCounters::default() }
+impl WriterPool {
+    /// Creates `count` idle writers. A packet waits at most `acquire_timeout` for one.
+    pub fn new(count: usize, acquire_timeout: Duration) -> Self {
+        let acquire_timeout = saturating_nanos(acquire_timeout);
+        Self {
+            free_at: vec![Instant::START; count.max(1)],
+            acquire_timeout,
+            counters: TransportCounters::default(),
+        }
     }
 
-    /// When a writer can take a packet that is ready at `now`; `None` drops the packet.
+    /// The writer that takes a packet that is ready at `now`, and when it does. `None` means that the packet
+    /// is dropped.
     #[inline]
     pub fn acquire(&mut self, now: Instant) -> Option<(usize, Instant)> {
         let (writer, free_at) = self.first_free();
-        if free_at > now.after(self.patience) {
+        if free_at > now.add_nanos(self.acquire_timeout) {
             self.counters.packets_dropped += 1;
             return None;
         }
@@ -69,17 +74,18 @@ impl Writers {
 
     #[inline(always)]
     fn first_free(&self) -> (usize, Instant) {
-        let all = self.free_at.as_slice();
-        let (mut first, mut at, mut writer) = (0, u64::MAX, 0);
-        while writer < all.len() {
-            let other = all[writer].nanos();
-            (first, at) = (if other < at { writer } else { first }, at.min(other));
+        let free_times = self.free_at.as_slice();
+        let (mut earliest, mut earliest_at, mut writer) = (0, u64::MAX, 0);
+        while writer < free_times.len() {
+            let free_at = free_times[writer].nanos();
+            (earliest, earliest_at) =
+                (if free_at < earliest_at { writer } else { earliest }, earliest_at.min(free_at));
             writer += 1;
         }
-        (first, Instant::from_nanos(at))
+        (earliest, Instant::from_nanos(earliest_at))
     }
 
-    /// Says until when a writer is busy.
+    /// Marks a writer as busy until `until`.
     #[inline]
     pub fn occupy(&mut self, writer: usize, until: Instant) {
         self.free_at[writer] = until;
@@ -87,19 +93,20 @@ impl Writers {
 
     /// Reads what it needs for an event, see [`crate::sim::events::prefetch`].
     #[inline(always)]
-    pub(crate) fn fetch(&self, depth: u8, sends: bool) -> usize {
+    pub(crate) fn prefetch(&self, depth: u8, is_sender: bool) -> usize {
         match (depth, self.free_at.as_slice()) {
-            (0, all) => {
-                all.len() ^ (self.counters.packets_sent ^ self.counters.packets_received_bytes) as usize
+            (0, free_times) => {
+                free_times.len()
+                    ^ (self.counters.packets_sent ^ self.counters.packets_received_bytes) as usize
             }
-            (1, [first, .., last]) if sends => (first.nanos() ^ last.nanos()) as usize,
+            (1, [first, .., last]) if is_sender => (first.nanos() ^ last.nanos()) as usize,
             _ => 0,
         }
     }
 
-    /// Until when a sender has to wait for a writer: until one is free, or until it gives up.
+    /// When a sender stops waiting for a writer, either because one is free or because it times out.
     pub fn blocked_until(&self, now: Instant) -> Instant {
-        self.first_free().1.min(now.after(self.patience)).max(now)
+        self.first_free().1.min(now.add_nanos(self.acquire_timeout)).max(now)
     }
 }
 
@@ -110,7 +117,7 @@ mod tests {
     #[test]
     fn a_packet_waits_a_little_for_a_writer_and_is_dropped_after_that() {
         let at = |millis: u64| Instant::START + Duration::from_millis(millis);
-        let mut writers = Writers::new(2, Duration::from_millis(250));
+        let mut writers = WriterPool::new(2, Duration::from_millis(250));
         for _ in 0..2 {
             let (writer, start) = writers.acquire(at(0)).unwrap();
             assert_eq!(start, at(0));

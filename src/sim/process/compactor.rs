@@ -7,79 +7,85 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Process;
-use super::modules::{Running, ServiceState, Work};
+use super::modules::{ModuleInstance, RingRole, ServiceState};
 use crate::base::logfmt::{Level, LogLine};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{LookupBuffer, Operation};
 use crate::sim::World;
 use crate::sim::events::event::EventKind;
-use crate::sim::warm_start::until_next;
+use crate::sim::warm_start::until_next_tick;
 
-const POLL: Duration = Duration::from_secs(5);
-const KEY: u32 = 0;
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
+const LEADER_KEY: u32 = 0;
 
 impl Process {
-    pub(crate) fn plan_leader_poll(&self, world: &mut World) {
-        world.plan(world.now + POLL, self.pod, self.epoch, EventKind::LeaderPoll);
+    pub(crate) fn schedule_leader_poll(&self, world: &mut World) {
+        world.schedule(world.now + POLL_INTERVAL, self.pod, self.epoch, EventKind::LeaderPoll);
     }
 
-    /// Goes on checking after the run has begun.
+    /// Restores the leader state of a process that was already running when the run began, and schedules its
+    /// next poll.
     pub(crate) fn resume_leader_polls(&mut self, leader: Option<&Arc<str>>, world: &mut World) {
         self.compacts = leader.is_some() && leader == self.own_address().as_ref();
-        world.plan(world.now + until_next(self.ran, POLL), self.pod, self.epoch, EventKind::LeaderPoll);
+        world.schedule(
+            world.now + until_next_tick(self.prior_uptime, POLL_INTERVAL),
+            self.pod,
+            self.epoch,
+            EventKind::LeaderPoll,
+        );
     }
 
     /// Checks whether this compactor should be the active one.
-    pub(crate) fn leader_poll(&mut self, world: &mut World) {
+    pub(crate) fn poll_leader(&mut self, world: &mut World) {
         if self.compactor().is_none_or(|compactor| compactor.state != ServiceState::Running) {
             return;
         }
-        self.plan_leader_poll(world);
+        self.schedule_leader_poll(world);
         let line = match self.should_compact(world) {
             Err(line) => line,
-            Ok(compacts) if compacts == self.compacts => return,
+            Ok(is_leader) if is_leader == self.compacts => return,
             Ok(true) => {
                 let text = "this instance has been chosen to run the compactor, starting compactor";
                 LogLine::new(Level::Info, "compactor.go:493", text)
             }
             Ok(false) => {
                 let text = "this instance should no longer run the compactor, stopping compactor";
-                self.say(world, LogLine::new(Level::Info, "compactor.go:524", text));
+                self.log(world, LogLine::new(Level::Info, "compactor.go:524", text));
                 LogLine::new(Level::Info, "compactor.go:529", "compactor stopped")
             }
         };
         if line.level == Level::Info {
             self.compacts = !self.compacts;
         }
-        self.say(world, line);
+        self.log(world, line);
     }
 
-    /// The module that compacts, if this process has it.
-    pub(crate) fn compactor(&self) -> Option<&Running> {
-        self.modules.iter().find(|running| matches!(running.work, Work::Member(RingKind::Compactor, _)))
+    /// The compactor module, if this process has one.
+    pub(crate) fn compactor(&self) -> Option<&ModuleInstance> {
+        self.modules.iter().find(|running| matches!(running.work, RingRole::Member(RingKind::Compactor, _)))
     }
 
     fn own_address(&self) -> Option<Arc<str>> {
-        let own = self.slot(RingKind::Compactor)?.lifecycler.as_ref()?;
-        Some(Arc::clone(&own.identity().addr))
+        let lifecycler = self.slot(RingKind::Compactor)?.lifecycler.as_ref()?;
+        Some(Arc::clone(&lifecycler.identity().addr))
     }
 
     fn should_compact(&mut self, world: &World) -> Result<bool, LogLine> {
-        let own = self.own_address();
-        self.leader(world).map(|leader| own.is_some_and(|own| own == leader))
+        let own_address = self.own_address();
+        self.leader(world).map(|leader| own_address.is_some_and(|address| address == leader))
     }
 
     /// The address of the compactor that should be the active one.
     pub(crate) fn leader(&mut self, world: &World) -> Result<Arc<str>, LogLine> {
-        let trouble = |error: String| {
+        let error_line = |error: String| {
             let text = "error asking ring for who should run the compactor, will check again";
             LogLine::new(Level::Error, "compactor.go:481", text).with("err", error)
         };
         let health = self.health(world);
-        let ring = self.ring(RingKind::Compactor, world).ok_or_else(|| trouble("empty ring".into()))?;
+        let ring = self.ring(RingKind::Compactor, world).ok_or_else(|| error_line("empty ring".into()))?;
         let mut buffer = LookupBuffer::default();
-        let set = ring.get(KEY, Operation::WRITE, health, &mut buffer);
-        match *set.map_err(|error| trouble(error.to_string()))?.instances {
+        let set = ring.get(LEADER_KEY, Operation::WRITE, health, &mut buffer);
+        match *set.map_err(|error| error_line(error.to_string()))?.instances {
             [leader] => Ok(Arc::clone(&ring.instance(leader).addr)),
             _ => {
                 let text = "too many addresses (more that one) return when asking the ring who should run \

@@ -4,18 +4,18 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::modules::{Running, Work};
+use super::modules::{ModuleInstance, RingRole};
 use super::ring_slot::RingSlot;
 use crate::dskit::kv::Key;
 use crate::dskit::lifecycle::{
-    BasicLifecycler, BasicLifecyclerConfig, Identity, IngesterLifecycler, IngesterLifecyclerConfig,
-    Lifecycler, LifecyclerKind, RingKind, Starter,
+    BasicLifecycler, BasicLifecyclerConfig, IngesterLifecycler, IngesterLifecyclerConfig, InstanceIdentity,
+    Lifecycler, LifecyclerKind, RingKind, StartMode,
 };
 use crate::dskit::memberlist::{Config, NodeRole, Zone, ZoneAwareRouting};
 use crate::sim::kubernetes::pod::Pod;
 use crate::sim::{LifecyclerOptions, MemberlistOptions, Options, World};
 
-/// The rings that the options switch on; the ingesters' is always one.
+/// The rings that the options enable, which always include the ingester ring.
 pub(crate) fn enabled_rings(options: &Options) -> Vec<RingKind> {
     RingKind::ALL
         .into_iter()
@@ -25,23 +25,29 @@ pub(crate) fn enabled_rings(options: &Options) -> Vec<RingKind> {
         .collect()
 }
 
-/// What the modules hold of rings, one slot a ring: some watch what another one joins.
-pub(crate) fn ring_slots(modules: &[Running], options: &Options, pod: &Pod, world: &World) -> Vec<RingSlot> {
+/// Creates one slot for each ring that the modules use. One module may watch a ring that another module
+/// joins.
+pub(crate) fn ring_slots(
+    modules: &[ModuleInstance],
+    options: &Options,
+    pod: &Pod,
+    world: &World,
+) -> Vec<RingSlot> {
     let mut slots: Vec<RingSlot> = Vec::new();
     for running in modules {
         let (kind, joins) = match running.work {
-            Work::Client(kind) => (kind, false),
-            Work::Member(kind, _) => (kind, true),
-            Work::Ingester => (RingKind::Ingester, true),
-            Work::None | Work::Memberlist => continue,
+            RingRole::Client(kind) => (kind, false),
+            RingRole::Member(kind, _) => (kind, true),
+            RingRole::Ingester => (RingKind::Ingester, true),
+            RingRole::None | RingRole::Memberlist => continue,
         };
-        let place = world.rings.iter().position(|known| *known == kind).unwrap_or_default();
-        let known = slots.iter().position(|slot| slot.kind == kind).unwrap_or_else(|| {
-            slots.push(RingSlot::new(kind, Key(place as u8), None));
+        let ring_index = world.rings.iter().position(|enabled| *enabled == kind).unwrap_or_default();
+        let slot_index = slots.iter().position(|slot| slot.kind == kind).unwrap_or_else(|| {
+            slots.push(RingSlot::new(kind, Key(ring_index as u8), None));
             slots.len() - 1
         });
         if joins {
-            slots[known].lifecycler = Some(lifecycler(kind, options, pod, world));
+            slots[slot_index].lifecycler = Some(build_lifecycler(kind, options, pod, world));
         }
     }
     slots.shrink_to_fit();
@@ -49,29 +55,29 @@ pub(crate) fn ring_slots(modules: &[Running], options: &Options, pod: &Pod, worl
 }
 
 impl LifecyclerOptions {
-    /// Whether the rings are configured by `common.ring`: then all have the same heartbeat period.
-    pub(crate) fn is_common(&self) -> bool {
-        self.heartbeat_period != Self::HEARTBEAT_PERIOD
+    /// Whether the rings are configured by `common.ring`, in which case they all share one heartbeat period.
+    pub(crate) fn uses_common_ring(&self) -> bool {
+        self.heartbeat_period != Self::DEFAULT_HEARTBEAT_PERIOD
     }
 }
 
 /// `server.grpc_listen_port`.
 const GRPC_PORT: u16 = 9095;
 
-fn lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World) -> Lifecycler {
+fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World) -> Lifecycler {
     let settings = &options.lifecycler;
     let ip = Ipv4Addr::from(world.hosts[pod.index as usize].ip);
-    // Loki never tells the distributors' ring which port it is.
+    // Loki never sets the port for the distributor ring.
     let port = if kind == RingKind::Distributor { 0 } else { GRPC_PORT };
-    let identity = Identity {
+    let identity = InstanceIdentity {
         id: Arc::clone(&pod.name),
         addr: format!("{ip}:{port}").into(),
         zone: Arc::clone(&pod.zone),
     };
-    let common = settings.is_common();
+    let common = settings.uses_common_ring();
     let tokens_file: Option<Arc<str>> =
         settings.persist_tokens.then(|| format!("/var/loki/{}.tokens", kind.name()).into());
-    let saved = pod.tokens.get(&kind).cloned().filter(|_| settings.persist_tokens);
+    let saved_tokens = pod.tokens.get(&kind).cloned().filter(|_| settings.persist_tokens);
     match kind.preset(common).lifecycler {
         LifecyclerKind::Ingester => {
             let mut config = IngesterLifecyclerConfig::new(kind, common);
@@ -90,23 +96,24 @@ fn lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World) -> Li
                 config.flush_on_shutdown = options.ingester.flush_on_shutdown || !options.ingester.wal;
                 config.autoforget_unhealthy = options.ingester.autoforget_unhealthy;
             }
-            Lifecycler::Ingester(IngesterLifecycler::new(config, identity, saved))
+            Lifecycler::Ingester(IngesterLifecycler::new(config, identity, saved_tokens))
         }
         LifecyclerKind::Basic { .. } => {
             let mut config = BasicLifecyclerConfig::new(kind, common);
             config.heartbeat_timeout = heartbeat_timeout(options, pod);
-            if common || kind.preset(false).heartbeat_period == LifecyclerOptions::HEARTBEAT_PERIOD.0 {
+            if common || kind.preset(false).heartbeat_period == LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD.0
+            {
                 config.heartbeat_period = settings.heartbeat_period.0;
             }
-            if config.starter != Starter::Direct {
+            if config.starter != StartMode::Direct {
                 config.tokens_file_path = tokens_file;
             }
-            Lifecycler::Basic(BasicLifecycler::new(config, identity, saved))
+            Lifecycler::Basic(BasicLifecycler::new(config, identity, saved_tokens))
         }
     }
 }
 
-/// How long a heartbeat counts for the process of a pod.
+/// The heartbeat timeout of a pod's process: its group's override, or else the global setting.
 pub(crate) fn heartbeat_timeout(options: &Options, pod: &Pod) -> Duration {
     options.groups[pod.group as usize].heartbeat_timeout.unwrap_or(options.lifecycler.heartbeat_timeout).0
 }

@@ -17,39 +17,37 @@ use crate::base::time::Instant;
 use crate::dskit::backoff::Backoff;
 use crate::dskit::memberlist::{Address, formula};
 use crate::sim::MemberlistOptions;
-use crate::sim::network::dns::{Answer, Dns, HostPort, at_port};
+use crate::sim::network::dns::{Dns, DnsAnswer, HostPort, address_with_port};
 
 /// Joins a process to its cluster.
 #[derive(Debug, Clone, Default)]
 pub struct Joiner {
-    task: Option<Task>,
-    /// The number of the current wait, to ignore older ones.
-    waiting: u32,
-    /// The resolver's last good answer, by member.
-    last_good: Vec<(String, Vec<String>)>,
+    task: Option<JoinTask>,
+    /// Identifies the current wait, so that stale wake-ups are ignored.
+    wait_token: u32,
+    /// The last successful lookup of each `join_members` entry.
+    last_resolved: Vec<(String, Vec<String>)>,
 }
 
 #[derive(Debug, Clone)]
-struct Task {
+struct JoinTask {
     kind: JoinKind,
-    began: Instant,
-    /// Discoveries tried for the current list.
-    discoveries: u32,
-    /// The pauses between them.
-    discovery_pauses: Backoff,
+    started_at: Instant,
+    /// How often the current member list has been looked up.
+    discovery_attempts: u32,
+    discovery_backoff: Backoff,
     attempt: usize,
-    /// The pauses between attempts.
-    pauses: Backoff,
-    /// Why the attempts so far failed.
+    attempt_backoff: Backoff,
+    /// The error of the previous attempt.
     failure: Option<String>,
     nodes: VecDeque<String>,
     attempted: LiteMap<Arc<str>, ()>,
-    /// Whether more addresses wait than one batch takes.
-    more: bool,
-    current: Option<Current>,
+    /// Whether addresses remain after the current batch.
+    has_more: bool,
+    current: Option<NodeJoin>,
     joined: usize,
     last_error: Option<String>,
-    stage: Stage,
+    stage: JoinStage,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,52 +57,52 @@ enum JoinKind {
     Rejoin,
 }
 
-/// The reason for the current wait.
+/// What the task is currently waiting for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Stage {
+enum JoinStage {
     Discovery,
-    DiscoveryPause,
+    DiscoveryBackoff,
     Resolution,
     Exchange,
-    Pause,
+    AttemptBackoff,
 }
 
-/// One `Join` of one node.
+/// The progress of memberlist's `Join` for one node.
 #[derive(Debug, Clone)]
-struct Current {
+struct NodeJoin {
     node: String,
     addresses: VecDeque<Address>,
     reached: usize,
     errors: Vec<String>,
-    trying: Option<Address>,
+    pending_address: Option<Address>,
 }
 
-/// The outputs of a joiner, which its process carries out.
+/// Actions and results that a joiner hands to its process.
 #[derive(Debug)]
 pub enum JoinOutput {
-    /// Call [`Joiner::resume`] with this number then.
+    /// Call [`Joiner::resume`] with `token` at `until`.
     Wait {
         until: Instant,
         token: u32,
     },
-    /// Exchange full states with this address, and report to [`Joiner::exchanged`].
+    /// Exchange full states with this address, and report the result to [`Joiner::on_exchange_done`].
     Exchange(Address),
     Log(LogLine),
-    /// The fast-join is over; an error is already logged.
+    /// The fast-join has finished. Any error has already been logged.
     FastJoined(Result<(), String>),
-    /// The join at startup is over.
+    /// The join at startup has finished.
     Joined {
         /// Whether any node was reached.
         ok: bool,
     },
-    /// A periodic rejoin is over.
+    /// A periodic rejoin has finished.
     Rejoined,
 }
 
-/// The context of a joiner.
+/// The state that a joiner borrows from its process for each call.
 pub struct JoinContext<'a> {
     pub now: Instant,
-    /// `memberlist:`.
+    /// Loki's `memberlist:` block.
     pub options: &'a MemberlistOptions,
     pub dns: &'a mut Dns,
     /// Randomness for shuffles and back-offs.
@@ -113,25 +111,24 @@ pub struct JoinContext<'a> {
     pub out: &'a mut Vec<JoinOutput>,
 }
 
-const BATCH: usize = 100;
-const DISCOVERIES: u32 = 10;
-/// A lookup that the machine itself answers, such as that of an address.
-const NO_TIME: Duration = Duration::ZERO;
+const BATCH_SIZE: usize = 100;
+const MAX_DISCOVERY_ATTEMPTS: u32 = 10;
+/// Lookups that need no DNS server, such as that of an IP address, take no time.
+const NO_DELAY: Duration = Duration::ZERO;
 
 impl Joiner {
-    /// A joiner with nothing to do.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A joiner that has looked up all members once.
-    pub(crate) fn informed(ctx: &mut JoinContext<'_>) -> Self {
+    /// Creates a joiner that has already resolved all members once.
+    pub(crate) fn with_resolved_members(ctx: &mut JoinContext<'_>) -> Self {
         let mut joiner = Self::new();
         for member in &ctx.options.join_members {
             let found = member.split_once('+').and_then(|(_, name)| look_up(name, ctx).ok());
-            joiner.last_good.extend(found.map(|addresses| (member.clone(), addresses)));
+            joiner.last_resolved.extend(found.map(|addresses| (member.clone(), addresses)));
         }
-        // What the look-ups logged was before the run.
+        // Discard the log lines, because these lookups happened before the run began.
         ctx.out.clear();
         joiner
     }
@@ -143,11 +140,12 @@ impl Joiner {
 
     /// Cancels the current join. Returns the line that a cancelled join at startup logs.
     ///
-    /// Differs: an attempt under way is cut short; dskit notices when it is over.
+    /// Differs: an attempt in progress is cut short, whereas dskit only notices the cancellation after the
+    /// attempt.
     pub fn stop(&mut self, now: Instant) -> Option<LogLine> {
         let task = self.task.take().filter(|task| task.kind == JoinKind::Startup)?;
         let error = task.failure.unwrap_or_else(|| "joining memberlist: context canceled".into());
-        Some(join_failed(error, duration::format(now.since(task.began))))
+        Some(join_failed_line(error, duration::format(now.since(task.started_at))))
     }
 
     /// Joins a few nodes quickly, so that the store is not empty when the rings start.
@@ -172,24 +170,24 @@ impl Joiner {
         self.begin(JoinKind::Rejoin, ctx);
     }
 
-    /// A wait is over.
+    /// Continues after the wait identified by `token`.
     pub fn resume(&mut self, token: u32, ctx: &mut JoinContext<'_>) {
-        if token != self.waiting {
+        if token != self.wait_token {
             return;
         }
         match self.task.as_ref().map(|task| task.stage) {
-            Some(Stage::Discovery) => self.discovered(ctx),
-            Some(Stage::DiscoveryPause) => self.discover(ctx),
-            Some(Stage::Resolution) => self.resolved(ctx),
-            Some(Stage::Pause) => self.attempt(ctx),
-            Some(Stage::Exchange) | None => {}
+            Some(JoinStage::Discovery) => self.finish_discovery(ctx),
+            Some(JoinStage::DiscoveryBackoff) => self.discover(ctx),
+            Some(JoinStage::Resolution) => self.finish_resolution(ctx),
+            Some(JoinStage::AttemptBackoff) => self.start_attempt(ctx),
+            Some(JoinStage::Exchange) | None => {}
         }
     }
 
-    /// A full exchange has ended.
-    pub fn exchanged(&mut self, result: Result<(), String>, ctx: &mut JoinContext<'_>) {
+    /// Continues with the result of a full state exchange.
+    pub fn on_exchange_done(&mut self, result: Result<(), String>, ctx: &mut JoinContext<'_>) {
         let Some(current) = self.task.as_mut().and_then(|task| task.current.as_mut()) else { return };
-        let Some(address) = current.trying.take() else { return };
+        let Some(address) = current.pending_address.take() else { return };
         match result {
             Ok(()) => current.reached += 1,
             Err(error) => current.errors.push(format!("failed to join {address}: {error}")),
@@ -198,55 +196,55 @@ impl Joiner {
     }
 
     fn begin(&mut self, kind: JoinKind, ctx: &mut JoinContext<'_>) {
-        self.task = Some(Task {
+        self.task = Some(JoinTask {
             kind,
-            began: ctx.now,
-            discoveries: 0,
-            discovery_pauses: discovery_pauses(),
+            started_at: ctx.now,
+            discovery_attempts: 0,
+            discovery_backoff: new_discovery_backoff(),
             attempt: 0,
-            pauses: Backoff::new(ctx.options.min_join_backoff.0, ctx.options.max_join_backoff.0),
+            attempt_backoff: Backoff::new(ctx.options.min_join_backoff.0, ctx.options.max_join_backoff.0),
             failure: None,
             nodes: VecDeque::new(),
             attempted: LiteMap::new_vec(),
-            more: false,
+            has_more: false,
             current: None,
             joined: 0,
             last_error: None,
-            stage: Stage::Discovery,
+            stage: JoinStage::Discovery,
         });
-        self.attempt(ctx);
+        self.start_attempt(ctx);
     }
 
-    fn attempt(&mut self, ctx: &mut JoinContext<'_>) {
+    fn start_attempt(&mut self, ctx: &mut JoinContext<'_>) {
         if let Some(task) = &mut self.task {
             task.attempt += 1;
             task.attempted.clear();
             task.joined = 0;
             task.last_error = None;
-            task.discoveries = 0;
+            task.discovery_attempts = 0;
         }
         self.discover(ctx);
     }
 
     fn discover(&mut self, ctx: &mut JoinContext<'_>) {
         if let Some(task) = &mut self.task {
-            task.stage = Stage::Discovery;
-            let asks = ctx.options.join_members.iter().any(|member| member.contains('+'));
-            let takes = if asks { ctx.dns.latency() } else { NO_TIME };
-            self.wait(takes, ctx);
+            task.stage = JoinStage::Discovery;
+            let needs_dns = ctx.options.join_members.iter().any(|member| member.contains('+'));
+            let delay = if needs_dns { ctx.dns.latency() } else { NO_DELAY };
+            self.wait(delay, ctx);
         }
     }
 
-    fn wait(&mut self, takes: Duration, ctx: &mut JoinContext<'_>) {
-        self.waiting = self.waiting.wrapping_add(1);
-        if takes == NO_TIME {
-            let token = self.waiting;
+    fn wait(&mut self, delay: Duration, ctx: &mut JoinContext<'_>) {
+        self.wait_token = self.wait_token.wrapping_add(1);
+        if delay == NO_DELAY {
+            let token = self.wait_token;
             return self.resume(token, ctx);
         }
-        ctx.out.push(JoinOutput::Wait { until: ctx.now + takes, token: self.waiting });
+        ctx.out.push(JoinOutput::Wait { until: ctx.now + delay, token: self.wait_token });
     }
 
-    fn discovered(&mut self, ctx: &mut JoinContext<'_>) {
+    fn finish_discovery(&mut self, ctx: &mut JoinContext<'_>) {
         let mut found = Vec::new();
         let mut failed = false;
         for member in &ctx.options.join_members {
@@ -259,25 +257,25 @@ impl Joiner {
                 Err(line) => {
                     ctx.out.push(JoinOutput::Log(line));
                     failed = true;
-                    self.last_good
+                    self.last_resolved
                         .iter()
-                        .find(|(known, _)| known == member)
-                        .map_or(Vec::new(), |(_, good)| good.clone())
+                        .find(|(cached_member, _)| cached_member == member)
+                        .map_or(Vec::new(), |(_, cached)| cached.clone())
                 }
             };
-            self.last_good.retain(|(known, _)| known != member);
-            self.last_good.push((member.clone(), addresses.clone()));
+            self.last_resolved.retain(|(cached_member, _)| cached_member != member);
+            self.last_resolved.push((member.clone(), addresses.clone()));
             found.extend(addresses);
         }
         let Some(task) = &mut self.task else { return };
-        task.discoveries += 1;
-        if failed && task.discoveries < DISCOVERIES {
-            task.stage = Stage::DiscoveryPause;
-            let pause = task.discovery_pauses.next_delay(ctx.prng);
-            return self.wait(pause, ctx);
+        task.discovery_attempts += 1;
+        if failed && task.discovery_attempts < MAX_DISCOVERY_ATTEMPTS {
+            task.stage = JoinStage::DiscoveryBackoff;
+            let delay = task.discovery_backoff.next_delay(ctx.prng);
+            return self.wait(delay, ctx);
         }
-        task.discoveries = 0;
-        task.discovery_pauses = discovery_pauses();
+        task.discovery_attempts = 0;
+        task.discovery_backoff = new_discovery_backoff();
         match &mut task.kind {
             JoinKind::FastJoin { to_join } => {
                 ctx.prng.shuffle(&mut found);
@@ -290,9 +288,10 @@ impl Joiner {
                 task.nodes = found.into();
             }
             JoinKind::Startup | JoinKind::Rejoin => {
-                let mut fresh = found.into_iter().filter(|node| !task.attempted.contains_key(node.as_str()));
-                task.nodes = fresh.by_ref().take(BATCH).collect();
-                task.more = fresh.next().is_some();
+                let mut untried =
+                    found.into_iter().filter(|node| !task.attempted.contains_key(node.as_str()));
+                task.nodes = untried.by_ref().take(BATCH_SIZE).collect();
+                task.has_more = untried.next().is_some();
                 task.nodes.iter().for_each(|node| _ = task.attempted.insert(node.as_str().into(), ()));
             }
         }
@@ -301,34 +300,36 @@ impl Joiner {
 
     fn next_node(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(task) = &mut self.task else { return };
-        let wanted = !matches!(task.kind, JoinKind::FastJoin { to_join } if to_join <= 0);
-        match task.nodes.pop_front().filter(|_| wanted) {
-            None if task.more => self.discover(ctx),
+        let needs_more = !matches!(task.kind, JoinKind::FastJoin { to_join } if to_join <= 0);
+        match task.nodes.pop_front().filter(|_| needs_more) {
+            None if task.has_more => self.discover(ctx),
             None => self.finish_attempt(ctx),
             Some(node) => {
-                let by_name = HostPort::parse(&node).ip().is_none();
-                task.current = Some(Current {
+                let is_host_name = HostPort::parse(&node).ip().is_none();
+                task.current = Some(NodeJoin {
                     node,
                     addresses: VecDeque::new(),
                     reached: 0,
                     errors: Vec::new(),
-                    trying: None,
+                    pending_address: None,
                 });
-                task.stage = Stage::Resolution;
-                let takes = if by_name { ctx.dns.latency() } else { NO_TIME };
-                self.wait(takes, ctx);
+                task.stage = JoinStage::Resolution;
+                let delay = if is_host_name { ctx.dns.latency() } else { NO_DELAY };
+                self.wait(delay, ctx);
             }
         }
     }
 
-    fn resolved(&mut self, ctx: &mut JoinContext<'_>) {
+    fn finish_resolution(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(current) = self.task.as_mut().and_then(|task| task.current.as_mut()) else { return };
         let target = HostPort::parse(&current.node);
         if let Some(ip) = target.ip() {
-            current.addresses.push_back(at_port(ip, target.port));
+            current.addresses.push_back(address_with_port(ip, target.port));
         } else {
             match resolve(target.host, ctx) {
-                Ok(ips) => current.addresses.extend(ips.into_iter().map(|ip| at_port(ip, target.port))),
+                Ok(ips) => {
+                    current.addresses.extend(ips.into_iter().map(|ip| address_with_port(ip, target.port)))
+                }
                 Err(error) => {
                     let error = format!("failed to resolve {}: {error}", current.node);
                     ctx.out.push(JoinOutput::Log(LogLine::new(
@@ -347,14 +348,15 @@ impl Joiner {
         let Some(task) = &mut self.task else { return };
         let Some(current) = &mut task.current else { return };
         if let Some(address) = current.addresses.pop_front() {
-            current.trying = Some(address);
-            task.stage = Stage::Exchange;
+            current.pending_address = Some(address);
+            task.stage = JoinStage::Exchange;
             ctx.out.push(JoinOutput::Exchange(address));
             return;
         }
         let Some(current) = task.current.take() else { return };
         task.joined += current.reached;
-        let error = (current.reached == 0 && !current.errors.is_empty()).then(|| multierror(&current.errors));
+        let error =
+            (current.reached == 0 && !current.errors.is_empty()).then(|| format_multierror(&current.errors));
         if let JoinKind::FastJoin { to_join } = &mut task.kind {
             *to_join -= current.reached as i64;
             if let Some(error) = &error {
@@ -373,14 +375,14 @@ impl Joiner {
 
     fn finish_attempt(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(task) = &mut self.task else { return };
-        let elapsed = duration::format(ctx.now.since(task.began));
+        let elapsed = duration::format(ctx.now.since(task.started_at));
         let (joined, attempt, kind) = (task.joined, task.attempt, task.kind);
         let error = task.last_error.take().unwrap_or_else(|| "found no nodes to join".into());
         match kind {
             JoinKind::FastJoin { .. } => {
                 self.task = None;
                 let required = ctx.options.abort_if_cluster_fast_join_fails_min_nodes;
-                fast_join_result(joined, required, elapsed, ctx);
+                finish_fast_join(joined, required, elapsed, ctx);
             }
             JoinKind::Startup if joined > 0 => {
                 self.task = None;
@@ -403,19 +405,19 @@ impl Joiner {
                 ctx.out.push(JoinOutput::Rejoined);
             }
             JoinKind::Startup | JoinKind::Rejoin => {
-                let attempts = if kind == JoinKind::Rejoin { 1 } else { ctx.options.max_join_retries };
+                let max_attempts = if kind == JoinKind::Rejoin { 1 } else { ctx.options.max_join_retries };
                 let line =
                     phase_line(kind, Level::Warn, "memberlist_client.go:848", "joining memberlist cluster");
                 ctx.out.push(JoinOutput::Log(
                     line.with("attempts", attempt.to_string())
-                        .with("max_attempts", attempts.to_string())
+                        .with("max_attempts", max_attempts.to_string())
                         .with("err", error.clone()),
                 ));
-                if attempt < attempts {
-                    task.stage = Stage::Pause;
+                if attempt < max_attempts {
+                    task.stage = JoinStage::AttemptBackoff;
                     task.failure = Some(error);
-                    let pause = task.pauses.next_delay(ctx.prng);
-                    return self.wait(pause.max(Duration::from_nanos(1)), ctx);
+                    let delay = task.attempt_backoff.next_delay(ctx.prng);
+                    return self.wait(delay.max(Duration::from_nanos(1)), ctx);
                 }
                 self.task = None;
                 if kind == JoinKind::Rejoin {
@@ -430,7 +432,7 @@ impl Joiner {
                     ));
                     ctx.out.push(JoinOutput::Rejoined);
                 } else {
-                    ctx.out.push(JoinOutput::Log(join_failed(error, elapsed)));
+                    ctx.out.push(JoinOutput::Log(join_failed_line(error, elapsed)));
                     ctx.out.push(JoinOutput::Joined { ok: false });
                 }
             }
@@ -438,18 +440,18 @@ impl Joiner {
     }
 }
 
-fn discovery_pauses() -> Backoff {
+fn new_discovery_backoff() -> Backoff {
     Backoff::new(Duration::from_millis(100), Duration::from_secs(5))
 }
 
-fn join_failed(error: String, elapsed: String) -> LogLine {
+fn join_failed_line(error: String, elapsed: String) -> LogLine {
     let text = "joining memberlist cluster failed";
     phase_line(JoinKind::Startup, Level::Error, "memberlist_client.go:818", text)
         .with("err", error)
         .with("elapsed_time", elapsed)
 }
 
-fn fast_join_result(joined: usize, required: usize, elapsed: String, ctx: &mut JoinContext<'_>) {
+fn finish_fast_join(joined: usize, required: usize, elapsed: String, ctx: &mut JoinContext<'_>) {
     if joined >= required {
         ctx.out.push(JoinOutput::Log(
             LogLine::new(Level::Info, "memberlist_client.go:796", "memberlist fast-join finished")
@@ -485,11 +487,11 @@ fn fast_join_result(joined: usize, required: usize, elapsed: String, ctx: &mut J
 
 fn phase_line(kind: JoinKind, level: Level, caller: &'static str, message: &'static str) -> LogLine {
     let phase = if kind == JoinKind::Rejoin { "periodic_rejoin" } else { "startup" };
-    LogLine::new(level, caller, message).within("phase", phase)
+    LogLine::new(level, caller, message).with_context("phase", phase)
 }
 
-/// What dskit's own lookup of a `dns+` member finds: addresses with ports. No such host is no error there,
-/// but is logged as one.
+/// dskit's own lookup of a `dns+` member, which returns addresses with ports. dskit logs "no such host" as an
+/// error, but treats it as an empty result.
 fn look_up(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine> {
     let target = HostPort::parse(name);
     let Some(port) = target.port else {
@@ -501,9 +503,11 @@ fn look_up(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine
         return Ok(vec![name.into()]);
     }
     match ctx.dns.resolve(ctx.now, target.host) {
-        Answer::Addresses(ips) => Ok(ips.into_iter().map(|ip| at_port(ip, Some(port)).to_string()).collect()),
-        Answer::NoSuchHost => {
-            let error = no_such_host(target.host, ctx.dns);
+        DnsAnswer::Addresses(ips) => {
+            Ok(ips.into_iter().map(|ip| address_with_port(ip, Some(port)).to_string()).collect())
+        }
+        DnsAnswer::NoSuchHost => {
+            let error = no_such_host_error(target.host, ctx.dns);
             ctx.out.push(JoinOutput::Log(
                 LogLine::new(Level::Error, "resolver.go:87", "failed to lookup IP addresses")
                     .with("host", target.host.to_owned())
@@ -519,8 +523,8 @@ fn look_up(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine
             ));
             Ok(Vec::new())
         }
-        Answer::Timeout => {
-            let error = timeout(target.host, ctx.dns);
+        DnsAnswer::Timeout => {
+            let error = timeout_error(target.host, ctx.dns);
             Err(LogLine::new(Level::Warn, "memberlist_client.go:953", "failed to resolve members")
                 .with("addrs", format!("dns+{name}"))
                 .with("err", format!("lookup IP addresses {:?}: {error}", target.host)))
@@ -530,22 +534,22 @@ fn look_up(name: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<String>, LogLine
 
 fn resolve(host: &str, ctx: &mut JoinContext<'_>) -> Result<Vec<u32>, String> {
     match ctx.dns.resolve(ctx.now, host) {
-        Answer::Addresses(ips) => Ok(ips),
-        Answer::NoSuchHost => Err(no_such_host(host, ctx.dns)),
-        Answer::Timeout => Err(timeout(host, ctx.dns)),
+        DnsAnswer::Addresses(ips) => Ok(ips),
+        DnsAnswer::NoSuchHost => Err(no_such_host_error(host, ctx.dns)),
+        DnsAnswer::Timeout => Err(timeout_error(host, ctx.dns)),
     }
 }
 
-fn no_such_host(host: &str, dns: &Dns) -> String {
+fn no_such_host_error(host: &str, dns: &Dns) -> String {
     format!("lookup {host} on {}: no such host", dns.server())
 }
 
-fn timeout(host: &str, dns: &Dns) -> String {
+fn timeout_error(host: &str, dns: &Dns) -> String {
     format!("lookup {host} on {}: read udp {}: i/o timeout", dns.server(), dns.server())
 }
 
-/// How hashicorp/go-multierror prints a list.
-fn multierror(errors: &[String]) -> String {
+/// Formats errors as hashicorp/go-multierror does.
+fn format_multierror(errors: &[String]) -> String {
     let plural = if errors.len() == 1 { "error" } else { "errors" };
     let list = errors.iter().map(|error| format!("\t* {error}\n")).collect::<String>();
     format!("{} {plural} occurred:\n{list}\n", errors.len())
@@ -557,7 +561,7 @@ mod tests {
     use crate::sim::DnsOptions;
 
     #[test]
-    fn a_refused_seed_leaves_the_words_that_frighten_people() {
+    fn refused_seed_logs_the_fast_join_errors() {
         let options = MemberlistOptions {
             join_members: vec!["127.0.0.99:7946".into()],
             ..MemberlistOptions::default()
@@ -574,25 +578,28 @@ mod tests {
             out: &mut out,
         };
         joiner.fast_join(&mut ctx);
-        joiner.exchanged(Err("dial tcp 127.0.0.99:7946: connect: connection refused".into()), &mut ctx);
-        let text = Vec::from_iter(out.iter().map(|output| match output {
+        joiner
+            .on_exchange_done(Err("dial tcp 127.0.0.99:7946: connect: connection refused".into()), &mut ctx);
+        let lines = Vec::from_iter(out.iter().map(|output| match output {
             JoinOutput::Log(line) => line.to_string(),
             other => format!("{other:?}"),
         }));
-        assert_eq!(text[0], "info memberlist fast-join starting nodes_found=1 to_join=4");
-        assert!(text[1].starts_with("Exchange("), "{text:?}");
+        assert_eq!(lines[0], "info memberlist fast-join starting nodes_found=1 to_join=4");
+        assert!(lines[1].starts_with("Exchange("), "{lines:?}");
         assert_eq!(
-            text[2],
+            lines[2],
             "info fast-joining node failed node=127.0.0.99:7946 err=1 error occurred:\n\t* failed to join \
              127.0.0.99:7946: dial tcp 127.0.0.99:7946: connect: connection refused\n\n"
         );
-        assert!(text[3].starts_with("warn memberlist fast-join failed to reach minimum required seed nodes"));
+        assert!(
+            lines[3].starts_with("warn memberlist fast-join failed to reach minimum required seed nodes")
+        );
         assert_eq!(
-            text[4],
+            lines[4],
             "error failed to fast-join the memberlist cluster at startup \
              err=fast-join failed to reach minimum required seed nodes: joined 0, required 1"
         );
-        assert!(text[5].starts_with("FastJoined(Err("), "{text:?}");
+        assert!(lines[5].starts_with("FastJoined(Err("), "{lines:?}");
         assert!(!joiner.is_busy());
     }
 }

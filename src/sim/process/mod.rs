@@ -3,7 +3,7 @@
 mod compactor;
 pub(super) mod config;
 pub(super) mod gossip;
-pub(super) mod joiner;
+pub(crate) mod joiner;
 pub(super) mod modules;
 pub(super) mod ring_slot;
 mod rings;
@@ -14,11 +14,11 @@ pub(super) mod token_claims;
 use std::sync::Arc;
 use std::time::Duration;
 
-use modules::{Running, ServiceState};
-use ring_slot::{CasRun, RingSlot};
+use modules::{ModuleInstance, ServiceState};
+use ring_slot::{PendingCas, RingSlot};
 
-use super::network::transport::Exchanges;
-use super::{Joiner, MemberlistOptions, Requests, World, Writers};
+use super::network::transport::OpenExchanges;
+use super::{Joiner, MemberlistOptions, Requests, World, WriterPool};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
@@ -31,92 +31,88 @@ use crate::dskit::ring::HeartbeatHealth;
 #[derive(Debug, Clone)]
 pub struct Process {
     pub pod: u32,
-    /// Which of the pod's processes.
+    /// The pod's epoch when this process started.
     pub epoch: u32,
     pub began: Instant,
-    /// How long it had run before that, if it is older than the run.
-    pub(super) ran: Duration,
-    /// How far its clock is ahead, in nanoseconds.
+    /// How long the process had been running before `began`, if it predates the run.
+    pub(super) prior_uptime: Duration,
+    /// How far the process's clock is ahead, in nanoseconds.
     pub clock_offset: i64,
-    pub modules: Vec<Running>,
+    pub modules: Vec<ModuleInstance>,
     pub rings: Vec<RingSlot>,
-    /// Its memberlist, where rings are kept by gossip.
+    /// The memberlist node, if rings are stored by gossip.
     pub swim: Option<Memberlist>,
-    /// Its own store, with the queues.
+    /// The local key-value store, with its broadcast queues.
     pub kv: MemberlistKv,
     /// The state of the memberlist client.
     pub kv_state: ServiceState,
-    /// The writers of its transport.
-    pub writers: Writers,
+    /// The writers of the TCP transport.
+    pub writers: WriterPool,
     /// Requests to the ingesters, sent and received.
     pub requests: Requests,
-    /// Whether it has to stop.
+    /// Whether the process has been told to stop.
     pub stop_received: bool,
-    /// Whether it is the active compactor.
+    /// Whether this is the active compactor.
     pub compacts: bool,
-    /// Why it exits, once it does.
-    pub exit: Option<super::Exit>,
+    /// Why the process is exiting, if it is.
+    pub exit: Option<super::ExitReason>,
     pub(super) joiner: Joiner,
-    /// `memberlist:`, as this process has it.
+    /// The `memberlist:` block, with this process's overrides.
     pub(super) memberlist: Arc<MemberlistOptions>,
-    /// `heartbeat_timeout`, as this process has it.
+    /// `heartbeat_timeout`, with this process's override.
     pub heartbeat_timeout: Duration,
-    /// Whether it spreads the copies of a stream over zones.
+    /// Whether the process spreads a stream's replicas over zones.
     pub zone_awareness_enabled: bool,
-    pub(super) exchanges: Exchanges,
-    pub(super) runs: Vec<CasRun>,
-    pub(super) next_run: u32,
+    pub(super) exchanges: OpenExchanges,
+    pub(super) pending_cas: Vec<PendingCas>,
+    pub(super) next_cas_id: u32,
     pub(super) prng: Prng,
-    pub(super) leaving: Option<Leaving>,
-    /// Why the memberlist client leaves by itself.
+    pub(super) leaving: Option<LeavePhase>,
+    /// The error that made the memberlist client leave on its own.
     pub(super) leave_error: Option<String>,
-    /// Why the client of memberlist failed, while no module has noticed.
+    /// The memberlist client's error, until a module notices it.
     pub(super) kv_error: Option<String>,
     pub(super) started: bool,
-    /// Whether all modules are made.
+    /// Whether all modules have been built.
     pub(super) is_built: bool,
     /// The first error that ends the process.
     pub(super) failure: Option<String>,
 }
 
-/// How far the memberlist client is with leaving the cluster.
+/// The memberlist client's progress in leaving the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Leaving {
-    /// Sends its own messages first.
-    Draining {
-        /// The latest time to wait until.
-        deadline: Instant,
-    },
-    /// Waits for its leave message to be sent.
+pub(super) enum LeavePhase {
+    /// Waiting for the queued local broadcasts to be sent.
+    Draining { deadline: Instant },
+    /// Waiting for the leave message to be sent.
     Leaving,
 }
 
 impl Process {
-    /// How long it has been running.
+    /// The process's uptime.
     pub fn age(&self, now: Instant) -> Duration {
-        now.since(self.began) + self.ran
+        now.since(self.began) + self.prior_uptime
     }
 
-    /// What the process's clock shows.
-    pub fn wall(&self, world: &World) -> WallTime {
+    /// The time on the process's clock.
+    pub fn wall_time(&self, world: &World) -> WallTime {
         world.clock(self.clock_offset).at(world.now)
     }
 
     /// Decides which heartbeats are recent enough by the process's clock.
     pub fn health(&self, world: &World) -> HeartbeatHealth {
-        HeartbeatHealth::at(self.wall(world), self.heartbeat_timeout)
+        HeartbeatHealth::at(self.wall_time(world), self.heartbeat_timeout)
     }
 
-    /// Whether it runs a module of Loki, in whatever state that is.
+    /// Whether the process has a Loki module, in any state.
     pub fn has_module(&self, name: &str) -> bool {
-        self.modules.iter().any(|running| running.module.name == name)
+        self.modules.iter().any(|instance| instance.module.name == name)
     }
 
-    /// Writes a line into the process's log.
-    pub(super) fn say(&self, world: &mut World, line: LogLine) {
+    pub(super) fn log(&self, world: &mut World, line: LogLine) {
         // Loki's default `log_level` is info.
         if line.level > Level::Debug {
-            world.say(self.pod, self.clock_offset, line);
+            world.log(self.pod, self.clock_offset, line);
         }
     }
 
@@ -126,12 +122,12 @@ impl Process {
         self.kv.set_clock(world.clock(offset));
     }
 
-    /// What the process holds of a ring.
+    /// The process's state for a ring.
     pub fn slot(&self, kind: RingKind) -> Option<&RingSlot> {
         self.rings.iter().find(|slot| slot.kind == kind)
     }
 
-    /// Where its memberlist says that it listens.
+    /// The address that memberlist advertises.
     pub fn address(&self) -> Option<Address> {
         self.swim.as_ref().map(Memberlist::address)
     }

@@ -11,46 +11,46 @@ use crate::base::prng::Prng;
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::Target;
 
-/// A module of Loki's.
+/// A Loki module.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Module {
-    /// Its name on the `/services` page.
+    /// The module's name in `/services`.
     pub name: &'static str,
-    /// The modules it needs, which are then also included.
+    /// The module's dependencies, which are included along with it.
     pub needs: &'static [&'static str],
-    /// Modules it waits for if the process has them.
+    /// Optional dependencies, which are waited for only if the process includes them.
     pub after: &'static [&'static str],
-    /// Whether it takes part in the anonymous usage report, which waits for the ingesters' ring in a process with an
-    /// ingester (loki pkg/loki/loki.go:960-965).
+    /// Whether the module takes part in the anonymous usage report, which waits for the ingester ring in a
+    /// process with an ingester (loki pkg/loki/loki.go:960-965).
     pub reports: bool,
-    /// What it does with rings.
-    pub work: Work,
-    /// How long it takes to stop, besides what its ring takes.
+    /// The module's role in the rings.
+    pub work: RingRole,
+    /// How long the module takes to stop, not counting the time to leave its ring.
     pub stopping: Duration,
 }
 
 /// What a module does with rings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Work {
+pub enum RingRole {
     None,
     Memberlist,
     Client(RingKind),
     /// Joins a ring, and watches it if the flag is set.
     Member(RingKind, bool),
-    /// Replays its log, then joins the ingester ring.
+    /// Replays its write-ahead log, then joins the ingester ring.
     Ingester,
 }
 
 /// The state of a module's service (dskit services), as its manager sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ServiceState {
-    /// Waits for what it needs.
+    /// Waiting for its dependencies to run.
     Waiting,
     Starting,
-    /// Has to stop before it ran.
+    /// Told to stop before it was running.
     Aborting,
     Running,
-    /// Has to stop, and waits for the modules that need it.
+    /// Told to stop, and waiting for its dependents to stop first.
     Lingering,
     Stopping,
     Terminated,
@@ -58,7 +58,7 @@ pub enum ServiceState {
 }
 
 impl ServiceState {
-    /// The name that pages print.
+    /// The name that Loki's status endpoints print.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Waiting | Self::Starting | Self::Aborting => "Starting",
@@ -69,44 +69,51 @@ impl ServiceState {
         }
     }
 
-    /// Whether this state is final.
-    pub const fn is_over(self) -> bool {
+    pub const fn is_terminal(self) -> bool {
         matches!(self, Self::Terminated | Self::Failed)
     }
 }
 
-const fn module(name: &'static str, needs: &'static [&'static str], work: Work) -> Module {
+const fn module(name: &'static str, needs: &'static [&'static str], work: RingRole) -> Module {
     Module { name, needs, after: &[], reports: false, work, stopping: Duration::ZERO }
 }
 
-const fn reporting(name: &'static str, needs: &'static [&'static str], work: Work) -> Module {
+const fn reporting_module(name: &'static str, needs: &'static [&'static str], work: RingRole) -> Module {
     Module { reports: true, ..module(name, needs, work) }
 }
 
-/// All modules, each after those it waits for.
+/// All modules, each listed after its dependencies.
 const MODULES: [Module; 21] = [
-    module("server", &[], Work::None),
-    module("memberlist-kv", &["server"], Work::Memberlist),
-    module("query-scheduler-ring", &["memberlist-kv"], Work::Member(RingKind::Scheduler, true)),
-    module("ring", &["memberlist-kv"], Work::Client(RingKind::Ingester)),
-    module("index-gateway-ring", &["memberlist-kv"], Work::Member(RingKind::IndexGateway, true)),
-    module("ingester-querier", &["ring"], Work::None),
-    reporting("pattern-ring-client", &["memberlist-kv"], Work::Client(RingKind::PatternIngester)),
-    reporting("compactor", &["memberlist-kv"], Work::Member(RingKind::Compactor, true)),
-    module("cache-generation-loader", &[], Work::None),
-    module("query-frontend-tripperware", &["server"], Work::None),
-    reporting("pattern-ingester-tee", &["pattern-ring-client"], Work::None),
-    reporting("pattern-ingester", &["pattern-ingester-tee"], Work::Member(RingKind::PatternIngester, false)),
-    reporting("distributor", &["ring", "pattern-ingester-tee"], Work::Member(RingKind::Distributor, false)),
-    module("store", &["index-gateway-ring"], Work::None),
-    reporting("index-gateway", &["store"], Work::None),
-    reporting("ingester", &["store", "ring"], Work::Ingester),
-    reporting("rule-evaluator", &["ring", "store", "ingester-querier"], Work::None),
-    reporting("ruler", &["rule-evaluator"], Work::Member(RingKind::Ruler, false)),
-    reporting("query-scheduler", &["query-scheduler-ring"], Work::None),
+    module("server", &[], RingRole::None),
+    module("memberlist-kv", &["server"], RingRole::Memberlist),
+    module("query-scheduler-ring", &["memberlist-kv"], RingRole::Member(RingKind::Scheduler, true)),
+    module("ring", &["memberlist-kv"], RingRole::Client(RingKind::Ingester)),
+    module("index-gateway-ring", &["memberlist-kv"], RingRole::Member(RingKind::IndexGateway, true)),
+    module("ingester-querier", &["ring"], RingRole::None),
+    reporting_module("pattern-ring-client", &["memberlist-kv"], RingRole::Client(RingKind::PatternIngester)),
+    reporting_module("compactor", &["memberlist-kv"], RingRole::Member(RingKind::Compactor, true)),
+    module("cache-generation-loader", &[], RingRole::None),
+    module("query-frontend-tripperware", &["server"], RingRole::None),
+    reporting_module("pattern-ingester-tee", &["pattern-ring-client"], RingRole::None),
+    reporting_module(
+        "pattern-ingester",
+        &["pattern-ingester-tee"],
+        RingRole::Member(RingKind::PatternIngester, false),
+    ),
+    reporting_module(
+        "distributor",
+        &["ring", "pattern-ingester-tee"],
+        RingRole::Member(RingKind::Distributor, false),
+    ),
+    module("store", &["index-gateway-ring"], RingRole::None),
+    reporting_module("index-gateway", &["store"], RingRole::None),
+    reporting_module("ingester", &["store", "ring"], RingRole::Ingester),
+    reporting_module("rule-evaluator", &["ring", "store", "ingester-querier"], RingRole::None),
+    reporting_module("ruler", &["rule-evaluator"], RingRole::Member(RingKind::Ruler, false)),
+    reporting_module("query-scheduler", &["query-scheduler-ring"], RingRole::None),
     Module {
         after: &["query-scheduler"],
-        ..reporting(
+        ..reporting_module(
             "querier",
             &[
                 "ingester-querier",
@@ -115,65 +122,64 @@ const MODULES: [Module; 21] = [
                 "cache-generation-loader",
                 "query-scheduler-ring",
             ],
-            Work::None,
+            RingRole::None,
         )
     },
     Module {
         after: &["query-scheduler"],
         stopping: Duration::from_millis(500),
-        ..reporting(
+        ..reporting_module(
             "query-frontend",
             &["query-frontend-tripperware", "cache-generation-loader", "query-scheduler-ring"],
-            Work::None,
+            RingRole::None,
         )
     },
 ];
 
-/// A module of one process.
+/// A module's state in one process.
 #[derive(Debug, Clone, Copy)]
-pub struct Running {
+pub struct ModuleInstance {
     pub module: &'static Module,
-    /// What it does here: a ring it could join may only be watched, or switched off.
-    pub work: Work,
-    /// Its state.
+    /// The module's role in this process, where its ring may be disabled or only watched.
+    pub work: RingRole,
     pub state: ServiceState,
-    /// The places of all modules that it waits for, one bit each.
-    waits_for: u32,
+    /// A bit set of the indices of all direct and indirect dependencies.
+    dependencies: u32,
 }
 
-/// The modules of `target`, with the rings that are switched on.
-pub(crate) fn modules(target: Target, rings: &[RingKind]) -> Vec<Running> {
-    let mut wanted = vec![false; MODULES.len()];
-    for name in roots(target) {
-        want(name, &mut wanted);
+/// The modules of `target`, given the enabled `rings`.
+pub(crate) fn modules_for(target: Target, rings: &[RingKind]) -> Vec<ModuleInstance> {
+    let mut included = vec![false; MODULES.len()];
+    for name in root_modules(target) {
+        include(name, &mut included);
     }
-    let pattern = rings.contains(&RingKind::PatternIngester);
-    if pattern && matches!(target, Target::All | Target::Write) {
-        want("pattern-ingester", &mut wanted);
+    let has_pattern_ring = rings.contains(&RingKind::PatternIngester);
+    if has_pattern_ring && matches!(target, Target::All | Target::Write) {
+        include("pattern-ingester", &mut included);
     }
-    let mut modules: Vec<Running> = Vec::new();
+    let mut modules: Vec<ModuleInstance> = Vec::new();
     let has_ingester =
-        MODULES.iter().zip(&wanted).any(|(module, wanted)| *wanted && module.name == "ingester");
-    for module in MODULES.iter().zip(&wanted).filter(|(_, wanted)| **wanted).map(|(module, _)| module) {
-        if module.name.starts_with("pattern-") && !pattern {
+        MODULES.iter().zip(&included).any(|(module, included)| *included && module.name == "ingester");
+    for module in MODULES.iter().zip(&included).filter(|(_, included)| **included).map(|(module, _)| module) {
+        if module.name.starts_with("pattern-") && !has_pattern_ring {
             continue;
         }
-        let report: &[&str] = if module.reports && has_ingester { &["ring"] } else { &[] };
-        let direct = |other: &Running| {
-            [module.needs, module.after, report].iter().any(|names| names.contains(&other.module.name))
+        let report_deps: &[&str] = if module.reports && has_ingester { &["ring"] } else { &[] };
+        let is_direct_dependency = |other: &ModuleInstance| {
+            [module.needs, module.after, report_deps].iter().any(|names| names.contains(&other.module.name))
         };
-        let waits_for = modules
+        let dependencies = modules
             .iter()
             .enumerate()
-            .filter(|(_, other)| direct(other))
-            .fold(0, |places, (place, other)| places | 1 << place | other.waits_for);
-        let work = work(module, target, rings);
-        modules.push(Running { module, work, state: ServiceState::Waiting, waits_for });
+            .filter(|(_, other)| is_direct_dependency(other))
+            .fold(0, |mask, (index, other)| mask | 1 << index | other.dependencies);
+        let work = ring_role(module, target, rings);
+        modules.push(ModuleInstance { module, work, state: ServiceState::Waiting, dependencies });
     }
     modules
 }
 
-fn roots(target: Target) -> &'static [&'static str] {
+fn root_modules(target: Target) -> &'static [&'static str] {
     match target {
         Target::All => &[
             "cache-generation-loader",
@@ -199,54 +205,57 @@ fn roots(target: Target) -> &'static [&'static str] {
     }
 }
 
-fn want(name: &str, wanted: &mut [bool]) {
-    let Some(place) = MODULES.iter().position(|module| module.name == name) else { return };
-    if !std::mem::replace(&mut wanted[place], true) {
-        MODULES[place].needs.iter().for_each(|need| want(need, wanted));
+fn include(name: &str, included: &mut [bool]) {
+    let Some(index) = MODULES.iter().position(|module| module.name == name) else { return };
+    if !std::mem::replace(&mut included[index], true) {
+        MODULES[index].needs.iter().for_each(|dependency| include(dependency, included));
     }
 }
 
-fn work(module: &Module, target: Target, rings: &[RingKind]) -> Work {
+fn ring_role(module: &Module, target: Target, rings: &[RingKind]) -> RingRole {
     let joins = |kind| match kind {
         RingKind::Scheduler => matches!(target, Target::All | Target::QueryScheduler | Target::Backend),
         RingKind::IndexGateway => matches!(target, Target::IndexGateway | Target::Backend),
         _ => true,
     };
     match module.work {
-        Work::Member(kind, _) | Work::Client(kind)
+        RingRole::Member(kind, _) | RingRole::Client(kind)
             if kind != RingKind::Ingester && !rings.contains(&kind) =>
         {
-            Work::None
+            RingRole::None
         }
-        Work::Member(kind, true) if !joins(kind) => Work::Client(kind),
+        RingRole::Member(kind, true) if !joins(kind) => RingRole::Client(kind),
         work => work,
     }
 }
 
-impl Running {
-    /// Whether everything it waits for runs.
+impl ModuleInstance {
+    /// Whether the module is waiting and all its dependencies are running.
     pub fn can_start(&self, all: &[Self]) -> bool {
         self.state == ServiceState::Waiting
-            && self.waits(all).all(|place| all[place].state == ServiceState::Running)
+            && self.dependency_indices(all).all(|index| all[index].state == ServiceState::Running)
     }
 
-    /// Whether it has to stop and all modules that need it have ended.
+    /// Whether the module has been told to stop and all its dependents have ended.
     pub fn can_stop(&self, all: &[Self]) -> bool {
-        let waits_for_it = |other: &&Self| other.waits(all).any(|place| all[place].module == self.module);
+        let is_dependent =
+            |other: &&Self| other.dependency_indices(all).any(|index| all[index].module == self.module);
         self.state == ServiceState::Lingering
-            && all.iter().filter(waits_for_it).all(|other| other.state.is_over())
+            && all.iter().filter(is_dependent).all(|other| other.state.is_terminal())
     }
 
-    /// The module that keeps this one from starting: it checks the modules it waits for in the random order of a Go
+    /// The dependency that blocks this module's start. dskit checks dependencies in the random order of a Go
     /// map, and waits for the first one that is not running.
-    pub(crate) fn held_up_by(&self, all: &[Self], prng: &mut Prng) -> Option<usize> {
-        let idle = Vec::from_iter(self.waits(all).filter(|place| all[*place].state != ServiceState::Running));
-        (!idle.is_empty()).then(|| idle[prng.index(idle.len())])
+    pub(crate) fn blocked_by(&self, all: &[Self], prng: &mut Prng) -> Option<usize> {
+        let pending = Vec::from_iter(
+            self.dependency_indices(all).filter(|index| all[*index].state != ServiceState::Running),
+        );
+        (!pending.is_empty()).then(|| pending[prng.index(pending.len())])
     }
 
-    fn waits(&self, all: &[Self]) -> impl Iterator<Item = usize> {
-        let waits_for = self.waits_for;
-        (0..all.len()).filter(move |place| waits_for & 1 << place != 0)
+    fn dependency_indices(&self, all: &[Self]) -> impl Iterator<Item = usize> {
+        let mask = self.dependencies;
+        (0..all.len()).filter(move |index| mask & 1 << index != 0)
     }
 }
 
@@ -265,18 +274,19 @@ mod tests {
 
     #[test]
     fn a_single_binary_has_the_services_that_its_page_shows() {
-        let names = Vec::from_iter(modules(Target::All, &RINGS).iter().map(|running| running.module.name));
+        let names =
+            Vec::from_iter(modules_for(Target::All, &RINGS).iter().map(|instance| instance.module.name));
         assert_eq!(names.len(), 20, "{names:?}");
         assert!(!names.contains(&"index-gateway"));
     }
 
     #[test]
-    fn every_module_stands_after_what_it_waits_for() {
-        for (place, module) in MODULES.iter().enumerate() {
-            for need in module.needs.iter().chain(module.after) {
+    fn modules_are_listed_after_their_dependencies() {
+        for (index, module) in MODULES.iter().enumerate() {
+            for dependency in module.needs.iter().chain(module.after) {
                 assert!(
-                    MODULES[..place].iter().any(|other| other.name == *need),
-                    "{} waits for {need}",
+                    MODULES[..index].iter().any(|other| other.name == *dependency),
+                    "{} waits for {dependency}",
                     module.name
                 );
             }
@@ -285,32 +295,33 @@ mod tests {
 
     #[test]
     fn a_querier_watches_the_ingesters_and_joins_no_ring() {
-        let modules = modules(Target::Querier, &RINGS);
-        let works =
-            Vec::from_iter(modules.iter().map(|running| running.work).filter(|work| *work != Work::None));
+        let modules = modules_for(Target::Querier, &RINGS);
+        let roles = Vec::from_iter(
+            modules.iter().map(|instance| instance.work).filter(|work| *work != RingRole::None),
+        );
         assert_eq!(
-            works,
+            roles,
             [
-                Work::Memberlist,
-                Work::Client(RingKind::Scheduler),
-                Work::Client(RingKind::Ingester),
-                Work::Client(RingKind::IndexGateway),
-                Work::Client(RingKind::PatternIngester),
+                RingRole::Memberlist,
+                RingRole::Client(RingKind::Scheduler),
+                RingRole::Client(RingKind::Ingester),
+                RingRole::Client(RingKind::IndexGateway),
+                RingRole::Client(RingKind::PatternIngester),
             ]
         );
     }
 
     #[test]
-    fn a_module_waits_for_what_those_it_needs_wait_for() {
-        let names = |target, name: &str| {
-            let all = modules(target, &RINGS);
-            let running = all.iter().find(|running| running.module.name == name).unwrap();
-            Vec::from_iter(running.waits(&all).map(|place| all[place].module.name))
+    fn dependencies_are_transitive() {
+        let dependency_names = |target, name: &str| {
+            let all = modules_for(target, &RINGS);
+            let instance = all.iter().find(|instance| instance.module.name == name).unwrap();
+            Vec::from_iter(instance.dependency_indices(&all).map(|index| all[index].module.name))
         };
-        assert_eq!(names(Target::Compactor, "compactor"), ["server", "memberlist-kv"]);
-        assert_eq!(names(Target::All, "compactor"), ["server", "memberlist-kv", "ring"]);
-        let frontend = names(Target::All, "query-frontend");
+        assert_eq!(dependency_names(Target::Compactor, "compactor"), ["server", "memberlist-kv"]);
+        assert_eq!(dependency_names(Target::All, "compactor"), ["server", "memberlist-kv", "ring"]);
+        let frontend = dependency_names(Target::All, "query-frontend");
         assert!(frontend.contains(&"query-scheduler") && frontend.contains(&"ring"), "{frontend:?}");
-        assert!(!names(Target::QueryFrontend, "query-frontend").contains(&"query-scheduler"));
+        assert!(!dependency_names(Target::QueryFrontend, "query-frontend").contains(&"query-scheduler"));
     }
 }

@@ -1,8 +1,8 @@
-//! Estimates the work and memory of a run before it starts. Each value can be within its limits and all of them
-//! together still be too much.
+//! Estimates the work and memory of a run before it starts. Settings that are each within their limits can
+//! still be too expensive in combination.
 //!
-//! Work is counted in units of about a microsecond. It does not affect simulated time. It only decides when a slice
-//! of a run has been long enough.
+//! Work is counted in units of about a microsecond. It does not affect simulated time. It only decides when a
+//! slice of a run has used up its budget.
 
 use std::time::Duration;
 
@@ -10,61 +10,66 @@ use crate::dskit::memberlist::Memberlist;
 use crate::sim::events::event::{Event, EventKind};
 use crate::sim::{Command, Options, OptionsError, Pod, Scenario, Simulation, Span, Target, TimedCommand};
 
-/// The most work for one event. A frame of the page cannot end within an event.
-const MOST_AT_ONCE: u128 = 25_000;
-/// The most work for one simulated second.
-const MOST_A_SECOND: u128 = 5_000_000;
-/// The most memory of a run. A browser gives a page six times as much, of which checkpoints take their part.
-pub const MOST_MEGABYTES: u64 = 600;
-/// The most tokens in a ring: every process that looks up streams sorts them.
-const MOST_TOKENS: u128 = 600_000;
+/// An animation frame cannot end in the middle of an event, so each event must be short.
+const MAX_WORK_PER_EVENT: u128 = 25_000;
+/// The work limit for one simulated second.
+const MAX_WORK_PER_SECOND: u128 = 5_000_000;
+/// The memory limit of a run. A browser allows a tab six times as much, and checkpoints use part of that.
+pub const MAX_MEGABYTES: u64 = 600;
+/// The token limit of a ring. Every process that looks up streams has to sort them.
+const MAX_TOKENS: u128 = 600_000;
 
-/// What one pod takes at most by itself.
+/// An upper bound on the memory of one pod, without its member and ring tables.
 const POD_BYTES: u128 = 18 << 10;
-/// What a process keeps of another member, and of an entry in one of its rings: its heartbeat, and where the rest is.
+/// The memory that a process uses per member, and per ring entry (the heartbeat, plus a reference to the
+/// rest).
 const MEMBER_BYTES: u128 = 36;
 const HEARTBEAT_BYTES: u128 = 2;
 const ENTRY_BYTES: u128 = 8;
-/// How many times as much pods take while they join, with all that they tell each other.
-const JOINING: u128 = 2;
-/// What a process keeps of each token in its ring.
+/// Pods use this many times as much table memory while they join, because of the updates that they exchange.
+const JOIN_MEMORY_FACTOR: u128 = 2;
+/// The memory that a process uses per token in its ring.
 const TOKEN_BYTES: u128 = 12;
-/// What the books keep of a pushed stream, and each of its ingesters besides.
+/// The memory that the ledger uses per pushed stream, and per replica of that stream.
 const RECORD_BYTES: u128 = 12;
-const COPY_BYTES: u128 = 24;
-/// What a message under way takes.
+const REPLICA_BYTES: u128 = 24;
+/// The memory of a message in flight.
 const MESSAGE_BYTES: u128 = 256;
-/// How much of a packet is read in a microsecond: most of it is old news.
-const PACKET_BYTES: u64 = 64 << 10;
+/// Packets are processed this quickly because most of their content is already known.
+const PACKET_BYTES_PER_MICRO: u64 = 64 << 10;
 
-/// One reason for work or memory: the setting that bears on it most, what it comes to, and how much that is.
-struct Part {
+/// One contribution to work or memory: the setting that affects it most, a description, and the amount.
+struct CostItem {
     field: &'static str,
-    what: String,
+    description: String,
     amount: u128,
 }
 
 impl Options {
-    /// Refuses what no machine could run, whatever each value is by itself.
+    /// Rejects combinations of settings that are too expensive to run, even if each value is valid.
     pub(crate) fn check_cost(&self, until: Span) -> Result<(), OptionsError> {
-        let (pods, ingesters, tokens) = (self.pods(), self.ingesters(), self.tokens());
-        let refuse = |part: &Part, allowed: String| {
-            Err(OptionsError { field: format!("options.{}", part.field), value: part.what.clone(), allowed })
+        let (pods, ingesters, tokens) = (self.pod_count(), self.ingester_count(), self.token_count());
+        let reject = |item: &CostItem, allowed: String| {
+            Err(OptionsError {
+                field: format!("options.{}", item.field),
+                value: item.description.clone(),
+                allowed,
+            })
         };
-        if tokens > MOST_TOKENS {
-            let what = format!(
+        if tokens > MAX_TOKENS {
+            let description = format!(
                 "a ring of {tokens} tokens ({ingesters} ingesters with {} each)",
                 self.lifecycler.num_tokens
             );
-            let part = Part { field: "lifecycler.num_tokens", what, amount: tokens };
-            return refuse(
-                &part,
-                format!("{MOST_TOKENS} tokens in total; use fewer ingesters or fewer tokens"),
+            let item = CostItem { field: "lifecycler.num_tokens", description, amount: tokens };
+            return reject(
+                &item,
+                format!("{MAX_TOKENS} tokens in total; use fewer ingesters or fewer tokens"),
             );
         }
-        let push = Part {
+        let push = CostItem {
             field: "workload.streams_per_push",
-            what: format!(
+            description: format!(
                 "a push of {} shards ({} streams, each split into {})",
                 self.shards_per_push(),
                 self.workload.streams_per_push,
@@ -72,49 +77,52 @@ impl Options {
             ),
             amount: self.push_work(),
         };
-        if self.workload.pushes_per_second > 0 && push.amount > MOST_AT_ONCE {
-            let most = self.shards_per_push() * MOST_AT_ONCE / push.amount;
-            return refuse(
+        if self.workload.pushes_per_second > 0 && push.amount > MAX_WORK_PER_EVENT {
+            let max_shards = self.shards_per_push() * MAX_WORK_PER_EVENT / push.amount;
+            return reject(
                 &push,
-                format!("about {most} shards per push; use fewer streams, lines or shards"),
+                format!("about {max_shards} shards per push; use fewer streams, lines or shards"),
             );
         }
-        let all = self.work_a_second(pods, ingesters);
-        let sum = all.iter().map(|part| part.amount).sum::<u128>();
-        if sum > MOST_A_SECOND
-            && let Some(most) = all.iter().max_by_key(|part| part.amount)
+        let work_items = self.work_per_second(pods, ingesters);
+        let total_work = work_items.iter().map(|item| item.amount).sum::<u128>();
+        if total_work > MAX_WORK_PER_SECOND
+            && let Some(largest) = work_items.iter().max_by_key(|item| item.amount)
         {
-            let times = sum.div_ceil(MOST_A_SECOND);
-            return refuse(
-                most,
-                format!("about 1/{times} of that; use fewer pods, lower rates or longer intervals"),
+            let factor = total_work.div_ceil(MAX_WORK_PER_SECOND);
+            return reject(
+                largest,
+                format!("about 1/{factor} of that; use fewer pods, lower rates or longer intervals"),
             );
         }
-        let all = self.memory(pods, tokens, until);
-        let megabytes = all.iter().map(|part| part.amount).sum::<u128>() >> 20;
-        if megabytes > MOST_MEGABYTES.into()
-            && let Some(most) = all.iter().max_by_key(|part| part.amount)
+        let memory_items = self.memory(pods, tokens, until);
+        let megabytes = memory_items.iter().map(|item| item.amount).sum::<u128>() >> 20;
+        if megabytes > MAX_MEGABYTES.into()
+            && let Some(largest) = memory_items.iter().max_by_key(|item| item.amount)
         {
-            let most = Part { what: format!("{}, about {megabytes} MB,", most.what), ..*most };
-            return refuse(
-                &most,
-                format!("{MOST_MEGABYTES} MB; use fewer pods, lower rates or a shorter run"),
+            let largest = CostItem {
+                description: format!("{}, about {megabytes} MB,", largest.description),
+                ..*largest
+            };
+            return reject(
+                &largest,
+                format!("{MAX_MEGABYTES} MB; use fewer pods, lower rates or a shorter run"),
             );
         }
         Ok(())
     }
 
-    fn pods(&self) -> u128 {
-        self.pods_of(|_| true)
+    fn pod_count(&self) -> u128 {
+        self.count_pods(|_| true)
     }
 
-    fn ingesters(&self) -> u128 {
-        self.pods_of(Target::has_ingester)
+    fn ingester_count(&self) -> u128 {
+        self.count_pods(Target::has_ingester)
     }
 
-    /// Pods that look up streams or ingesters, each in a ring of its own.
-    fn readers(&self) -> u128 {
-        self.pods_of(|target| {
+    /// The number of pods that look up streams or ingesters. Each keeps its own copy of the ring.
+    fn reader_count(&self) -> u128 {
+        self.count_pods(|target| {
             matches!(
                 target,
                 Target::All | Target::Distributor | Target::Querier | Target::Read | Target::Write
@@ -122,17 +130,17 @@ impl Options {
         })
     }
 
-    fn pods_of(&self, is_one: impl Fn(Target) -> bool) -> u128 {
-        self.groups.iter().filter(|group| is_one(group.target)).map(|group| group.count as u128).sum()
+    fn count_pods(&self, predicate: impl Fn(Target) -> bool) -> u128 {
+        self.groups.iter().filter(|group| predicate(group.target)).map(|group| group.count as u128).sum()
     }
 
-    /// How many rings there are besides that of the ingesters, at most.
-    fn other_rings(&self) -> u128 {
+    /// An upper bound on the number of rings besides the ingester ring.
+    fn other_ring_count(&self) -> u128 {
         self.lifecycler.rings.len().min(6) as u128
     }
 
-    fn tokens(&self) -> u128 {
-        self.ingesters() * self.lifecycler.num_tokens as u128
+    fn token_count(&self) -> u128 {
+        self.ingester_count() * self.lifecycler.num_tokens as u128
     }
 
     /// A stream is never split into more shards than it has lines.
@@ -149,40 +157,41 @@ impl Options {
         self.shards_per_push() * (4 + self.replication_factor as u128)
     }
 
-    fn work_a_second(&self, pods: u128, ingesters: u128) -> Vec<Part> {
+    fn work_per_second(&self, pods: u128, ingesters: u128) -> Vec<CostItem> {
         let (memberlist, workload) = (&self.memberlist, &self.workload);
-        let rings = 1 + self.other_rings();
-        let packets = a_second(pods * pods.min(memberlist.gossip_nodes as u128), memberlist.gossip_interval);
-        let heartbeats = a_second(pods * rings, self.lifecycler.heartbeat_period);
+        let rings = 1 + self.other_ring_count();
+        let packets =
+            per_second(pods * pods.min(memberlist.gossip_nodes as u128), memberlist.gossip_interval);
+        let heartbeats = per_second(pods * rings, self.lifecycler.heartbeat_period);
         let exchanges =
-            a_second(pods, memberlist.pull_push_interval) + a_second(pods, memberlist.rejoin_interval);
-        let probes = a_second(pods, self.deployment.readiness_period);
+            per_second(pods, memberlist.pull_push_interval) + per_second(pods, memberlist.rejoin_interval);
+        let probes = per_second(pods, self.deployment.readiness_period);
         let pushes = u128::from(workload.pushes_per_second);
         let queries = u128::from(workload.queries_per_second);
-        let part = |field, what: String, amount| Part { field, what, amount };
+        let item = |field, description: String, amount| CostItem { field, description, amount };
         vec![
-            part(
+            item(
                 "memberlist.gossip_interval",
                 format!("{packets} packets a second between {pods} pods"),
                 packets * 2,
             ),
-            part(
+            item(
                 "lifecycler.heartbeat_period",
                 format!("{heartbeats} heartbeats a second, each to {pods} pods,"),
                 heartbeats * pods / 4,
             ),
-            part(
+            item(
                 "memberlist.pull_push_interval",
                 format!("{exchanges} full state exchanges a second, each of {pods} pods,"),
                 exchanges * pods * (1 + rings) / 4,
             ),
-            part("deployment.readiness_period", format!("{probes} probes a second"), probes * 2),
-            part(
+            item("deployment.readiness_period", format!("{probes} probes a second"), probes * 2),
+            item(
                 "workload.pushes_per_second",
                 format!("{} stream shards pushed a second", pushes * self.shards_per_push()),
                 pushes * (self.push_work() + 10),
             ),
-            part(
+            item(
                 "workload.queries_per_second",
                 format!("{queries} queries a second, each to {ingesters} ingesters,"),
                 queries * ingesters * 2,
@@ -190,50 +199,52 @@ impl Options {
         ]
     }
 
-    fn memory(&self, pods: u128, tokens: u128, until: Span) -> Vec<Part> {
+    fn memory(&self, pods: u128, tokens: u128, until: Span) -> Vec<CostItem> {
         let workload = &self.workload;
         let has_clients = workload.pushes_per_second > 0 || workload.queries_per_second > 0;
-        let readers = if has_clients { self.readers() } else { 0 };
+        let readers = if has_clients { self.reader_count() } else { 0 };
         let shards =
             u128::from(workload.pushes_per_second) * self.shards_per_push() * (until.0.as_secs() as u128 + 1);
-        let packets =
-            a_second(pods * pods.min(self.memberlist.gossip_nodes as u128), self.memberlist.gossip_interval);
-        let way = (self.network.latency_max.0 + self.network.latency_between_zones.0).min(until.0);
-        let under_way = packets * way.as_millis() / 1_000;
-        let entries =
-            self.ingesters() + self.pods_of(|target| target != Target::Ingester) * self.other_rings();
+        let packets = per_second(
+            pods * pods.min(self.memberlist.gossip_nodes as u128),
+            self.memberlist.gossip_interval,
+        );
+        let max_latency = (self.network.latency_max.0 + self.network.latency_between_zones.0).min(until.0);
+        let in_flight = packets * max_latency.as_millis() / 1_000;
+        let entries = self.ingester_count()
+            + self.count_pods(|target| target != Target::Ingester) * self.other_ring_count();
         let tables = pods * (pods * MEMBER_BYTES + entries * (HEARTBEAT_BYTES + ENTRY_BYTES));
-        let part = |field, what: String, amount| Part { field, what, amount };
+        let item = |field, description: String, amount| CostItem { field, description, amount };
         vec![
-            part(
+            item(
                 "groups",
                 format!("{pods} pods that know each other"),
-                pods * POD_BYTES + tables * if self.settled { 1 } else { JOINING },
+                pods * POD_BYTES + tables * if self.settled { 1 } else { JOIN_MEMORY_FACTOR },
             ),
-            part(
+            item(
                 "lifecycler.num_tokens",
                 format!("{tokens} tokens in the ring of each of {readers} pods"),
                 tokens * TOKEN_BYTES * readers.max(1),
             ),
-            part(
+            item(
                 "workload.pushes_per_second",
                 format!("{shards} stream shards pushed in {until}"),
-                shards * (RECORD_BYTES + self.replication_factor as u128 * COPY_BYTES),
+                shards * (RECORD_BYTES + self.replication_factor as u128 * REPLICA_BYTES),
             ),
-            part(
+            item(
                 "network.latency_max",
-                format!("{under_way} packets in flight at a time"),
-                under_way * MESSAGE_BYTES,
+                format!("{in_flight} packets in flight at a time"),
+                in_flight * MESSAGE_BYTES,
             ),
         ]
     }
 
-    /// Makes room for what a command may change, if that is more.
-    fn widen(&mut self, command: &Command) {
+    /// Raises each setting that `command` changes to the command's value, if that is higher.
+    fn raise_to_peak(&mut self, command: &Command) {
         match command {
             Command::Scale { group, count } => {
-                let named = self.groups.iter_mut().filter(|known| known.name == *group);
-                named.for_each(|group| group.count = group.count.max(*count));
+                let matching = self.groups.iter_mut().filter(|candidate| candidate.name == *group);
+                matching.for_each(|group| group.count = group.count.max(*count));
             }
             Command::Workload(change) => {
                 let workload = &mut self.workload;
@@ -259,76 +270,79 @@ impl Options {
 }
 
 impl Scenario {
-    /// Finds the first value that no run can have, and refuses what would be too much, its commands included.
+    /// Returns the first invalid value, or an error if the run, including its commands, would be too
+    /// expensive.
     pub fn check(&self) -> Result<(), OptionsError> {
         self.options.check()?;
         self.check_with(&[])
     }
 
-    /// Whether the run stays within bounds with more commands.
-    pub(crate) fn check_with(&self, more: &[TimedCommand]) -> Result<(), OptionsError> {
-        let mut widest = self.options.clone();
-        self.steps.iter().chain(more).for_each(|timed| widest.widen(&timed.command));
-        widest.check_cost(self.until)
+    /// Checks that the run stays within the cost limits with `extra` commands added.
+    pub(crate) fn check_with(&self, extra: &[TimedCommand]) -> Result<(), OptionsError> {
+        let mut peak = self.options.clone();
+        self.steps.iter().chain(extra).for_each(|timed| peak.raise_to_peak(&timed.command));
+        peak.check_cost(self.until)
     }
 }
 
-/// How often a second something happens that happens `times` in each period; never if the period is zero.
-fn a_second(times: u128, period: Span) -> u128 {
+/// Converts `count` occurrences per `period` into a rate per second. Returns 0 if the period is zero.
+fn per_second(count: u128, period: Span) -> u128 {
     const SECOND: u128 = Duration::from_secs(1).as_nanos();
 
-    (times * SECOND).checked_div(period.0.as_nanos()).unwrap_or(0)
+    (count * SECOND).checked_div(period.0.as_nanos()).unwrap_or(0)
 }
 
 impl Simulation {
-    /// About how many bytes the cluster takes as it is now.
-    pub fn bytes(&self) -> u64 {
-        self.bytes_of_a_copy() + self.bytes_of_tables(None)
+    /// Estimates the current memory use of the cluster.
+    pub fn estimated_bytes(&self) -> u64 {
+        self.bytes_per_clone() + self.table_bytes(None)
     }
 
-    /// About how many bytes each copy of it takes, such as a checkpoint. Copies share their tables until these change.
-    pub(crate) fn bytes_of_a_copy(&self) -> u64 {
+    /// Estimates the memory of each clone, such as a checkpoint. Clones share their tables until the tables
+    /// change.
+    pub(crate) fn bytes_per_clone(&self) -> u64 {
         const PROCESS_BYTES: u128 = 5 << 10;
 
         let processes = self.pods.iter().filter_map(|pod| pod.process.as_deref());
-        let entries = processes.map(|process| process.kv.store.entries()).sum::<usize>() as u128;
-        let copies = self.pods.iter().map(Pod::records).sum::<usize>() as u128;
+        let entries = processes.map(|process| process.kv.store.entry_count()).sum::<usize>() as u128;
+        let replicas = self.pods.iter().map(Pod::record_count).sum::<usize>() as u128;
         let bytes = self.pods.len() as u128 * PROCESS_BYTES
             + entries * HEARTBEAT_BYTES
             + self.world.ledger.len() as u128 * RECORD_BYTES
-            + copies * COPY_BYTES
-            + self.world.scheduler.planned() as u128 * MESSAGE_BYTES;
+            + replicas * REPLICA_BYTES
+            + self.world.scheduler.pending_count() as u128 * MESSAGE_BYTES;
         u64::try_from(bytes).unwrap_or(u64::MAX)
     }
 
-    /// About how many bytes its tables of members and entries take, without those that it shares with an earlier copy.
-    pub(crate) fn bytes_of_tables(&self, earlier: Option<&Self>) -> u64 {
-        let own = self.pods.iter().enumerate().filter_map(|(place, pod)| {
-            let now = pod.process.as_deref()?;
-            let before = earlier.and_then(|earlier| earlier.pods.get(place)?.process.as_deref());
-            let is_own = |swim: &&Memberlist| {
-                !before.and_then(|it| it.swim.as_ref()).is_some_and(|before| swim.shares_members(before))
+    /// Estimates the memory of the member and ring tables, excluding those shared with an `earlier` clone.
+    pub(crate) fn table_bytes(&self, earlier: Option<&Self>) -> u64 {
+        let bytes_per_pod = self.pods.iter().enumerate().filter_map(|(index, pod)| {
+            let current = pod.process.as_deref()?;
+            let previous = earlier.and_then(|earlier| earlier.pods.get(index)?.process.as_deref());
+            let is_unshared = |swim: &&Memberlist| {
+                !previous
+                    .and_then(|process| process.swim.as_ref())
+                    .is_some_and(|previous| swim.shares_members(previous))
             };
-            let members = now.swim.as_ref().filter(is_own).map_or(0, Memberlist::estimated_nodes);
-            let entries = now.kv.store.entries_beside(before.map(|before| &before.kv.store));
+            let members = current.swim.as_ref().filter(is_unshared).map_or(0, Memberlist::estimated_nodes);
+            let entries = current.kv.store.unshared_entry_count(previous.map(|previous| &previous.kv.store));
             Some(members as u64 * MEMBER_BYTES as u64 + entries as u64 * ENTRY_BYTES as u64)
         });
-        own.sum()
+        bytes_per_pod.sum()
     }
 
-    /// About how much work an event is.
     #[inline]
-    pub(crate) fn work_of(&self, event: &Event) -> u64 {
+    pub(crate) fn estimate_work(&self, event: &Event) -> u64 {
         let options = &self.world.options;
         let pods = self.pods.len() as u64;
         let tables = 1 + self.world.rings.len() as u64;
         match &event.what {
-            EventKind::Packet(arrival) => 1 + u64::from(arrival.packet.bytes) / PACKET_BYTES,
+            EventKind::Packet(arrival) => 1 + u64::from(arrival.packet.bytes) / PACKET_BYTES_PER_MICRO,
             EventKind::StreamIn(stream) => 1 + stream.state.nodes.len() as u64 * tables / 4,
             EventKind::StreamBack(back) => 1 + back.state.nodes.len() as u64 * tables / 4,
-            // A ring that has changed is sorted anew.
-            EventKind::Push => options.push_work() as u64 + options.tokens() as u64 / 100 + pods,
-            EventKind::Query => options.tokens() as u64 / 100 + pods,
+            // A ring that has changed has to be sorted again.
+            EventKind::Push => options.push_work() as u64 + options.token_count() as u64 / 100 + pods,
+            EventKind::Query => options.token_count() as u64 / 100 + pods,
             EventKind::PushIn(push) => 1 + push.records.len() as u64 / 8,
             EventKind::Command(_)
             | EventKind::Begin
@@ -346,12 +360,12 @@ mod tests {
     use crate::base::time::Instant;
     use crate::sim::experiment::{catalog, swarm};
 
-    fn refusal(json: &str) -> String {
+    fn parse_error(json: &str) -> String {
         Scenario::parse(&format!(r#"{{"name": "x", "until": "1h", {json}}}"#)).unwrap_err().to_string()
     }
 
     #[test]
-    fn what_comes_with_ringside_and_3000_ingesters_are_allowed() {
+    fn built_in_scenarios_and_3000_ingesters_are_allowed() {
         for (count, pushes) in [(3, 5_000), (300, 500), (1000, 0)] {
             let json = format!(
                 r#"{{"name": "x", "until": "15m", "options": {{"groups": [{{"count": {count}}}],
@@ -368,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn products_that_no_machine_could_run_are_refused_with_what_would_do() {
+    fn expensive_combinations_are_rejected_with_advice() {
         for (json, field, advice) in [
             (
                 r#""options": {"workload": {"streams_per_push": 1000, "lines_per_stream": 10000, "shards": 1000, "pushes_per_second": 10000}}"#,
@@ -407,23 +421,23 @@ mod tests {
                 "use fewer streams, lines or shards",
             ),
         ] {
-            let text = refusal(json);
+            let text = parse_error(json);
             assert!(text.starts_with(field) && text.ends_with(advice), "{text}");
         }
     }
 
     #[test]
-    fn a_slice_of_a_run_ends_when_it_was_enough_work_and_not_after_so_many_events() {
+    fn advance_is_limited_by_work_not_by_event_count() {
         let json = r#"{"name": "x", "until": "1m", "options": {"workload": {"pushes_per_second": 10,
             "streams_per_push": 1000, "lines_per_stream": 3, "shards": 3}}}"#;
-        let mut simulation = Simulation::of(&Scenario::parse(json).unwrap()).unwrap();
+        let mut simulation = Simulation::from_scenario(&Scenario::parse(json).unwrap()).unwrap();
         simulation.run_until(Instant::START + Duration::from_secs(30));
         let budget = 2_000;
         for _ in 0..200 {
             let (steps, work) = (simulation.steps(), simulation.work());
             simulation.advance(Instant::NEVER, budget);
             let (steps, work) = (simulation.steps() - steps, simulation.work() - work);
-            assert!(u128::from(work) < u128::from(budget) + MOST_AT_ONCE, "{work} for {steps} events");
+            assert!(u128::from(work) < u128::from(budget) + MAX_WORK_PER_EVENT, "{work} for {steps} events");
         }
     }
 }

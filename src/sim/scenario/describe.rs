@@ -1,11 +1,11 @@
 use std::time::Duration;
 
-use crate::base::text::list;
+use crate::base::text::format_list;
 use crate::sim::{Command, Span};
 
 impl Command {
-    /// Whether it takes something from a cluster. What repairs, asks or loads one does not.
-    pub const fn hurts(&self) -> bool {
+    /// Whether the command can harm the cluster. Repairs, requests and workload changes don't.
+    pub const fn is_harmful(&self) -> bool {
         match self {
             Self::Start { .. }
             | Self::Resume { .. }
@@ -25,10 +25,10 @@ impl Command {
         }
     }
 
-    /// The command in a few words, for the journal. The length of this text is part of the fingerprint of a run, so a
-    /// new wording must have the same length, or older links would not match.
+    /// A short description for the journal. Its length is part of a run's fingerprint, so a new wording must
+    /// have the same length, or older links would not match.
     pub fn describe(&self) -> String {
-        let for_ms = |step: &i64| Span(Duration::from_millis(step.unsigned_abs()));
+        let step_span = |step: &i64| Span(Duration::from_millis(step.unsigned_abs()));
         match self {
             Self::Kill { pod, dark: false } => format!("kill -9 {pod}"),
             Self::Kill { pod, dark: true } => format!("the machine of {pod} is gone"),
@@ -41,9 +41,11 @@ impl Command {
             Self::Pause { pod } => format!("{pod} is paused"),
             Self::Resume { pod } => format!("{pod} resumes"),
             Self::Clock { pod, step_ms } if *step_ms < 0 => {
-                format!("the clock of {pod} steps back by {}", for_ms(step_ms))
+                format!("the clock of {pod} steps back by {}", step_span(step_ms))
             }
-            Self::Clock { pod, step_ms } => format!("the clock of {pod} steps ahead by {}", for_ms(step_ms)),
+            Self::Clock { pod, step_ms } => {
+                format!("the clock of {pod} steps ahead by {}", step_span(step_ms))
+            }
             Self::Partition { parts } => {
                 let parts = Vec::from_iter(parts.iter().map(|part| part.join(" ")));
                 format!("the network splits into: {}", parts.join(" | "))
@@ -54,9 +56,9 @@ impl Command {
             Self::BlockPort { pod, blocked: false } => {
                 format!("the memberlist port of {pod} can be reached again")
             }
-            Self::Loss { millionths } => format!("{} of segments get lost", percent(*millionths)),
+            Self::Loss { millionths } => format!("{} of segments get lost", format_percent(*millionths)),
             Self::LinkLoss { from, to, millionths } => {
-                format!("{} of segments from {from} to {to} get lost", percent(*millionths))
+                format!("{} of segments from {from} to {to} get lost", format_percent(*millionths))
             }
             Self::Mend { from, to } => format!("the link from {from} to {to} is fine again"),
             Self::Drop { message } => format!("message {message} gets lost"),
@@ -66,9 +68,10 @@ impl Command {
                     latency_min.map(|span| format!("{span} one way at least")),
                     latency_max.map(|span| format!("{span} one way at most")),
                     latency_between_zones.map(|span| format!("{span} more between zones")),
-                    duplication.map(|millionths| format!("{} of packets arrive twice", percent(millionths))),
+                    duplication
+                        .map(|millionths| format!("{} of packets arrive twice", format_percent(millionths))),
                 ];
-                format!("the network changes: {}", listed(changes))
+                format!("the network changes: {}", join_changes(changes))
             }
             Self::Workload(change) => {
                 let changes = [
@@ -80,7 +83,7 @@ impl Command {
                     change.skew.map(|skew| format!("skew {skew}")),
                     change.shards.map(|count| format!("{count} shards")),
                 ];
-                format!("the workload changes: {}", listed(changes))
+                format!("the workload changes: {}", join_changes(changes))
             }
             Self::Heal {} => "the network is healthy now".into(),
             Self::Dns { down: true } => "the name server is down".into(),
@@ -104,18 +107,18 @@ impl Command {
             Self::Ready { pod } => format!("GET /ready of {pod}"),
             Self::Rollout { group } => format!("rollout of {group}"),
             Self::OperatorRollout { groups, .. } => {
-                format!("rollout of {} by the operator", list(groups))
+                format!("rollout of {} by the operator", format_list(groups))
             }
             Self::Scale { group, count } => format!("scale {group} to {count}"),
         }
     }
 }
 
-fn percent(millionths: u32) -> String {
+fn format_percent(millionths: u32) -> String {
     format!("{}.{:04} %", millionths / 10_000, millionths % 10_000)
 }
 
-fn listed<const N: usize>(changes: [Option<String>; N]) -> String {
+fn join_changes<const N: usize>(changes: [Option<String>; N]) -> String {
     let changes = Vec::from_iter(changes.into_iter().flatten());
     if changes.is_empty() { "nothing".into() } else { changes.join(", ") }
 }

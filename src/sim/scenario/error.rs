@@ -1,92 +1,83 @@
 use crate::sim::{OptionsError, Span};
 
-/// Why a command is not possible. It has changed nothing.
+/// Why a command was rejected. A rejected command changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CommandError {
-    /// There is no such pod.
     #[error("there is no pod {name:?}; pods are {known}")]
     UnknownPod {
         name: String,
-        /// Some of the existing names.
+        /// Some of the existing pod names.
         known: String,
     },
-    /// There is no such group.
     #[error("there is no group {name:?}; groups are {known}")]
     UnknownGroup {
         name: String,
-        /// The known names.
+        /// The existing group names.
         known: String,
     },
-    /// There is no such zone.
     #[error("there is no zone {name:?}; zones are {known}")]
     UnknownZone {
         name: String,
-        /// The known names.
+        /// The existing zone names.
         known: String,
     },
-    /// There is no such ring.
     #[error("there is no ring {name:?}; rings are {known}")]
     UnknownRing {
         name: String,
-        /// Those that are switched on.
+        /// The names of the enabled rings.
         known: String,
     },
     /// The labels do not parse.
     #[error("labels {labels}: {reason}")]
     Labels {
-        /// The given value.
         labels: String,
-        /// Why not.
+        /// The parser's error message.
         reason: String,
     },
     /// The address is invalid, or another pod has it.
     #[error("address {address:?} is not a free IPv4 address")]
-    Address {
-        /// The given value.
-        address: String,
-    },
+    Address { address: String },
     /// The process of this pod is not running.
     #[error("{pod} is down")]
     Down { pod: String },
-    /// The process of this pod is paused, so it does not answer.
+    /// The process of this pod is paused, so it does not respond.
     #[error("{pod} is paused")]
     Paused { pod: String },
-    /// The message has arrived, or never will.
+    /// The message has already arrived, or never will.
     #[error("message {message} is not in flight")]
     NoSuchMessage {
-        /// Its number.
+        /// The message's ID.
         message: u64,
     },
     /// An invalid setting.
     #[error(transparent)]
     Options(#[from] OptionsError),
-    /// Its time is over.
+    /// The command is scheduled for a time that has already passed.
     #[error("{at} is in the past")]
     Past {
-        /// When it should have been.
+        /// The requested time, since the start of the run.
         at: Span,
     },
-    /// The number is too large.
+    /// A field of the command has an invalid value.
     #[error("{what}: {value} is not allowed; expected {allowed}")]
     Value {
-        /// Which value.
+        /// The name of the field.
         what: &'static str,
-        /// The given value.
         value: String,
-        /// What may be.
+        /// A description of the allowed values.
         allowed: String,
     },
 }
 
-/// Why there is no simulation of a scenario.
+/// Why a simulation could not be created from a scenario.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SimulationError {
     #[error(transparent)]
     Options(#[from] OptionsError),
-    /// One of its steps.
+    /// One of the scenario's steps is invalid.
     #[error("steps[{index}]: {error}")]
     Command {
-        /// Which, from 0.
+        /// The zero-based index of the step.
         index: usize,
         error: CommandError,
     },

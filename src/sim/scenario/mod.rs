@@ -1,4 +1,4 @@
-//! A run as data. Files, links, tests and the command line all use this format.
+//! The scenario format, which describes a run. Files, links, tests and the CLI all use it.
 
 pub(super) mod cost;
 mod describe;
@@ -17,25 +17,24 @@ use crate::base::json::{self, JsonError};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// Its short name, as commands and links use it.
+    /// The short name used in commands and links.
     pub name: String,
-    /// The title for readers.
+    /// The title shown to users.
     #[serde(default)]
     pub title: String,
-    /// What it shows, in a few sentences.
+    /// A few sentences about what the scenario shows.
     #[serde(default)]
     pub about: String,
     /// The seed of all random numbers.
     #[serde(default = "one")]
     pub seed: u64,
-    /// How long it runs.
+    /// How long the run lasts.
     pub until: Span,
-    /// The cluster and its world.
     #[serde(default)]
     pub options: Options,
     #[serde(default)]
     pub steps: Vec<TimedCommand>,
-    /// What to look at, for readers.
+    /// Hints for the user about what to look at.
     #[serde(default)]
     pub watch: Vec<String>,
     /// Conditions that must hold.
@@ -43,7 +42,7 @@ pub struct Scenario {
     pub expect: Vec<Expectation>,
 }
 
-/// A command at its time.
+/// A command and the time at which it runs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TimedCommand {
@@ -51,30 +50,31 @@ pub struct TimedCommand {
     pub at: Span,
     #[serde(rename = "do")]
     pub command: Command,
-    /// Why it is done, shown to readers.
+    /// An explanation of the step, shown to users.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub note: String,
 }
 
-/// Something that happens to the cluster.
+/// An action on the cluster, such as a fault or a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Command {
     /// SIGKILL. The host stays up and refuses connections, unless `dark` is set.
     Kill {
-        /// Which: a name, `zone:NAME` or `group:NAME`, here and wherever several pods make sense.
+        /// A pod name, `zone:NAME` or `group:NAME`. Other commands accept these too, wherever several pods
+        /// make sense.
         pod: String,
-        /// Its address swallows packets from now on, as when a machine is gone.
+        /// Whether the host silently drops all packets from then on, as when a machine is gone.
         #[serde(default)]
         dark: bool,
     },
     Terminate {
         pod: String,
     },
-    /// Starts pods that are down; a single one under a new name or at a new address if given.
+    /// Starts pods that are down. A single pod can be given a new name or address.
     Start {
         pod: String,
-        /// Its new name, as a Deployment's pod gets one.
+        /// A new name, as a Deployment's pod would get.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         rename: Option<String>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -91,33 +91,34 @@ pub enum Command {
     /// Steps a pod's clock.
     Clock {
         pod: String,
-        /// How far, in milliseconds; negative is back.
+        /// The step in milliseconds. A negative step sets the clock back.
         step_ms: i64,
     },
-    /// Cuts the network into parts that can't reach each other: names, `zone:NAME` or `group:NAME`. Pods in no part
-    /// stay with the first.
+    /// Splits the network into parts that can't reach each other. Each part lists pod names, `zone:NAME` or
+    /// `group:NAME`. Unlisted pods belong to the first part.
     Partition {
         parts: Vec<Vec<String>>,
     },
-    /// Drops all traffic one way.
+    /// Drops all traffic in one direction.
     Cut {
         from: String,
         to: String,
     },
-    /// Slows all traffic one way.
+    /// Delays all traffic in one direction.
     Clog {
         from: String,
         to: String,
         delay: Span,
     },
-    /// Loses a share of the traffic one way, if it is more than the whole network loses. 0 ends that.
+    /// Drops a share of the traffic in one direction, if that exceeds the whole network's loss. 0 removes the
+    /// link's loss.
     LinkLoss {
         from: String,
         to: String,
-        /// Of a million segments.
+        /// Lost segments per million.
         millionths: u32,
     },
-    /// Removes cut, delay and loss one way. Partitions stay.
+    /// Heals one direction of a link: removes its cut, delay and loss. Partitions stay.
     Mend {
         from: String,
         to: String,
@@ -133,36 +134,37 @@ pub enum Command {
         /// Lost segments per million.
         millionths: u32,
     },
-    /// Removes every partition, cut, delay, lossy link and blocked port, and any loss that was added later.
+    /// Removes every partition, cut, delay, lossy link and blocked port, and resets the loss to the
+    /// configured value.
     Heal {},
-    /// Drops a message in flight: a packet, or one half of a full exchange.
+    /// Drops a message in flight: a packet, or the request or reply of a full state exchange.
     Drop {
-        /// Its number, counted from 0 over all messages.
+        /// The message's ID. All messages are numbered from 0.
         message: u64,
     },
     /// Delays a message in flight.
     Delay {
-        /// Its number, counted from 0 over all messages.
+        /// The message's ID. All messages are numbered from 0.
         message: u64,
         by: Span,
     },
-    /// Changes settings of the network, as in `options.network`. Fields that are not given stay the same, but a bound
-    /// of the latency moves if the other one passes it.
+    /// Changes network settings, as in `options.network`. Omitted fields stay unchanged, except that one
+    /// latency bound moves if the other would cross it.
     Network {
-        /// One way, the fastest.
+        /// The minimum one-way latency.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         latency_min: Option<Span>,
-        /// One way, the slowest.
+        /// The maximum one-way latency.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         latency_max: Option<Span>,
-        /// Added between zones, one way.
+        /// The extra one-way latency between zones.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         latency_between_zones: Option<Span>,
         /// Packets that arrive twice, in millionths.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         duplication: Option<u32>,
     },
-    /// Changes settings of the workload. Fields that are not given stay the same.
+    /// Changes workload settings. Omitted fields stay unchanged.
     Workload(WorkloadChange),
     /// Takes the name server down, or brings it back.
     Dns {
@@ -177,38 +179,38 @@ pub enum Command {
         pod: String,
         full: bool,
     },
-    /// How long the replay of the write-ahead log will take at the pod's next start.
+    /// Sets how long the replay of the write-ahead log takes at the pod's next start.
     WalReplay {
         pod: String,
         takes: Span,
     },
-    /// How long a pod's next process takes to start. Later ones take `deployment.init` again.
+    /// Sets how long a pod's next process takes to start. Later processes use `deployment.init` again.
     Init {
         pod: String,
-        /// Until memberlist starts.
+        /// The time until memberlist starts.
         takes: Span,
-        /// From there to the first module.
+        /// The time from the start of memberlist to the first module.
         modules: Span,
     },
-    /// The `final_sleep` of a pod's processes from its next start on.
+    /// Sets a pod's `final_sleep`, effective from its next start.
     FinalSleep {
         pod: String,
         takes: Span,
     },
-    /// What a pod's memberlist binds to and advertises at its next start.
+    /// Sets the addresses that a pod's memberlist binds to and advertises at its next start.
     Bind {
         pod: String,
-        /// `bind_addr`; empty is the pod's own address.
+        /// `bind_addr`. If empty, the pod's own address is used.
         #[serde(default)]
         bind: String,
-        /// `advertise_addr`; empty is the pod's own address.
+        /// `advertise_addr`. If empty, the pod's own address is used.
         #[serde(default)]
         advertise: String,
-        /// Another process has the port.
+        /// Whether another process already uses the port.
         #[serde(default)]
         taken: bool,
     },
-    /// The forget button of a pod's ring page.
+    /// Presses the Forget button on a pod's `/ring`.
     Forget {
         via: String,
         #[serde(default = "ingester")]
@@ -221,7 +223,7 @@ pub enum Command {
         #[serde(default = "one")]
         lines: u64,
     },
-    /// One query of the ingesters.
+    /// Sends one query to the ingesters.
     Query {
         via: String,
     },
@@ -229,15 +231,15 @@ pub enum Command {
     Ready {
         pod: String,
     },
-    /// Restarts a group's pods one after the other, the last one first, each when the previous one is ready.
+    /// Restarts a group's pods one at a time, starting with the last, and waits for each to be ready.
     Rollout {
         group: String,
     },
-    /// Restarts groups as Grafana's rollout operator does if they update `OnDelete`: the next one when all pods are
-    /// ready, in each the first pod first, several at once.
+    /// Restarts groups as Grafana's rollout operator does with the `OnDelete` strategy. Within a group,
+    /// several pods restart at once, starting with the first. The next group begins when all pods are ready.
     OperatorRollout {
         groups: Vec<String>,
-        /// How many pods of a group may be away at once. By default a third, as in Loki's Helm chart.
+        /// How many pods of a group may be unavailable at once. By default a third, as in Loki's Helm chart.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         max_unavailable: Option<usize>,
     },
@@ -248,14 +250,14 @@ pub enum Command {
     },
 }
 
-/// Settings of the workload, as in `options.workload`.
+/// Changes to the settings in `options.workload`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkloadChange {
-    /// Pushes a second, over all distributors; 0 is none.
+    /// The total over all distributors.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pushes_per_second: Option<u32>,
-    /// Queries a second, over all queriers; 0 is none.
+    /// The total over all queriers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queries_per_second: Option<u32>,
     /// How many streams there are.
@@ -267,19 +269,19 @@ pub struct WorkloadChange {
     /// Lines in each stream of a push.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lines_per_stream: Option<u32>,
-    /// How unequal streams are.
+    /// How unevenly pushes are spread over streams.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub skew: Option<u32>,
-    /// Into how many shards a pushed stream is split.
+    /// How many shards a pushed stream is split into.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shards: Option<u32>,
 }
 
-/// A condition that must hold at a time.
+/// A condition that must hold at a given time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Expectation {
-    /// When it is checked; by default at the end.
+    /// When the condition is checked, by default at the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Span>,
     #[serde(rename = "that")]
@@ -289,7 +291,7 @@ pub struct Expectation {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Condition {
-    /// How a ring page shows an instance.
+    /// A pod's `/ring` shows an instance in this state.
     RingState {
         via: String,
         #[serde(default = "ingester")]
@@ -298,23 +300,23 @@ pub enum Condition {
         /// `ACTIVE`, `UNHEALTHY` and so on, or `absent`.
         state: String,
     },
-    /// How many members a memberlist page shows.
+    /// A pod's `/memberlist` shows this many members.
     Members { via: String, count: usize },
-    /// Whether `/ready` would say so.
+    /// A pod's `/ready` would report this readiness.
     Ready { pod: String, ready: bool },
-    /// A line of a pod's log since the beginning has this message.
+    /// A pod has logged a line that contains `text`.
     Logged {
         pod: String,
-        /// Part of the line without its time.
+        /// A substring of the line, without its timestamp.
         text: String,
-        /// How often at least.
+        /// The minimum number of matching lines.
         #[serde(default = "one")]
         times: u64,
     },
-    /// No line of a pod's log has this message.
+    /// A pod has never logged a line that contains `text`.
     NeverLogged {
         pod: String,
-        /// Part of the line without its time.
+        /// A substring of the line, without its timestamp.
         text: String,
     },
     /// How many pushes failed since the beginning.
@@ -323,12 +325,12 @@ pub enum Condition {
     QueriesFailed { min: u64, max: u64 },
     /// How often clients got an error since the beginning.
     Errors {
-        /// Part of its text.
+        /// A substring of the error message.
         text: String,
         min: u64,
         max: u64,
     },
-    /// Accepted lines that no longer exist anywhere.
+    /// How many accepted lines have no copy left.
     LinesLost { min: u64, max: u64 },
     /// All live processes have the same ring.
     Agreement {},
@@ -350,9 +352,9 @@ pub enum ScenarioError {
     /// The text is not JSON, or has the wrong structure.
     #[error("{field}: {reason}")]
     Shape {
-        /// Where, as a path; `scenario` for the whole.
+        /// The path of the field, or `scenario` for the whole document.
         field: String,
-        /// Why, and what is allowed.
+        /// What is wrong, and what is allowed.
         reason: String,
     },
     /// An invalid value.
@@ -366,21 +368,21 @@ pub enum ScenarioError {
 }
 
 impl Command {
-    /// Reads one as it stands in a step, such as `{"kill": {"pod": "loki-1"}}`.
+    /// Parses a command as it appears in a step, such as `{"kill": {"pod": "loki-1"}}`.
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
-        json::read(json).map_err(|error| shape("command", error))
+        json::parse(json).map_err(|error| shape_error("command", error))
     }
 }
 
-/// The whole has a name of its own.
-fn shape(whole: &str, error: JsonError) -> ScenarioError {
-    let field = if error.path == "." { whole.to_owned() } else { error.path };
+/// Converts a JSON error. Errors at the top level are reported under `root_name`.
+fn shape_error(root_name: &str, error: JsonError) -> ScenarioError {
+    let field = if error.path == "." { root_name.to_owned() } else { error.path };
     ScenarioError::Shape { field, reason: error.reason }
 }
 
 impl Scenario {
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
-        let scenario: Self = json::read(json).map_err(|error| shape("scenario", error))?;
+        let scenario: Self = json::parse(json).map_err(|error| shape_error("scenario", error))?;
         scenario.check()?;
         Ok(scenario)
     }
@@ -389,16 +391,16 @@ impl Scenario {
         Self::parse(&value.to_string())
     }
 
-    /// The same with settings changed: `path=value`, where the path is that of the JSON with dots, with or
-    /// without its leading `options.`, and the value JSON or plain text.
+    /// Returns a copy with `(path, value)` settings applied. A path is a dotted JSON path, with or without
+    /// its leading `options.`, and a value is JSON or plain text.
     pub fn with_settings(&self, settings: &[(String, String)]) -> Result<Self, ScenarioError> {
         let mut value = self.to_value();
         for (path, text) in settings {
             let no_such = || ScenarioError::NoSuchSetting { path: path.clone() };
             let pointer = |prefix: &str| format!("{prefix}/{}", path.replace('.', "/"));
             let direct = pointer("");
-            let place = if value.pointer(&direct).is_some() { direct } else { pointer("/options") };
-            let slot = value.pointer_mut(&place).ok_or_else(no_such)?;
+            let target = if value.pointer(&direct).is_some() { direct } else { pointer("/options") };
+            let slot = value.pointer_mut(&target).ok_or_else(no_such)?;
             *slot = match slot {
                 Value::String(_) => Value::String(text.clone()),
                 _ => serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.clone())),
@@ -407,7 +409,7 @@ impl Scenario {
         Self::from_value(&value)
     }
 
-    /// The scenario as JSON that has a place for every setting, also for those that files leave out.
+    /// The scenario as JSON that includes every setting, even those that files omit.
     pub fn to_value(&self) -> Value {
         let mut value = serde_json::to_value(self).unwrap_or_default();
         if let Some(options) = value.get_mut("options") {
@@ -417,7 +419,7 @@ impl Scenario {
         value
     }
 
-    /// The scenario as a file has it.
+    /// The scenario in its file format.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).unwrap_or_default()
     }
@@ -448,14 +450,14 @@ mod tests {
         r#"{"name": "small", "until": "2m", "steps": [{"at": "30s", "do": {"kill": {"pod": "loki-1"}}}]}"#;
 
     #[test]
-    fn a_scenario_reads_back_what_it_wrote() {
+    fn scenarios_round_trip_through_json() {
         let scenario = Scenario::parse(SMALL).unwrap();
         assert_eq!(scenario.steps[0].command, Command::Kill { pod: "loki-1".into(), dark: false });
         assert_eq!(Scenario::parse(&scenario.to_json()).unwrap(), scenario);
     }
 
     #[test]
-    fn a_wrong_field_is_named_with_what_is_allowed() {
+    fn errors_name_the_field_and_the_allowed_values() {
         let error = |json: &str| Scenario::parse(json).unwrap_err().to_string();
         let text = error(r#"{"name": "x", "until": "2m", "options": {"replication_factr": 3}}"#);
         assert!(text.starts_with("options.replication_factr: unknown field"), "{text}");

@@ -1,6 +1,7 @@
-//! The cluster, its configuration and its environment. Together with the seed and the commands they define a run.
+//! The options that describe a cluster, its configuration and its environment. Together with the seed and the
+//! commands, they define a run.
 //!
-//! Names and defaults are Loki's where it has them, and come from [`crate::dskit::settings`].
+//! Where Loki has a setting, its name and default are used, taken from [`crate::dskit::settings`].
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -8,20 +9,20 @@ use std::net::Ipv4Addr;
 use serde::{Deserialize, Serialize};
 
 use crate::base::prng::Ratio;
-use crate::dskit::settings::{self, count, is_on};
+use crate::dskit::settings::{self, default_bool, default_count};
 use crate::sim::Span;
 
-/// The cluster and the world it lives in.
+/// Describes a cluster and its environment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Options {
-    /// What runs: one StatefulSet or Deployment after the other.
-    pub groups: Vec<Group>,
+    /// One entry per StatefulSet or Deployment.
+    pub groups: Vec<PodGroup>,
     /// `common.replication_factor`.
     pub replication_factor: usize,
     /// `distributor.zone_awareness_enabled`.
     pub zone_awareness_enabled: bool,
-    /// Where the rings are kept.
+    /// Where the rings are stored.
     pub store: StoreKind,
     /// `memberlist:`.
     pub memberlist: MemberlistOptions,
@@ -29,50 +30,49 @@ pub struct Options {
     pub lifecycler: LifecyclerOptions,
     /// `ingester:`.
     pub ingester: IngesterOptions,
-    /// Consul or etcd, if they keep the rings instead of memberlist.
-    pub central: CentralOptions,
+    /// The behaviour of Consul or etcd, if one of them stores the rings instead of memberlist.
+    pub central: CentralStoreOptions,
     pub network: NetworkOptions,
-    /// DNS.
     pub dns: DnsOptions,
     /// How pods are started and restarted.
     pub deployment: DeploymentOptions,
-    /// Whether the pods that start with the run have been running for a while by then: they know each other, are ACTIVE
-    /// and ready.
+    /// Whether the initial pods have already been running for a while when the run begins, so that they know
+    /// each other and are ACTIVE and ready.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub settled: bool,
     /// The clients that push and query.
     pub workload: WorkloadOptions,
-    /// The ingesters' tokens files at the start, by pod. They are read if `persist_tokens` is on.
+    /// The initial tokens file of each ingester, by pod name. The files are read if `persist_tokens` is on.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub tokens_files: BTreeMap<String, Vec<u32>>,
     /// The wall clock at the start, in Unix seconds.
     pub epoch: i64,
-    /// How many entries of the journal are kept.
+    /// How many journal entries to keep.
     pub journal: usize,
-    /// Whether the journal also has every packet.
+    /// Whether the journal also records every packet.
     pub journal_packets: bool,
 }
 
-/// Pods of one kind.
+/// A set of identical pods, such as a StatefulSet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Group {
+pub struct PodGroup {
     /// The pods are called `name-0`, `name-1` and so on.
     pub name: String,
-    /// Names of the first pods, if they differ.
+    /// Names that override those of the first pods.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<String>,
     pub count: usize,
-    /// The first pod's number.
+    /// The number in the first pod's name.
     pub first: usize,
     /// `-target`.
     pub target: Target,
-    /// Zones, assigned in turn. Without any, all pods are in the empty zone.
+    /// Zones, assigned round-robin. Without any, all pods are in the empty zone.
     pub zones: Vec<String>,
-    /// The first pod's address; the others follow it. Empty for one that is free.
+    /// The first pod's address; the other pods get the following ones. If empty, a free address is chosen.
     pub address: String,
-    /// Whether its pods belong to another Loki cluster on the same network. This cluster's DNS names and clients do
-    /// not reach them.
+    /// Whether the pods belong to another Loki cluster on the same network. This cluster's DNS names and
+    /// clients do not reach them.
     pub foreign: bool,
     /// `memberlist.cluster_label`, if it differs from the cluster's.
     pub cluster_label: Option<String>,
@@ -83,9 +83,9 @@ pub struct Group {
     /// `distributor.zone_awareness_enabled`, if it differs from the cluster's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zone_awareness_enabled: Option<bool>,
-    /// When its pods start, counted from the start of the run.
+    /// When the pods start, counted from the start of the run.
     pub start_at: Span,
-    /// The pods that start with the group; the rest wait for a command. All by default.
+    /// How many pods start with the group, by default all. The rest wait for a command.
     pub started: Option<usize>,
 }
 
@@ -96,7 +96,7 @@ pub enum Target {
     /// Everything in one process.
     #[default]
     All,
-    /// Takes pushes.
+    /// Accepts pushes.
     Distributor,
     /// Keeps recent logs.
     Ingester,
@@ -121,7 +121,7 @@ pub enum Target {
 }
 
 impl Target {
-    /// All of them, in the order of their names.
+    /// All targets, in the same order as `NAMES`.
     pub const ALL: [Self; 12] = [
         Self::All,
         Self::Distributor,
@@ -136,7 +136,7 @@ impl Target {
         Self::Write,
         Self::Backend,
     ];
-    /// As `-target` has them.
+    /// The values of `-target`.
     pub const NAMES: [&str; 12] = [
         "all",
         "distributor",
@@ -156,23 +156,22 @@ impl Target {
         Self::NAMES[self as usize]
     }
 
-    /// Whether its processes include an ingester.
     pub const fn has_ingester(self) -> bool {
         matches!(self, Self::All | Self::Ingester | Self::Write)
     }
 
-    /// Whether they take pushes of clients.
+    /// Whether this target accepts pushes from clients.
     pub const fn has_distributor(self) -> bool {
         matches!(self, Self::All | Self::Distributor | Self::Write)
     }
 
-    /// Whether they answer queries of clients.
+    /// Whether this target answers queries from clients.
     pub const fn has_querier(self) -> bool {
         matches!(self, Self::All | Self::Querier | Self::Read)
     }
 }
 
-/// Where rings are kept (`kvstore.store`).
+/// Where rings are stored (`kvstore.store`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Default)]
 #[serde(rename_all = "lowercase")]
 pub enum StoreKind {
@@ -185,7 +184,7 @@ pub enum StoreKind {
     Inmemory,
 }
 
-/// `memberlist:` (protocol names; defaults as Loki's).
+/// Loki's `memberlist:` block, with the same names and defaults.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct MemberlistOptions {
@@ -200,17 +199,17 @@ pub struct MemberlistOptions {
     pub min_join_backoff: Span,
     pub max_join_backoff: Span,
     pub max_join_retries: usize,
-    /// `rejoin_interval`; zero is off.
+    /// Zero disables rejoining.
     pub rejoin_interval: Span,
     pub left_ingesters_timeout: Span,
     pub leave_timeout: Span,
-    /// `broadcast_timeout_for_local_updates_on_shutdown`; zero waits forever.
+    /// Zero waits forever.
     pub broadcast_timeout_for_local_updates_on_shutdown: Span,
     pub gossip_interval: Span,
     pub gossip_nodes: usize,
     pub pull_push_interval: Span,
     pub gossip_to_dead_nodes_time: Span,
-    /// `dead_node_reclaim_time`; zero is never.
+    /// Zero means that a dead node's name is never reclaimed.
     pub dead_node_reclaim_time: Span,
     pub retransmit_factor: u32,
     pub stream_timeout: Span,
@@ -239,7 +238,7 @@ pub struct LifecyclerOptions {
     pub readiness_check_ring_health: bool,
     /// Whether `tokens_file_path` is set (`common.persist_tokens`).
     pub persist_tokens: bool,
-    /// Rings that are switched on besides the ingesters': distributor, compactor, scheduler,
+    /// The rings that are enabled besides the ingester ring: distributor, compactor, scheduler,
     /// index-gateway, ruler, pattern-ingester.
     pub rings: Vec<String>,
 }
@@ -256,38 +255,38 @@ pub struct IngesterOptions {
     pub flush_on_shutdown: bool,
     /// How long a flush takes.
     pub flush_duration: Span,
-    /// After how long an accepted line is in the object store.
+    /// How long it takes for an accepted line to reach the object store.
     pub flush_after: Span,
 }
 
-/// A central store's behaviour.
+/// The behaviour of a central store (Consul or etcd).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct CentralOptions {
-    /// One way, the fastest.
+pub struct CentralStoreOptions {
+    /// The minimum one-way latency.
     pub latency_min: Span,
-    /// One way, the slowest.
+    /// The maximum one-way latency.
     pub latency_max: Span,
-    /// From a write to a watcher's notice.
+    /// The delay between a write and the notification of watchers.
     pub watch_delay: Span,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NetworkOptions {
-    /// One way, the fastest.
+    /// The minimum one-way latency.
     pub latency_min: Span,
-    /// One way, the slowest.
+    /// The maximum one-way latency.
     pub latency_max: Span,
-    /// Added between zones, one way.
+    /// The extra one-way latency between zones.
     pub latency_between_zones: Span,
-    /// Segments lost, in millionths. TCP sends them again, so loss means delay, and timeouts when it is high.
+    /// The share of lost segments, in millionths. TCP retransmits them, so loss causes delays, and timeouts
+    /// when it is high.
     pub loss: u32,
     /// Packets that arrive twice, in millionths. TCP never does this, but the protocol must tolerate it.
     pub duplication: u32,
 }
 
-/// DNS.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct DnsOptions {
@@ -297,11 +296,11 @@ pub struct DnsOptions {
     pub publish_not_ready_addresses: bool,
     /// How long a lookup takes.
     pub latency: Span,
-    /// How long until answers include a pod that became ready, or no longer include one that died.
+    /// The delay until lookups include a pod that became ready, or exclude one that died.
     pub update_delay: Span,
-    /// How long a resolver keeps an answer.
+    /// How long a resolver caches an answer.
     pub cache: Span,
-    /// The server that errors name.
+    /// The server address that appears in error messages.
     pub server: String,
 }
 
@@ -317,14 +316,15 @@ pub struct DeploymentOptions {
     pub readiness_initial_delay: Span,
     /// `readinessProbe.periodSeconds`; zero means no probes.
     pub readiness_period: Span,
-    /// The first pause of a container that crashes; doubles up to five minutes. Zero: it stays down.
+    /// The initial restart delay of a crashed container, which doubles up to five minutes. With zero, the
+    /// container stays down.
     pub restart_backoff: Span,
     /// How long a process takes from its start to its first module.
     pub init: Span,
     /// `terminationGracePeriodSeconds`.
     pub termination_grace_period: Span,
-    /// In a rollout, from the end of a pod's process to the start of the next: the pod is deleted, made again,
-    /// scheduled, and may pull an image.
+    /// In a rollout, the time from the end of a pod's process to the start of the next, during which the pod
+    /// is deleted, recreated and scheduled, and may pull an image.
     #[serde(skip_serializing_if = "is_nothing")]
     pub replacement: Span,
 }
@@ -335,7 +335,7 @@ pub struct DeploymentOptions {
 pub enum PodManagement {
     #[default]
     Parallel,
-    /// Each pod when the previous one is ready.
+    /// Each pod starts when the previous one is ready.
     OrderedReady,
 }
 
@@ -343,7 +343,7 @@ pub enum PodManagement {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkloadOptions {
-    /// Pushes a second, over all distributors; 0 is none.
+    /// The total over all distributors.
     pub pushes_per_second: u32,
     /// How many streams there are.
     pub streams: u32,
@@ -351,11 +351,12 @@ pub struct WorkloadOptions {
     pub streams_per_push: u32,
     /// Lines in each stream of a push.
     pub lines_per_stream: u32,
-    /// How unequal streams are: 0 is alike; with s, stream k has a share like 1/(k+1)^s, for s up to 3.
+    /// How unevenly pushes are spread over streams. With skew s (up to 3), stream k has a share proportional
+    /// to 1/(k+1)^s, so 0 is uniform.
     pub skew: u32,
-    /// Into how many shards a pushed stream is split (`shard_streams`); 1 is none.
+    /// How many shards a pushed stream is split into (`shard_streams`). 1 disables sharding.
     pub shards: u32,
-    /// Queries a second, over all queriers; 0 is none.
+    /// The total over all queriers.
     pub queries_per_second: u32,
     /// `ingester.client.timeout`.
     pub push_timeout: Span,
@@ -366,22 +367,22 @@ fn is_nothing(span: &Span) -> bool {
     *span == Span::ZERO
 }
 
-/// Loki's default of a length of time.
-const fn span(key: &str) -> Span {
-    Span(settings::span(key))
+/// Loki's default for a duration setting.
+const fn default_span(key: &str) -> Span {
+    Span(settings::default_duration(key))
 }
 
 impl Default for Options {
     fn default() -> Self {
         Self {
-            groups: vec![Group::default()],
-            replication_factor: const { count("common.replication_factor") },
-            zone_awareness_enabled: const { is_on("ingester.lifecycler.ring.zone_awareness_enabled") },
+            groups: vec![PodGroup::default()],
+            replication_factor: const { default_count("common.replication_factor") },
+            zone_awareness_enabled: const { default_bool("ingester.lifecycler.ring.zone_awareness_enabled") },
             store: StoreKind::default(),
             memberlist: MemberlistOptions::default(),
             lifecycler: LifecyclerOptions::default(),
             ingester: IngesterOptions::default(),
-            central: CentralOptions::default(),
+            central: CentralStoreOptions::default(),
             network: NetworkOptions::default(),
             dns: DnsOptions::default(),
             deployment: DeploymentOptions::default(),
@@ -395,7 +396,7 @@ impl Default for Options {
     }
 }
 
-impl Default for Group {
+impl Default for PodGroup {
     fn default() -> Self {
         Self {
             name: "loki".into(),
@@ -418,27 +419,27 @@ impl Default for Group {
 
 impl Options {
     /// Whether the pods of a group have been running for a while when the run begins.
-    pub(crate) fn begins_settled(&self, group: &Group) -> bool {
+    pub(crate) fn starts_settled(&self, group: &PodGroup) -> bool {
         self.settled && group.start_at == Span::ZERO
     }
 }
 
-impl Group {
-    /// How many of its pods start with it.
-    pub(crate) fn starting(&self) -> usize {
+impl PodGroup {
+    /// How many pods start with the group.
+    pub(crate) fn initial_count(&self) -> usize {
         self.started.unwrap_or(self.count).min(self.count)
     }
 
-    /// Its first pod's address, if that is free; `number` is the group's.
-    pub(crate) fn first_ip(&self, number: usize) -> u32 {
-        let usual = |_| u32::from(Ipv4Addr::new(10, 244, (number % 250) as u8, 10));
-        self.address.parse::<Ipv4Addr>().map_or_else(usual, u32::from)
+    /// The preferred address of the group's first pod, which is used if it is free.
+    pub(crate) fn first_ip(&self, group_index: usize) -> u32 {
+        let default_ip = |_| u32::from(Ipv4Addr::new(10, 244, (group_index % 250) as u8, 10));
+        self.address.parse::<Ipv4Addr>().map_or_else(default_ip, u32::from)
     }
 
-    /// What it calls the pod of this ordinal, counted from 0.
+    /// The name of the pod with this zero-based ordinal.
     pub(crate) fn pod_name(&self, ordinal: usize) -> String {
-        let own = self.names.get(ordinal).cloned();
-        own.unwrap_or_else(|| format!("{}-{}", self.name, self.first + ordinal))
+        let custom = self.names.get(ordinal).cloned();
+        custom.unwrap_or_else(|| format!("{}-{}", self.name, self.first + ordinal))
     }
 }
 
@@ -446,34 +447,36 @@ impl Default for MemberlistOptions {
     fn default() -> Self {
         Self {
             join_members: vec!["dns+gossip-ring:7946".into()],
-            randomize_node_name: const { is_on("memberlist.randomize_node_name") },
+            randomize_node_name: const { default_bool("memberlist.randomize_node_name") },
             cluster_label: String::new(),
-            cluster_label_verification_disabled: const { is_on("memberlist.cluster_label_verification_disabled") },
-            abort_if_cluster_fast_join_fails: const { is_on("memberlist.abort_if_cluster_fast_join_fails") },
+            cluster_label_verification_disabled: const {
+                default_bool("memberlist.cluster_label_verification_disabled")
+            },
+            abort_if_cluster_fast_join_fails: const { default_bool("memberlist.abort_if_cluster_fast_join_fails") },
             abort_if_cluster_fast_join_fails_min_nodes: const {
-                count("memberlist.abort_if_cluster_fast_join_fails_min_nodes")
+                default_count("memberlist.abort_if_cluster_fast_join_fails_min_nodes")
             },
-            abort_if_cluster_join_fails: const { is_on("memberlist.abort_if_cluster_join_fails") },
-            min_join_backoff: const { span("memberlist.min_join_backoff") },
-            max_join_backoff: const { span("memberlist.max_join_backoff") },
-            max_join_retries: const { count("memberlist.max_join_retries") },
-            rejoin_interval: const { span("memberlist.rejoin_interval") },
-            left_ingesters_timeout: const { span("memberlist.left_ingesters_timeout") },
-            leave_timeout: const { span("memberlist.leave_timeout") },
+            abort_if_cluster_join_fails: const { default_bool("memberlist.abort_if_cluster_join_fails") },
+            min_join_backoff: const { default_span("memberlist.min_join_backoff") },
+            max_join_backoff: const { default_span("memberlist.max_join_backoff") },
+            max_join_retries: const { default_count("memberlist.max_join_retries") },
+            rejoin_interval: const { default_span("memberlist.rejoin_interval") },
+            left_ingesters_timeout: const { default_span("memberlist.left_ingesters_timeout") },
+            leave_timeout: const { default_span("memberlist.leave_timeout") },
             broadcast_timeout_for_local_updates_on_shutdown: const {
-                span("memberlist.broadcast_timeout_for_local_updates_on_shutdown")
+                default_span("memberlist.broadcast_timeout_for_local_updates_on_shutdown")
             },
-            gossip_interval: const { span("memberlist.gossip_interval") },
-            gossip_nodes: const { count("memberlist.gossip_nodes") },
-            pull_push_interval: const { span("memberlist.pull_push_interval") },
-            gossip_to_dead_nodes_time: const { span("memberlist.gossip_to_dead_nodes_time") },
-            dead_node_reclaim_time: const { span("memberlist.dead_node_reclaim_time") },
-            retransmit_factor: const { count("memberlist.retransmit_factor") as u32 },
-            stream_timeout: const { span("memberlist.stream_timeout") },
-            packet_dial_timeout: const { span("memberlist.packet_dial_timeout") },
-            max_concurrent_writes: const { count("memberlist.max_concurrent_writes") },
-            acquire_writer_timeout: const { span("memberlist.acquire_writer_timeout") },
-            zone_aware_routing: const { is_on("memberlist.zone_aware_routing.enabled") },
+            gossip_interval: const { default_span("memberlist.gossip_interval") },
+            gossip_nodes: const { default_count("memberlist.gossip_nodes") },
+            pull_push_interval: const { default_span("memberlist.pull_push_interval") },
+            gossip_to_dead_nodes_time: const { default_span("memberlist.gossip_to_dead_nodes_time") },
+            dead_node_reclaim_time: const { default_span("memberlist.dead_node_reclaim_time") },
+            retransmit_factor: const { default_count("memberlist.retransmit_factor") as u32 },
+            stream_timeout: const { default_span("memberlist.stream_timeout") },
+            packet_dial_timeout: const { default_span("memberlist.packet_dial_timeout") },
+            max_concurrent_writes: const { default_count("memberlist.max_concurrent_writes") },
+            acquire_writer_timeout: const { default_span("memberlist.acquire_writer_timeout") },
+            zone_aware_routing: const { default_bool("memberlist.zone_aware_routing.enabled") },
         }
     }
 }
@@ -481,16 +484,16 @@ impl Default for MemberlistOptions {
 impl Default for LifecyclerOptions {
     fn default() -> Self {
         Self {
-            heartbeat_period: Self::HEARTBEAT_PERIOD,
-            heartbeat_timeout: const { span("ingester.lifecycler.ring.heartbeat_timeout") },
-            num_tokens: const { count("ingester.lifecycler.num_tokens") },
-            join_after: const { span("ingester.lifecycler.join_after") },
-            observe_period: const { span("ingester.lifecycler.observe_period") },
-            min_ready_duration: const { span("ingester.lifecycler.min_ready_duration") },
-            final_sleep: const { span("ingester.lifecycler.final_sleep") },
-            unregister_on_shutdown: const { is_on("ingester.lifecycler.unregister_on_shutdown") },
-            readiness_check_ring_health: const { is_on("ingester.lifecycler.readiness_check_ring_health") },
-            persist_tokens: const { is_on("common.persist_tokens") },
+            heartbeat_period: Self::DEFAULT_HEARTBEAT_PERIOD,
+            heartbeat_timeout: const { default_span("ingester.lifecycler.ring.heartbeat_timeout") },
+            num_tokens: const { default_count("ingester.lifecycler.num_tokens") },
+            join_after: const { default_span("ingester.lifecycler.join_after") },
+            observe_period: const { default_span("ingester.lifecycler.observe_period") },
+            min_ready_duration: const { default_span("ingester.lifecycler.min_ready_duration") },
+            final_sleep: const { default_span("ingester.lifecycler.final_sleep") },
+            unregister_on_shutdown: const { default_bool("ingester.lifecycler.unregister_on_shutdown") },
+            readiness_check_ring_health: const { default_bool("ingester.lifecycler.readiness_check_ring_health") },
+            persist_tokens: const { default_bool("common.persist_tokens") },
             rings: ["distributor", "compactor", "scheduler", "index-gateway"].map(String::from).into(),
         }
     }
@@ -499,17 +502,17 @@ impl Default for LifecyclerOptions {
 impl Default for IngesterOptions {
     fn default() -> Self {
         Self {
-            autoforget_unhealthy: const { is_on("ingester.autoforget_unhealthy") },
-            wal: const { is_on("ingester.wal.enabled") },
+            autoforget_unhealthy: const { default_bool("ingester.autoforget_unhealthy") },
+            wal: const { default_bool("ingester.wal.enabled") },
             wal_replay: Span::ZERO,
-            flush_on_shutdown: const { is_on("ingester.wal.flush_on_shutdown") },
+            flush_on_shutdown: const { default_bool("ingester.wal.flush_on_shutdown") },
             flush_duration: Span::secs(5),
             flush_after: Span::secs(30 * 60),
         }
     }
 }
 
-impl Default for CentralOptions {
+impl Default for CentralStoreOptions {
     fn default() -> Self {
         Self { latency_min: Span::millis(1), latency_max: Span::millis(5), watch_delay: Span::millis(10) }
     }
@@ -565,20 +568,20 @@ impl Default for WorkloadOptions {
             skew: 0,
             shards: 1,
             queries_per_second: 0,
-            push_timeout: const { span("ingester_client.remote_timeout") },
+            push_timeout: const { default_span("ingester_client.remote_timeout") },
             tenant: "fake".into(),
         }
     }
 }
 
 impl LifecyclerOptions {
-    /// The period with which `common.ring` is left alone, and each ring has its own.
-    pub const HEARTBEAT_PERIOD: Span = span("ingester.lifecycler.heartbeat_period");
+    /// With this period, `common.ring` counts as unset, and each ring uses its own default.
+    pub const DEFAULT_HEARTBEAT_PERIOD: Span = default_span("ingester.lifecycler.heartbeat_period");
 }
 
 impl DnsOptions {
-    /// Whether a host is the service, by its short name or a longer one.
-    pub(crate) fn names_service(&self, host: &str) -> bool {
+    /// Whether `host` is the service's short name or a qualified form of it.
+    pub(crate) fn is_service_name(&self, host: &str) -> bool {
         host.strip_prefix(&self.service).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 }
@@ -588,7 +591,7 @@ impl NetworkOptions {
         Ratio::from_millionths(self.loss)
     }
 
-    /// Packets that arrive twice.
+    /// The share of packets that arrive twice.
     pub fn duplication(&self) -> Ratio {
         Ratio::from_millionths(self.duplication)
     }

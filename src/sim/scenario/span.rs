@@ -5,20 +5,17 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::base::go::duration;
 
-/// A length of time as configurations write it: `5s`, `1m30s`, `200ms`.
+/// A duration that serializes as in Loki's configuration: `5s`, `1m30s`, `200ms`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Span(pub Duration);
 
 impl Span {
-    /// No time at all.
     pub const ZERO: Self = Self(Duration::ZERO);
 
-    /// `seconds` seconds.
     pub const fn secs(seconds: u64) -> Self {
         Self(Duration::from_secs(seconds))
     }
 
-    /// `millis` milliseconds.
     pub const fn millis(millis: u64) -> Self {
         Self(Duration::from_millis(millis))
     }

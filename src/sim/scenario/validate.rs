@@ -8,45 +8,44 @@ use litemap::LiteMap;
 use crate::sim::network::dns::HostPort;
 use crate::sim::{Options, OptionsError, Span, StoreKind};
 
-/// The most pods a simulation takes.
-pub const MOST_PODS: usize = 10_000;
+pub const MAX_PODS: usize = 10_000;
 
 impl Options {
-    /// Finds the first invalid value, and refuses combinations that would be too much.
+    /// Returns the first invalid value, or an error if the combination is too expensive to run.
     pub fn check(&self) -> Result<(), OptionsError> {
-        let wrong = |field: &str, value: String, allowed: &str| {
+        let invalid = |field: &str, value: String, allowed: &str| {
             Err(OptionsError { field: format!("options.{field}"), value, allowed: allowed.into() })
         };
         let pods: usize = self.groups.iter().map(|group| group.count).fold(0, usize::saturating_add);
-        if pods == 0 || pods > MOST_PODS {
-            return wrong("groups", format!("{pods} pods"), "1 to 10000 pods in total");
+        if pods == 0 || pods > MAX_PODS {
+            return invalid("groups", format!("{pods} pods"), "1 to 10000 pods in total");
         }
         for (index, group) in self.groups.iter().enumerate() {
             if group.name.is_empty() || group.name.len() > 200 {
-                return wrong(&format!("groups[{index}].name"), group.name.clone(), "1 to 200 bytes");
+                return invalid(&format!("groups[{index}].name"), group.name.clone(), "1 to 200 bytes");
             }
             if self.groups[..index].iter().any(|other| other.name == group.name) {
-                return wrong(&format!("groups[{index}].name"), group.name.clone(), "a unique name");
+                return invalid(&format!("groups[{index}].name"), group.name.clone(), "a unique name");
             }
             if let Some(name) = group.names.iter().find(|name| name.is_empty() || name.len() > 200) {
-                return wrong(&format!("groups[{index}].names"), name.clone(), "1 to 200 bytes each");
+                return invalid(&format!("groups[{index}].names"), name.clone(), "1 to 200 bytes each");
             }
             if !group.address.is_empty() && group.address.parse::<std::net::Ipv4Addr>().is_err() {
-                return wrong(
+                return invalid(
                     &format!("groups[{index}].address"),
                     group.address.clone(),
                     "an IPv4 address or nothing",
                 );
             }
             if let Some(timeout) = group.heartbeat_timeout.filter(|timeout| *timeout < Span::millis(1)) {
-                return wrong(
+                return invalid(
                     &format!("groups[{index}].heartbeat_timeout"),
                     timeout.to_string(),
                     "at least 1ms",
                 );
             }
             if group.zones.iter().any(|zone| zone.len() > 16) && self.memberlist.zone_aware_routing {
-                return wrong(
+                return invalid(
                     &format!("groups[{index}].zones"),
                     group.zones.join(","),
                     "at most 16 bytes each",
@@ -67,7 +66,7 @@ impl Options {
         ];
         for (field, value, low, high) in positive {
             if !(low..=high).contains(&value) {
-                return wrong(field, value.to_string(), &format!("{low} to {high}"));
+                return invalid(field, value.to_string(), &format!("{low} to {high}"));
             }
         }
         let bounded = [
@@ -79,7 +78,7 @@ impl Options {
         ];
         for (field, value, high) in bounded {
             if value > high {
-                return wrong(field, value.to_string(), &format!("0 to {high}"));
+                return invalid(field, value.to_string(), &format!("0 to {high}"));
             }
         }
         let spans = [
@@ -92,7 +91,7 @@ impl Options {
         ];
         for (field, value) in spans {
             if value < Span::millis(1) {
-                return wrong(field, value.to_string(), "at least 1ms");
+                return invalid(field, value.to_string(), "at least 1ms");
             }
         }
         for (field, low, high) in [
@@ -105,26 +104,26 @@ impl Options {
             ),
         ] {
             if high < low {
-                return wrong(field, high.to_string(), &format!("at least the minimum, {low}"));
+                return invalid(field, high.to_string(), &format!("at least the minimum, {low}"));
             }
         }
         self.check_settled()?;
         self.check_cost(Span::ZERO)
     }
 
-    /// Refuses clusters that never settle, or not as one.
+    /// Rejects a settled start for clusters that would never converge into one.
     fn check_settled(&self) -> Result<(), OptionsError> {
-        let wrong = |field: String, value: String, allowed: &str| {
+        let invalid = |field: String, value: String, allowed: &str| {
             let (field, allowed) =
                 (format!("options.{field}"), format!("{allowed} if the run begins settled"));
             Err(OptionsError { field, value, allowed })
         };
-        let settled = self.groups.iter().enumerate().filter(|(_, group)| self.begins_settled(group));
+        let settled = self.groups.iter().enumerate().filter(|(_, group)| self.starts_settled(group));
         let mut names = LiteMap::new_vec();
         let mut addresses = BTreeSet::new();
         for (index, group) in settled {
             if group.foreign {
-                return wrong(
+                return invalid(
                     format!("groups[{index}].foreign"),
                     "true".into(),
                     "false, or a later start_at",
@@ -133,17 +132,17 @@ impl Options {
             let label = group.cluster_label.as_ref().filter(|label| **label != self.memberlist.cluster_label);
             if let Some(label) = label {
                 let field = format!("groups[{index}].cluster_label");
-                return wrong(field, format!("{label:?}"), "the same cluster_label everywhere");
+                return invalid(field, format!("{label:?}"), "the same cluster_label everywhere");
             }
             let members = group.join_members.as_ref();
             if let Some(members) = members.filter(|members| **members != self.memberlist.join_members) {
                 let field = format!("groups[{index}].join_members");
-                return wrong(field, members.join(", "), "the same join_members everywhere");
+                return invalid(field, members.join(", "), "the same join_members everywhere");
             }
-            for ordinal in 0..group.starting() {
+            for ordinal in 0..group.initial_count() {
                 let name = Arc::<str>::from(group.pod_name(ordinal));
                 if names.contains_key(&name) {
-                    return wrong(
+                    return invalid(
                         format!("groups[{index}]"),
                         format!("a second {name}"),
                         "a name for each pod",
@@ -153,24 +152,24 @@ impl Options {
                 addresses.insert(group.first_ip(index).wrapping_add(ordinal as u32));
             }
         }
-        let leads_to_some = |member: &String| {
-            let looked_up = member.split_once('+').map(|(_, name)| name);
-            let target = HostPort::parse(looked_up.unwrap_or(member));
+        let resolves_to_pod = |member: &String| {
+            let dns_name = member.split_once('+').map(|(_, name)| name);
+            let target = HostPort::parse(dns_name.unwrap_or(member));
             let is_listed =
                 self.dns.publish_not_ready_addresses || self.deployment.readiness_period > Span::ZERO;
             match target.ip() {
                 Some(ip) => addresses.contains(&ip),
                 None => {
                     is_listed
-                        && self.dns.names_service(target.host)
-                        && (looked_up.is_none() || target.port.is_some())
+                        && self.dns.is_service_name(target.host)
+                        && (dns_name.is_none() || target.port.is_some())
                 }
             }
         };
         let needs_others = self.store == StoreKind::Memberlist && names.len() > 1;
-        if needs_others && !self.memberlist.join_members.iter().any(leads_to_some) {
+        if needs_others && !self.memberlist.join_members.iter().any(resolves_to_pod) {
             let members = self.memberlist.join_members.join(", ");
-            return wrong(
+            return invalid(
                 "memberlist.join_members".into(),
                 format!("{members:?}"),
                 "a member that leads to a pod",
@@ -185,13 +184,13 @@ mod tests {
     use crate::sim::Scenario;
 
     #[test]
-    fn a_cluster_that_never_becomes_one_does_not_begin_settled() {
-        let with = |options: &str| {
+    fn a_cluster_that_cannot_converge_cannot_start_settled() {
+        let parse_with = |options: &str| {
             let json =
                 format!(r#"{{"name": "x", "until": "1m", "options": {{"settled": true, {options}}}}}"#);
             Scenario::parse(&json).map_err(|error| error.to_string())
         };
-        for (options, says) in [
+        for (options, expected) in [
             (
                 r#""groups": [{}, {"name": "b", "foreign": true}]"#,
                 "options.groups[1].foreign: true is not allowed; expected false, or a later start_at",
@@ -213,8 +212,8 @@ mod tests {
                 "options.memberlist.join_members: \"dns+gossip-ring, 10.244.0.9, gossip-ringer:7946\" is not allowed",
             ),
         ] {
-            let error = with(options).unwrap_err();
-            assert!(error.starts_with(says) && error.ends_with(" if the run begins settled"), "{error}");
+            let error = parse_with(options).unwrap_err();
+            assert!(error.starts_with(expected) && error.ends_with(" if the run begins settled"), "{error}");
         }
         for options in [
             r#""groups": [{}, {"name": "b", "foreign": true, "start_at": "10s"}]"#,
@@ -223,7 +222,7 @@ mod tests {
             r#""memberlist": {"join_members": ["nowhere", "10.244.0.12"]}"#,
             r#""memberlist": {"join_members": ["gossip-ring.loki.svc"]}"#,
         ] {
-            with(options).unwrap();
+            parse_with(options).unwrap();
         }
     }
 }

@@ -4,105 +4,118 @@ use std::time::Duration;
 
 use litemap::LiteMap;
 
-use super::counters::Usual;
-use super::settled_ring::{KnownRing, seconds};
-use super::warm_up::{Moment, Rehearsal};
-use super::{Veteran, way};
+use super::counters::CounterEstimator;
+use super::settled_ring::{SettledRing, unix_secs_ago};
+use super::warm_up::{GossipWarmUp, WarmUpEvent};
+use super::{WarmProcess, mean_one_way_latency};
 use crate::base::sort;
 use crate::base::time::Instant;
-use crate::dskit::kv::{KvMessage, MemberlistKv, Value};
+use crate::dskit::kv::{KvMessage, MemberlistKv, StoredRing};
 use crate::dskit::memberlist::formula::retransmit_limit;
-use crate::dskit::memberlist::{Memberlist, NodeState, Output, State, Timer};
+use crate::dskit::memberlist::{MemberState, Memberlist, MemberlistTimer, NodeOutput, NodeState};
 use crate::dskit::ring::InstanceDesc;
 use crate::sim::World;
 use crate::sim::kubernetes::pod::Pod;
 use crate::sim::process::startup::NodeParts;
 
-/// A heartbeat of the last moments.
-struct News {
-    /// Its ring's place in the list, and its instance's in the ring.
+/// A heartbeat from shortly before the run, which may still be spreading.
+struct RecentHeartbeat {
+    /// The index of the ring, and of the instance within that ring.
     ring: usize,
-    place: usize,
-    /// Who wrote it.
+    instance: usize,
+    /// The node that wrote the heartbeat.
     node: usize,
     ago: Duration,
 }
 
-/// About how many heartbeats are looked at, at most. Older ones have arrived.
-const MOST_NEWS: usize = 8_192;
+/// The approximate limit on the heartbeats to track. Older ones are assumed to have arrived everywhere.
+const MAX_RECENT_HEARTBEATS: usize = 8_192;
 
-/// Lets memberlists go on, with the heartbeats that are on their way between them.
-pub(super) fn go_on(veterans: &mut [Veteran], rings: &[KnownRing], pods: &mut [Pod], world: &mut World) {
-    let places = Vec::from_iter((0..veterans.len()).filter(|place| veterans[*place].process.gossips(world)));
-    if places.is_empty() {
+/// Starts the memberlists of already running processes, including the heartbeats that are still spreading
+/// between them.
+pub(super) fn resume_gossip(
+    processes: &mut [WarmProcess],
+    rings: &[SettledRing],
+    pods: &mut [Pod],
+    world: &mut World,
+) {
+    let indices =
+        Vec::from_iter((0..processes.len()).filter(|index| processes[*index].process.has_memberlist(world)));
+    if indices.is_empty() {
         return;
     }
-    let outputs = start(veterans, &places, pods, world);
-    let (news, rehearsal) = rehearse(veterans, &places, &outputs, rings, world);
+    let outputs = start_memberlists(processes, &indices, pods, world);
+    let (recent, warm_up) = run_warm_up(processes, &indices, &outputs, rings, world);
 
-    let values = Vec::from_iter(rings.iter().map(|ring| Value::settled(ring.desc.clone(), ring.writes())));
-    let mut messages = vec![None; news.len()];
-    let mut message = |number: usize, world: &mut World| {
-        let News { ring, place, ago, .. } = news[number];
-        let known = &rings[ring];
-        let make = || {
-            let (id, entry) = &known.desc.ingesters.as_slice()[place];
-            let entry = InstanceDesc { timestamp: seconds(ago, world), ..entry.clone() };
+    let values =
+        Vec::from_iter(rings.iter().map(|ring| StoredRing::settled(ring.desc.clone(), ring.write_count())));
+    let mut messages = vec![None; recent.len()];
+    let mut message = |heartbeat_id: usize, world: &mut World| {
+        let RecentHeartbeat { ring, instance, ago, .. } = recent[heartbeat_id];
+        let settled_ring = &rings[ring];
+        let build_message = || {
+            let (id, entry) = &settled_ring.desc.ingesters.as_slice()[instance];
+            let entry = InstanceDesc { timestamp: unix_secs_ago(ago, world), ..entry.clone() };
             let change = [(Arc::clone(id), entry)].into_iter().collect();
-            world.updates.add(Arc::new(KvMessage::new(known.key, change, place)))
+            world.updates.add(Arc::new(KvMessage::new(settled_ring.key, change, instance)))
         };
-        *messages[number].get_or_insert_with(make)
+        *messages[heartbeat_id].get_or_insert_with(build_message)
     };
     let options = Arc::clone(&world.options);
-    let usual = Usual::of(rings, places.len(), &options.memberlist);
-    for (node, (place, out)) in places.iter().zip(outputs).enumerate() {
+    let estimator = CounterEstimator::new(rings, indices.len(), &options.memberlist);
+    for (node, (index, out)) in indices.iter().zip(outputs).enumerate() {
         let mut behind = vec![Vec::new(); rings.len()];
-        for News { ring, place, ago, .. } in rehearsal.unheard(node).map(|number| &news[number]) {
-            let before = *ago + rings[*ring].writers[*place].period;
-            behind[*ring].push((*place, seconds(before, world)));
+        for RecentHeartbeat { ring, instance, ago, .. } in
+            warm_up.missing_updates(node).map(|heartbeat_id| &recent[heartbeat_id])
+        {
+            let previous_age = *ago + rings[*ring].writers[*instance].period;
+            behind[*ring].push((*instance, unix_secs_ago(previous_age, world)));
         }
         let (own, others): (Vec<_>, Vec<_>) =
-            rehearsal.queued(node).partition(|(number, _)| news[*number].node == node);
+            warm_up.queued(node).partition(|(heartbeat_id, _)| recent[*heartbeat_id].node == node);
         let [own, others] = [own, others].map(|queued| {
-            Vec::from_iter(queued.into_iter().map(|(number, sent)| (message(number, world), sent)))
+            Vec::from_iter(
+                queued.into_iter().map(|(heartbeat_id, sent)| (message(heartbeat_id, world), sent)),
+            )
         });
         let rings = rings.iter().zip(&values).zip(behind);
-        let rings = rings.map(|((ring, value), behind)| (ring.key, value.behind(behind.into_iter())));
-        let Veteran { process, gossips, .. } = &mut veterans[*place];
+        let rings =
+            rings.map(|((ring, value), behind)| (ring.key, value.with_older_heartbeats(behind.into_iter())));
+        let WarmProcess { process, gossip_time: gossips, .. } = &mut processes[*index];
         std::mem::swap(&mut process.kv.updates, &mut world.updates);
         process.kv.resume(rings, [&own, &others]);
         std::mem::swap(&mut process.kv.updates, &mut world.updates);
-        (process.kv.counters, process.writers.counters) = usual.counters(*place, *gossips);
-        process.carry_out(out, world);
+        (process.kv.counters, process.writers.counters) = estimator.counters(*index, *gossips);
+        process.process_outputs(out, world);
         process.resume_rejoining(&mut pods[process.pod as usize], world);
     }
 }
 
-/// Makes the memberlists of these processes; gives what each asks for, which is its timers.
-fn start(
-    veterans: &mut [Veteran],
-    places: &[usize],
+/// Creates the memberlists of the processes at `indices`, and returns the timers that each one requests.
+fn start_memberlists(
+    processes: &mut [WarmProcess],
+    indices: &[usize],
     pods: &[Pod],
     world: &mut World,
-) -> Vec<Vec<Output<MemberlistKv>>> {
-    let parts = Vec::from_iter(places.iter().map(|place| {
-        let process = &mut veterans[*place].process;
+) -> Vec<Vec<NodeOutput<MemberlistKv>>> {
+    let parts = Vec::from_iter(indices.iter().map(|index| {
+        let process = &mut processes[*index].process;
         let pod = &pods[process.pod as usize];
         let name = process.node_name(pod, world);
-        world.listen(pod.index, pod.listens_elsewhere());
+        world.listen(pod.index, pod.specific_bind_ip());
         process.node_parts(&name, pod, world)
     }));
-    let node = |parts: &NodeParts| NodeState {
+    let node_state = |parts: &NodeParts| NodeState {
         name: parts.name,
         address: parts.address,
         meta: parts.config.meta(),
         incarnation: 1,
-        state: State::Alive,
+        state: MemberState::Alive,
         state_change: Instant::START,
     };
-    let nodes = Vec::from_iter(parts.iter().map(node));
-    let outputs = places.iter().zip(parts).map(|(place, NodeParts { config, name, address, prng })| {
-        let Veteran { process, gossips, .. } = &mut veterans[*place];
+    let nodes = Vec::from_iter(parts.iter().map(node_state));
+    let outputs = indices.iter().zip(parts).map(|(index, NodeParts { config, name, address, prng })| {
+        let WarmProcess { process, gossip_time: gossips, .. } = &mut processes[*index];
         let mut out = Vec::new();
         process.swim = Some(Memberlist::settled(config, name, address, prng, &nodes, *gossips, &mut out));
         out
@@ -110,77 +123,91 @@ fn start(
     outputs.collect()
 }
 
-/// Finds out which heartbeats have reached whom when the run begins, and who still passes them on.
-fn rehearse(
-    veterans: &mut [Veteran],
-    places: &[usize],
-    outputs: &[Vec<Output<MemberlistKv>>],
-    rings: &[KnownRing],
+/// Works out which nodes have received which heartbeats when the run begins, and which nodes are still
+/// retransmitting them.
+fn run_warm_up(
+    processes: &mut [WarmProcess],
+    indices: &[usize],
+    outputs: &[Vec<NodeOutput<MemberlistKv>>],
+    rings: &[SettledRing],
     world: &World,
-) -> (Vec<News>, Rehearsal) {
+) -> (Vec<RecentHeartbeat>, GossipWarmUp) {
     let options = &world.options.memberlist;
-    let nodes = places.len();
+    let nodes = indices.len();
     let limit = retransmit_limit(options.retransmit_factor, nodes);
-    // A packet needs a connection first.
-    let flight = way(&world.options) * 3;
+    // A packet takes three one-way trips, because it needs a connection first.
+    let flight_time = mean_one_way_latency(&world.options) * 3;
     let interval = options.gossip_interval.0;
-    let rounds = rounds(nodes, limit, options.gossip_nodes as u32, flight, interval);
-    let length = interval * rounds;
+    let round_count = rounds_to_converge(nodes, limit, options.gossip_nodes as u32, flight_time, interval);
+    let window = interval * round_count;
 
-    let written = rings.iter().map(|ring| ring.writers.len()).sum::<usize>();
-    // A node that is alone has no other to tell, and keeps its last news.
-    let most = if nodes == 1 { 1 } else { (MOST_NEWS / written.max(1)).max(1) };
-    let mut news = Vec::new();
-    for (ring, known) in rings.iter().enumerate() {
-        for (place, writer) in known.writers.iter().enumerate() {
-            let Ok(node) = places.binary_search(&writer.process) else { continue };
-            let heartbeats = (0..most as u32).map(|before| writer.silent() + writer.period * before);
-            let is_young = |ago: &Duration| *ago < length.min(writer.since) || nodes == 1;
-            news.extend(heartbeats.take_while(is_young).map(|ago| News { ring, place, node, ago }));
+    let writer_count = rings.iter().map(|ring| ring.writers.len()).sum::<usize>();
+    // A single node has no peer to send to, so its last update stays queued.
+    let max_per_writer = if nodes == 1 { 1 } else { (MAX_RECENT_HEARTBEATS / writer_count.max(1)).max(1) };
+    let mut recent = Vec::new();
+    for (ring, settled_ring) in rings.iter().enumerate() {
+        for (instance, writer) in settled_ring.writers.iter().enumerate() {
+            let Ok(node) = indices.binary_search(&writer.process) else { continue };
+            let heartbeats = (0..max_per_writer as u32)
+                .map(|periods_back| writer.heartbeat_age() + writer.period * periods_back);
+            let is_recent = |ago: &Duration| *ago < window.min(writer.time_in_ring) || nodes == 1;
+            recent.extend(heartbeats.take_while(is_recent).map(|ago| RecentHeartbeat {
+                ring,
+                instance,
+                node,
+                ago,
+            }));
         }
     }
-    sort::by_key(&mut news, |news| Reverse(news.ago));
-    let mut last = LiteMap::new_vec();
-    let replaces = news.iter().enumerate().map(|(number, news)| last.insert((news.ring, news.place), number));
+    sort::by_key(&mut recent, |heartbeat| Reverse(heartbeat.ago));
+    let mut latest = LiteMap::new_vec();
+    let replaces = recent
+        .iter()
+        .enumerate()
+        .map(|(heartbeat_id, heartbeat)| latest.insert((heartbeat.ring, heartbeat.instance), heartbeat_id));
     let replaces = Vec::from_iter(replaces);
 
     let nanos = |time: Duration| time.as_nanos() as u64;
-    let mut moments = Vec::from_iter(
-        news.iter()
-            .enumerate()
-            .map(|(number, news)| (nanos(length.saturating_sub(news.ago)), news.node, Moment::News(number))),
-    );
+    let mut events = Vec::from_iter(recent.iter().enumerate().map(|(heartbeat_id, heartbeat)| {
+        (nanos(window.saturating_sub(heartbeat.ago)), heartbeat.node, WarmUpEvent::Update(heartbeat_id))
+    }));
     for (node, outputs) in outputs.iter().enumerate() {
         let probe_interval =
-            veterans[places[node]].process.swim.as_ref().map(|swim| swim.config().probe_interval);
+            processes[indices[node]].process.swim.as_ref().map(|swim| swim.config().probe_interval);
         for output in outputs {
-            let Output::Timer { at, timer } = output else { continue };
-            let (moment, interval) = match timer {
-                Timer::Gossip => (Moment::Gossip, interval),
-                Timer::Probe => (Moment::Probe, probe_interval.unwrap_or(length)),
+            let NodeOutput::Timer { at, timer } = output else { continue };
+            let (event, interval) = match timer {
+                MemberlistTimer::Gossip => (WarmUpEvent::Gossip, interval),
+                MemberlistTimer::Probe => (WarmUpEvent::Probe, probe_interval.unwrap_or(window)),
                 _ => continue,
             };
-            let mut at = length + at.since(Instant::START);
+            let mut at = window + at.since(Instant::START);
             while at >= interval {
                 at -= interval;
-                moments.push((nanos(at), node, moment));
+                events.push((nanos(at), node, event));
             }
         }
     }
-    let mut rehearsal = Rehearsal::new(nodes, replaces, limit as usize, nanos(flight));
-    rehearsal.run(moments, |node| {
-        let swim = veterans[places[node]].process.swim.as_mut();
-        let chosen = swim.map(|swim| swim.draw_listeners::<MemberlistKv>(Instant::START));
-        // Nodes are named by their numbers.
+    let mut warm_up = GossipWarmUp::new(nodes, replaces, limit as usize, nanos(flight_time));
+    warm_up.run(events, |node| {
+        let swim = processes[indices[node]].process.swim.as_mut();
+        let chosen = swim.map(|swim| swim.gossip_target_names::<MemberlistKv>(Instant::START));
+        // Each node's name is its index.
         chosen.into_iter().flatten().map(|name| name.0 as usize).collect()
     });
-    (news, rehearsal)
+    (recent, warm_up)
 }
 
-/// After how many rounds of gossip news has reached all nodes, and none passes it on any more.
-fn rounds(nodes: usize, limit: u32, told: u32, flight: Duration, interval: Duration) -> u32 {
+/// How many gossip rounds it takes until an update has reached all nodes and retransmissions have ended.
+fn rounds_to_converge(
+    nodes: usize,
+    limit: u32,
+    fanout: u32,
+    flight_time: Duration,
+    interval: Duration,
+) -> u32 {
     let doublings = usize::BITS - nodes.leading_zeros();
-    let late = (flight.as_nanos() / interval.as_nanos()) as u32;
-    let told = told.min(nodes as u32).max(1);
-    limit.div_ceil(told) + 4 * doublings / (1 + told) + doublings * late + 2
+    let rounds_per_flight = (flight_time.as_nanos() / interval.as_nanos()) as u32;
+    let fanout = fanout.min(nodes as u32).max(1);
+    limit.div_ceil(fanout) + 4 * doublings / (1 + fanout) + doublings * rounds_per_flight + 2
 }

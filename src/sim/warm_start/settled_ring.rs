@@ -1,49 +1,50 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::{Veteran, passed};
+use super::{WarmProcess, since_last_tick};
 use crate::base::prng::Prng;
 use crate::base::sort;
 use crate::base::time::Instant;
 use crate::dskit::kv::Key;
-use crate::dskit::lifecycle::Past;
+use crate::dskit::lifecycle::ResumeState;
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, RandomTokenGenerator, Tokens};
 use crate::sim::kubernetes::pod::Pod;
 use crate::sim::{StoreKind, World};
 
-/// A ring in which every instance has been for a while, as those know it who have heard everything.
-pub(super) struct KnownRing {
+/// A ring whose instances all joined a while ago, as seen by a node that has received every update.
+pub(super) struct SettledRing {
     pub(super) key: Key,
     pub(super) desc: Desc,
-    /// Who writes the entries, in their order.
-    pub(super) writers: Vec<Writer>,
+    /// The writer of each entry, in the order of the entries.
+    pub(super) writers: Vec<EntryWriter>,
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Writer {
-    /// Its place among the processes.
+pub(super) struct EntryWriter {
+    /// The index of the writing process.
     pub(super) process: usize,
-    /// For how long it has been in the ring.
-    pub(super) since: Duration,
+    /// How long the instance has been in the ring.
+    pub(super) time_in_ring: Duration,
     pub(super) period: Duration,
 }
 
-impl KnownRing {
-    /// The ring with this key, as these processes have made it; `None` if no instance is in it.
-    pub(super) fn of(key: u8, veterans: &[Veteran], pods: &[Pod], world: &mut World) -> Option<Self> {
-        let first = veterans.first()?.process.pod;
+impl SettledRing {
+    /// Builds the ring with this key as `processes` would have written it. Returns `None` if no instance is
+    /// in the ring.
+    pub(super) fn build(key: u8, processes: &[WarmProcess], pods: &[Pod], world: &mut World) -> Option<Self> {
+        let first = processes.first()?.process.pod;
         let seed = Prng::stream(world.seed, "tokens", u64::from(first) << 8 | u64::from(key)).next_u64();
         let mut generator = RandomTokenGenerator::new(seed as i64);
         let mut taken = BTreeSet::new();
         let mut instances = Vec::new();
-        for (process, veteran) in veterans.iter().enumerate() {
-            let slot = veteran.process.rings.iter().find(|slot| slot.key.0 == key);
+        for (process, warm) in processes.iter().enumerate() {
+            let slot = warm.process.rings.iter().find(|slot| slot.key.0 == key);
             let Some((slot, lifecycler)) = slot.and_then(|slot| Some((slot, slot.lifecycler.as_ref()?)))
             else {
                 continue;
             };
             let persists = world.options.lifecycler.persist_tokens;
-            let saved = pods[veteran.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists);
+            let saved = pods[warm.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists);
             let saved = saved.cloned().unwrap_or_default();
             taken.extend(saved.iter().copied());
             let new = generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved.len()), &taken);
@@ -51,25 +52,29 @@ impl KnownRing {
             let tokens: Tokens = saved.iter().chain(new.iter()).copied().collect();
             let identity = lifecycler.identity();
             if world.options.store == StoreKind::Memberlist {
-                world.claim(slot.key, &identity.id, &tokens);
+                world.claim_tokens(slot.key, &identity.id, &tokens);
             }
-            let writer = Writer { process, since: veteran.in_rings, period: lifecycler.heartbeat_period() };
+            let writer = EntryWriter {
+                process,
+                time_in_ring: warm.time_in_rings,
+                period: lifecycler.heartbeat_period(),
+            };
             let entry = InstanceDesc {
                 addr: identity.addr.clone(),
                 zone: identity.zone.clone(),
                 state: InstanceState::Active,
-                timestamp: seconds(writer.silent(), world),
-                registered_timestamp: seconds(writer.since, world),
+                timestamp: unix_secs_ago(writer.heartbeat_age(), world),
+                registered_timestamp: unix_secs_ago(writer.time_in_ring, world),
                 tokens,
                 ..InstanceDesc::default()
             };
             instances.push((identity.id.clone(), entry, writer));
         }
-        sort::by(&mut instances, |(one, ..), (other, ..)| one.cmp(other));
+        sort::by(&mut instances, |(a, ..), (b, ..)| a.cmp(b));
         let writers = instances.iter().map(|(.., writer)| *writer).collect();
         let mut desc: Desc = instances.into_iter().map(|(id, entry, _)| (id, entry)).collect();
         if world.contested.contains_key(&Key(key)) {
-            // Tokens files that claim the same tokens: a merge says whose they are.
+            // Some tokens files claim the same tokens, and a merge decides who owns them.
             let mut merged = Desc::default();
             merged.merge(desc, false, world.clock(0).at(world.now));
             desc = merged;
@@ -77,40 +82,40 @@ impl KnownRing {
         (!desc.ingesters.is_empty()).then_some(Self { key: Key(key), desc, writers })
     }
 
-    /// What an instance has behind it.
-    pub(super) fn past(&self, id: &str, now: Instant) -> Option<Past> {
-        let place = self.desc.ingesters.place(id)?;
-        let writer = self.writers[place];
-        Some(Past {
-            entry: self.desc.ingesters.as_slice()[place].1.clone(),
-            heartbeats: writer.heartbeats(),
-            next_heartbeat: now + (writer.period - writer.silent()),
+    /// The state that an instance's lifecycler needs to resume.
+    pub(super) fn resume_state(&self, id: &str, now: Instant) -> Option<ResumeState> {
+        let index = self.desc.ingesters.index_of(id)?;
+        let writer = self.writers[index];
+        Some(ResumeState {
+            entry: self.desc.ingesters.as_slice()[index].1.clone(),
+            heartbeats: writer.heartbeat_count(),
+            next_heartbeat: now + (writer.period - writer.heartbeat_age()),
         })
     }
 
-    /// How often it was written to.
-    pub(super) fn writes(&self) -> u64 {
-        self.writers.iter().map(Writer::writes).sum()
+    /// How many writes the ring has had.
+    pub(super) fn write_count(&self) -> u64 {
+        self.writers.iter().map(EntryWriter::write_count).sum()
     }
 }
 
-impl Writer {
-    /// How long ago it wrote its last heartbeat.
-    pub(super) fn silent(&self) -> Duration {
-        passed(self.since, self.period)
+impl EntryWriter {
+    pub(super) fn heartbeat_age(&self) -> Duration {
+        since_last_tick(self.time_in_ring, self.period)
     }
 
-    fn heartbeats(&self) -> u64 {
-        (self.since.as_nanos() / self.period.as_nanos()) as u64
+    fn heartbeat_count(&self) -> u64 {
+        (self.time_in_ring.as_nanos() / self.period.as_nanos()) as u64
     }
 
-    /// All that it wrote: itself without tokens or ACTIVE, itself as it is, and heartbeats.
-    pub(super) fn writes(&self) -> u64 {
-        self.heartbeats() + 2
+    /// The heartbeats plus two writes for joining: the initial registration, and the final ACTIVE entry with
+    /// its tokens.
+    pub(super) fn write_count(&self) -> u64 {
+        self.heartbeat_count() + 2
     }
 }
 
-/// What all clocks showed so long before the run, in Unix seconds.
-pub(super) fn seconds(ago: Duration, world: &World) -> i64 {
+/// The wall-clock time `ago` before the run, in Unix seconds.
+pub(super) fn unix_secs_ago(ago: Duration, world: &World) -> i64 {
     world.clock(0).at(world.now).offset(-(ago.as_nanos() as i64)).unix_secs()
 }

@@ -1,71 +1,84 @@
-//! Gossip in the last moments before a run, to know which news is still on its way when it begins.
+//! A cheap simulation of the gossip just before a run, which finds the updates that are still spreading when
+//! the run begins.
 //!
-//! Only who has heard what counts, so a node's news is a set of bits, and a packet takes a few instructions.
+//! It only tracks which node has received which update, so a node's state is a bit set and a packet takes a
+//! few instructions.
 
 use std::collections::VecDeque;
 
-use crate::base::bit_set::Bits;
+use crate::base::bit_set::BitSet;
 use crate::base::sort;
 
-/// Something that happens to a node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Moment {
-    /// It has news, which has this number.
-    News(usize),
-    /// It tells a few others.
+pub(super) enum WarmUpEvent {
+    /// The node writes the update with this ID.
+    Update(usize),
+    /// The node gossips to a few peers.
     Gossip,
-    /// It pings another one. Ping and answer also carry news.
+    /// The node pings a peer. Both the ping and the ack carry updates.
     Probe,
 }
 
-pub(super) struct Rehearsal {
+pub(super) struct GossipWarmUp {
     nodes: Vec<Node>,
-    /// For each piece of news, the one that it replaces.
+    /// For each update, the older update that it supersedes.
     replaces: Vec<Option<usize>>,
-    /// How often a node passes news on.
-    limit: usize,
-    /// How long a packet takes.
-    flight: u64,
-    under_way: VecDeque<Packet>,
+    /// How many times a node sends each update.
+    retransmit_limit: usize,
+    /// How long a packet takes to arrive, in nanoseconds.
+    flight_time: u64,
+    in_flight: VecDeque<Packet>,
 }
 
 #[derive(Clone)]
 struct Node {
-    heard: Bits,
-    /// What it passes on.
-    queued: Bits,
-    /// The same in the order in which it heard it, with how many packets it had sent by then. What was replaced is still there.
+    received: BitSet,
+    /// The updates that the node is still retransmitting.
+    queued: BitSet,
+    /// The queued updates in the order received, each with the value of `packets_sent` at that time.
+    /// Superseded updates stay in this queue.
     queue: VecDeque<(usize, usize)>,
-    sent: usize,
+    packets_sent: usize,
 }
 
 struct Packet {
-    arrives: u64,
+    arrives_at: u64,
     to: usize,
-    news: Bits,
+    updates: BitSet,
 }
 
-impl Rehearsal {
-    /// Nodes that know nothing yet. `replaces` has for each piece of news the one that is old with it.
-    pub(super) fn new(nodes: usize, replaces: Vec<Option<usize>>, limit: usize, flight: u64) -> Self {
-        let node = Node { heard: Bits::default(), queued: Bits::default(), queue: VecDeque::new(), sent: 0 };
-        Self { nodes: vec![node; nodes], replaces, limit, flight, under_way: VecDeque::new() }
+impl GossipWarmUp {
+    /// Creates nodes that have received nothing yet. `replaces` gives, for each update, the older one that it
+    /// supersedes.
+    pub(super) fn new(
+        nodes: usize,
+        replaces: Vec<Option<usize>>,
+        retransmit_limit: usize,
+        flight_time: u64,
+    ) -> Self {
+        let node = Node {
+            received: BitSet::default(),
+            queued: BitSet::default(),
+            queue: VecDeque::new(),
+            packets_sent: 0,
+        };
+        Self { nodes: vec![node; nodes], replaces, retransmit_limit, flight_time, in_flight: VecDeque::new() }
     }
 
-    /// Goes through moments, each with its time and its node. `draw` chooses whom a node tells in a round.
+    /// Processes `(time, node, event)` tuples in order. `choose_peers` picks a node's peers for a round.
     pub(super) fn run(
         &mut self,
-        mut moments: Vec<(u64, usize, Moment)>,
-        mut draw: impl FnMut(usize) -> Vec<usize>,
+        mut events: Vec<(u64, usize, WarmUpEvent)>,
+        mut choose_peers: impl FnMut(usize) -> Vec<usize>,
     ) {
-        sort::by(&mut moments, Ord::cmp);
-        for (now, node, moment) in moments {
+        sort::by(&mut events, Ord::cmp);
+        for (now, node, event) in events {
             self.deliver(now);
-            match moment {
-                Moment::News(number) => self.hear(node, number),
-                Moment::Gossip => draw(node).into_iter().for_each(|to| self.send(now, node, to)),
-                Moment::Probe => {
-                    if let Some(other) = draw(node).first() {
+            match event {
+                WarmUpEvent::Update(id) => self.receive(node, id),
+                WarmUpEvent::Gossip => choose_peers(node).into_iter().for_each(|to| self.send(now, node, to)),
+                WarmUpEvent::Probe => {
+                    if let Some(other) = choose_peers(node).first() {
                         self.send(now, node, *other);
                         self.send(now, *other, node);
                     }
@@ -75,58 +88,62 @@ impl Rehearsal {
         self.deliver(u64::MAX);
     }
 
-    /// The news that a node has not heard.
-    pub(super) fn unheard(&self, node: usize) -> impl Iterator<Item = usize> {
-        let heard = &self.nodes[node].heard;
-        (0..self.replaces.len()).filter(|number| !heard.has(*number))
+    /// The updates that a node has not received.
+    pub(super) fn missing_updates(&self, node: usize) -> impl Iterator<Item = usize> {
+        let received = &self.nodes[node].received;
+        (0..self.replaces.len()).filter(|id| !received.contains(*id))
     }
 
-    /// The news that a node still passes on, oldest first, with how often it has done so.
+    /// The updates that a node is still retransmitting, oldest first, each with its number of transmissions
+    /// so far.
     pub(super) fn queued(&self, node: usize) -> impl Iterator<Item = (usize, u32)> {
-        let Node { queued, queue, sent, .. } = &self.nodes[node];
-        let queue = queue.iter().filter(|(number, _)| queued.has(*number));
-        queue.map(move |(number, before)| (*number, (sent - before) as u32))
+        let Node { queued, queue, packets_sent, .. } = &self.nodes[node];
+        let queue = queue.iter().filter(|(id, _)| queued.contains(*id));
+        queue.map(move |(id, sent_before)| (*id, (packets_sent - sent_before) as u32))
     }
 
     fn send(&mut self, now: u64, from: usize, to: usize) {
-        let Node { queued, queue, sent, .. } = &mut self.nodes[from];
+        let Node { queued, queue, packets_sent, .. } = &mut self.nodes[from];
         if queue.is_empty() {
             return;
         }
-        let arrives = now.saturating_add(self.flight);
-        self.under_way.push_back(Packet { arrives, to, news: queued.clone() });
-        *sent += 1;
-        while let Some((number, _)) = queue.pop_front_if(|(_, before)| *before + self.limit <= *sent) {
-            queued.remove(number);
+        let arrives_at = now.saturating_add(self.flight_time);
+        self.in_flight.push_back(Packet { arrives_at, to, updates: queued.clone() });
+        *packets_sent += 1;
+        while let Some((id, _)) =
+            queue.pop_front_if(|(_, sent_before)| *sent_before + self.retransmit_limit <= *packets_sent)
+        {
+            queued.remove(id);
         }
     }
 
     fn deliver(&mut self, now: u64) {
-        while let Some(Packet { to, news, .. }) = self.under_way.pop_front_if(|packet| packet.arrives <= now)
+        while let Some(Packet { to, updates, .. }) =
+            self.in_flight.pop_front_if(|packet| packet.arrives_at <= now)
         {
-            for place in 0..news.words() {
-                let mut new = news.word(place) & !self.nodes[to].heard.word(place);
-                while new != 0 {
-                    self.hear(to, place * 64 + new.trailing_zeros() as usize);
-                    new &= new - 1;
+            for word_index in 0..updates.word_count() {
+                let mut new_bits = updates.word(word_index) & !self.nodes[to].received.word(word_index);
+                while new_bits != 0 {
+                    self.receive(to, word_index * 64 + new_bits.trailing_zeros() as usize);
+                    new_bits &= new_bits - 1;
                 }
             }
         }
     }
 
-    fn hear(&mut self, node: usize, number: usize) {
-        let Node { heard, queued, queue, sent } = &mut self.nodes[node];
-        if heard.has(number) {
+    fn receive(&mut self, node: usize, id: usize) {
+        let Node { received, queued, queue, packets_sent } = &mut self.nodes[node];
+        if received.contains(id) {
             return;
         }
-        heard.insert(number);
-        queued.insert(number);
-        queue.push_back((number, *sent));
-        let mut older = self.replaces[number];
-        while let Some(number) = older {
-            heard.insert(number);
-            queued.remove(number);
-            older = self.replaces[number];
+        received.insert(id);
+        queued.insert(id);
+        queue.push_back((id, *packets_sent));
+        let mut older = self.replaces[id];
+        while let Some(id) = older {
+            received.insert(id);
+            queued.remove(id);
+            older = self.replaces[id];
         }
     }
 }
@@ -135,44 +152,46 @@ impl Rehearsal {
 mod tests {
     use super::*;
 
-    /// News comes up at its time and node, and each of four nodes tells the next one, every 10.
-    fn circle(news: &[(u64, usize)], replaces: Vec<Option<usize>>, until: u64) -> Rehearsal {
-        let mut rehearsal = Rehearsal::new(4, replaces, 3, 1);
+    /// Runs four nodes in a circle, each gossiping to the next every 10 time units. Each update is a
+    /// `(time, node)` pair.
+    fn run_circle(updates: &[(u64, usize)], replaces: Vec<Option<usize>>, until: u64) -> GossipWarmUp {
+        let mut warm_up = GossipWarmUp::new(4, replaces, 3, 1);
         let rounds =
-            (0..until / 10).flat_map(|round| (0..4).map(move |node| (round * 10, node, Moment::Gossip)));
-        let news = news.iter().enumerate().map(|(number, (at, node))| (*at, *node, Moment::News(number)));
-        rehearsal.run(rounds.chain(news).collect(), |node| vec![(node + 1) % 4]);
-        rehearsal
+            (0..until / 10).flat_map(|round| (0..4).map(move |node| (round * 10, node, WarmUpEvent::Gossip)));
+        let updates =
+            updates.iter().enumerate().map(|(id, (at, node))| (*at, *node, WarmUpEvent::Update(id)));
+        warm_up.run(rounds.chain(updates).collect(), |node| vec![(node + 1) % 4]);
+        warm_up
     }
 
-    fn queues(rehearsal: &Rehearsal) -> [Vec<(usize, u32)>; 4] {
-        [0, 1, 2, 3].map(|node| rehearsal.queued(node).collect())
+    fn queues(warm_up: &GossipWarmUp) -> [Vec<(usize, u32)>; 4] {
+        [0, 1, 2, 3].map(|node| warm_up.queued(node).collect())
     }
 
     #[test]
-    fn news_goes_on_from_node_to_node_and_is_dropped_when_it_was_sent_often_enough() {
-        let queued = |until| queues(&circle(&[(5, 0)], vec![None], until));
+    fn updates_spread_until_the_retransmit_limit() {
+        let queued = |until| queues(&run_circle(&[(5, 0)], vec![None], until));
         assert_eq!(queued(10), [vec![(0, 0)], vec![], vec![], vec![]]);
         assert_eq!(queued(20), [vec![(0, 1)], vec![(0, 0)], vec![], vec![]]);
         assert_eq!(queued(40), [vec![], vec![(0, 2)], vec![(0, 1)], vec![(0, 0)]]);
         assert_eq!(queued(70), [vec![], vec![], vec![], vec![]]);
-        assert_eq!(Vec::from_iter(circle(&[(5, 0)], vec![None], 30).unheard(3)), [0]);
+        assert_eq!(Vec::from_iter(run_circle(&[(5, 0)], vec![None], 30).missing_updates(3)), [0]);
     }
 
     #[test]
-    fn newer_news_replaces_the_older_also_where_only_the_newer_came() {
-        let rehearsal = circle(&[(5, 0), (15, 0)], vec![None, Some(0)], 30);
-        assert_eq!(queues(&rehearsal), [vec![(1, 1)], vec![(1, 0)], vec![(0, 0)], vec![]]);
-        let rehearsal = circle(&[(5, 0), (8, 0)], vec![None, Some(0)], 50);
-        assert!((0..4).all(|node| rehearsal.unheard(node).count() == 0));
+    fn newer_updates_supersede_older_ones_even_if_never_received() {
+        let warm_up = run_circle(&[(5, 0), (15, 0)], vec![None, Some(0)], 30);
+        assert_eq!(queues(&warm_up), [vec![(1, 1)], vec![(1, 0)], vec![(0, 0)], vec![]]);
+        let warm_up = run_circle(&[(5, 0), (8, 0)], vec![None, Some(0)], 50);
+        assert!((0..4).all(|node| warm_up.missing_updates(node).count() == 0));
     }
 
     #[test]
-    fn all_of_many_pieces_of_news_arrive() {
-        let news = Vec::from_iter((0..130).map(|number| (number % 7, number as usize % 4)));
-        let rehearsal = circle(&news, vec![None; 130], 100);
+    fn many_updates_all_arrive() {
+        let updates = Vec::from_iter((0..130).map(|id| (id % 7, id as usize % 4)));
+        let warm_up = run_circle(&updates, vec![None; 130], 100);
         for node in 0..4 {
-            assert_eq!((rehearsal.unheard(node).count(), rehearsal.queued(node).count()), (0, 0));
+            assert_eq!((warm_up.missing_updates(node).count(), warm_up.queued(node).count()), (0, 0));
         }
     }
 }

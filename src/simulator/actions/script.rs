@@ -1,4 +1,4 @@
-//! The commands of a run as an editable list: templates, fields, JSON.
+//! A run's commands as an editable list: parsing, JSON fields, and a template for each kind of command.
 
 use serde_json::Value;
 
@@ -6,56 +6,56 @@ use crate::base::go::duration;
 use crate::base::time::Instant;
 use crate::sim::{Command, ScenarioError, Simulation, Span, TimedCommand, WorkloadChange};
 
-/// Why a text is not a valid command.
+/// Why the input fields don't form a valid command.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PlanError {
     /// The time is invalid.
     #[error("instant: {0}")]
     At(#[from] duration::DurationError),
-    /// The command is invalid.
     #[error(transparent)]
     Command(#[from] ScenarioError),
 }
 
 /// Indices of the commands in the order in which they run.
-pub fn in_order(steps: &[TimedCommand]) -> Vec<usize> {
-    let mut places = Vec::from_iter(0..steps.len());
-    places.sort_by_key(|place| steps[*place].at);
-    places
+pub fn execution_order(steps: &[TimedCommand]) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..steps.len());
+    indices.sort_by_key(|index| steps[*index].at);
+    indices
 }
 
-/// How many of them have run by an instant.
-pub fn done(steps: &[TimedCommand], now: Instant) -> usize {
+/// How many of the commands have run by `now`.
+pub fn executed_count(steps: &[TimedCommand], now: Instant) -> usize {
     steps.iter().filter(|timed| Instant::START + timed.at.0 <= now).count()
 }
 
-/// Reads a command from the texts of its input fields.
+/// Parses a command from its input fields. `at` is an instant or a duration since the start; `command` is
+/// JSON.
 pub fn parse(at: &str, command: &str, note: &str) -> Result<TimedCommand, PlanError> {
-    let since_start = Instant::read(at).map(|at| at.since(Instant::START));
+    let since_start = Instant::parse(at).map(|at| at.since(Instant::START));
     let at = Span(since_start.map_or_else(|| duration::parse(at), Ok)?);
     Ok(TimedCommand { at, command: Command::parse(command)?, note: note.trim().to_owned() })
 }
 
-/// A command as JSON.
 pub fn to_json(command: &Command) -> String {
     serde_json::to_string(command).unwrap_or_default()
 }
 
-/// The simple fields of a command's JSON, with their values as text.
+/// The string, number and boolean fields of a command's JSON, with their values as text.
 pub fn fields(json: &str) -> Vec<(String, String)> {
     let Ok(Value::Object(command)) = serde_json::from_str(json) else { return Vec::new() };
     let Some(Value::Object(fields)) = command.into_iter().next().map(|(_, fields)| fields) else {
         return Vec::new();
     };
-    let text = |value: Value| match value {
+    let scalar_text = |value: Value| match value {
         Value::String(text) => Some(text),
         Value::Bool(_) | Value::Number(_) => Some(value.to_string()),
         _ => None,
     };
-    fields.into_iter().filter_map(|(name, value)| Some((name, text(value)?))).collect()
+    fields.into_iter().filter_map(|(name, value)| Some((name, scalar_text(value)?))).collect()
 }
 
-/// Changes a simple field of a command's JSON. If it should be a number and is not, [`parse`] will reject it.
+/// Sets a scalar field in a command's JSON. A value of the wrong type is stored anyway, for [`parse`] to
+/// reject.
 pub fn with_field(json: &str, name: &str, text: &str) -> String {
     let Ok(mut value) = serde_json::from_str::<Value>(json) else { return json.to_owned() };
     let slot = value.as_object_mut().and_then(|command| command.values_mut().next()?.get_mut(name));
@@ -68,16 +68,16 @@ pub fn with_field(json: &str, name: &str, text: &str) -> String {
     value.to_string()
 }
 
-/// A template for every kind of command, with its label. Uses names from this cluster.
+/// A labelled template for every kind of command, filled in with this cluster's pod and group names.
 pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
-    let name = |place: usize| {
-        simulation.pods.get(place).map_or_else(|| "loki-0".to_owned(), |pod| pod.name.to_string())
+    let pod_name = |index: usize| {
+        simulation.pods.get(index).map_or_else(|| "loki-0".to_owned(), |pod| pod.name.to_string())
     };
-    let (first, last) = (name(0), name(simulation.pods.len().saturating_sub(1)));
+    let (first, last) = (pod_name(0), pod_name(simulation.pods.len().saturating_sub(1)));
     let group = simulation.world.options.groups.first().map(|group| group.name.clone()).unwrap_or_default();
     let count = simulation.world.options.groups.first().map_or(3, |group| group.count + 1);
     let (pod, from, to, via) = (last.clone(), first.clone(), last.clone(), first);
-    let second = Span::secs(1);
+    let one_second = Span::secs(1);
     vec![
         ("Kill (SIGKILL)", Command::Kill { pod: pod.clone(), dark: false }),
         ("Stop (SIGTERM)", Command::Terminate { pod: pod.clone() }),
@@ -87,7 +87,7 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
         ("Change a clock", Command::Clock { pod: pod.clone(), step_ms: 60_000 }),
         ("Partition", Command::Partition { parts: vec![vec![from.clone()], vec![to.clone()]] }),
         ("Cut a link", Command::Cut { from: from.clone(), to: to.clone() }),
-        ("Slow a link", Command::Clog { from: from.clone(), to: to.clone(), delay: second }),
+        ("Slow a link", Command::Clog { from: from.clone(), to: to.clone(), delay: one_second }),
         (
             "Lose traffic on a link",
             Command::LinkLoss { from: from.clone(), to: to.clone(), millionths: 100_000 },
@@ -113,7 +113,10 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
         ("Ring store down or up", Command::Store { down: true }),
         ("Disk full or not", Command::Disk { pod: pod.clone(), full: true }),
         ("Length of the next WAL replay", Command::WalReplay { pod: pod.clone(), takes: Span::secs(30) }),
-        ("Length of the next start", Command::Init { pod: pod.clone(), takes: second, modules: second }),
+        (
+            "Length of the next start",
+            Command::Init { pod: pod.clone(), takes: one_second, modules: one_second },
+        ),
         (
             "final_sleep from the next start on",
             Command::FinalSleep { pod: pod.clone(), takes: Span::secs(30) },
@@ -146,9 +149,9 @@ mod tests {
     use crate::sim::experiment::catalog;
 
     #[test]
-    fn every_template_is_a_command_of_this_cluster_and_reads_back() {
+    fn every_template_is_valid_and_round_trips_through_json() {
         for scenario in catalog::all() {
-            let simulation = Simulation::of(&scenario).unwrap();
+            let simulation = Simulation::from_scenario(&scenario).unwrap();
             for (label, command) in templates(&simulation) {
                 simulation.check(&command).unwrap_or_else(|error| panic!("{label}: {error}"));
                 assert_eq!(parse("1s", &to_json(&command), "").unwrap().command, command);
@@ -157,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_field_changes_and_keeps_its_kind() {
+    fn editing_a_field_keeps_its_type() {
         let json = r#"{"kill":{"dark":false,"pod":"loki-1"}}"#;
         assert_eq!(fields(json), [("dark".into(), "false".into()), ("pod".into(), "loki-1".into())]);
         let changed = with_field(&with_field(json, "dark", "true"), "pod", "7");
@@ -181,11 +184,14 @@ mod tests {
     }
 
     #[test]
-    fn commands_come_to_pass_by_their_instants_and_then_by_their_places() {
+    fn commands_run_in_order_of_time_then_index() {
         let step =
             |at: u64| TimedCommand { at: Span::secs(at), command: Command::Heal {}, note: String::new() };
         let steps = [step(5), step(1), step(5)];
-        assert_eq!(in_order(&steps), [1, 0, 2]);
-        assert_eq!([0, 1, 5].map(|secs| done(&steps, Instant::START + Span::secs(secs).0)), [0, 1, 3]);
+        assert_eq!(execution_order(&steps), [1, 0, 2]);
+        assert_eq!(
+            [0, 1, 5].map(|secs| executed_count(&steps, Instant::START + Span::secs(secs).0)),
+            [0, 1, 3]
+        );
     }
 }

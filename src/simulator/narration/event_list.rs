@@ -1,101 +1,110 @@
-//! The story of a run as a list: what was done, what came of it, and what comes next.
+//! A run's timeline as a list: past commands, their effects, and the upcoming commands.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::base::time::Instant;
-use crate::draw::snapshot::{Milestone, Topic, Why};
+use crate::draw::snapshot::{Milestone, MilestoneCause, MilestoneTopic};
 use crate::sim::{Simulation, TimedCommand};
-use crate::simulator::actions::script::{done, in_order};
+use crate::simulator::actions::script::{executed_count, execution_order};
 use crate::simulator::run::branch::Branch;
 use crate::simulator::story::is_event;
-use crate::simulator::story::phrases::{concerned, in_words, store_name};
+use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
 
-/// How much of the past and of the future is told.
-const PAST: usize = 8;
-const COMING: usize = 2;
+const MAX_PAST_EVENTS: usize = 8;
+const MAX_UPCOMING_EVENTS: usize = 2;
 
-/// A moment of the story.
+/// An entry in the timeline. `words` is its description.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub struct Moment {
+pub struct TimelineEvent {
     pub at: Instant,
     pub words: Arc<str>,
-    pub why: Option<Why>,
-    pub kind: Kind,
+    pub why: Option<MilestoneCause>,
+    pub kind: TimelineEventKind,
 }
 
-/// What a moment is to a reader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Kind {
-    /// It happened.
+pub enum TimelineEventKind {
+    /// A past event.
     Past,
-    /// What users meet has changed.
+    /// A past event that changed which requests fail.
     Turn,
-    /// It is planned.
+    /// A scheduled command.
     Coming,
 }
 
-/// The latest moments of a run and the next ones, oldest first: those of a pod with all details, or those of the whole
-/// cluster.
-pub fn moments(run: &Branch, pod: Option<u32>) -> Vec<Moment> {
+/// The latest and the next events of a run, oldest first. With `pod`, these are that pod's events, including
+/// details; otherwise they are the whole cluster's.
+pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
     let (now, record) = (run.now(), run.record());
     let milestones = &record.history.milestones;
     let past = milestones.partition_point(|milestone| milestone.at <= now);
-    let is_told = |milestone: &&Milestone| match pod {
-        Some(pod) => milestone.concerns(pod),
-        None => milestone.topic != Topic::Detail,
+    let is_relevant = |milestone: &&Milestone| match pod {
+        Some(pod) => milestone.involves(pod),
+        None => milestone.topic != MilestoneTopic::Detail,
     };
-    // What happens again and again is told once.
-    let mut said = BTreeSet::new();
-    let told = milestones[..past].iter().rev().filter(is_told).filter(|one| said.insert(&one.text));
-    let mut moments = Vec::<Moment>::new();
-    // Pods that get ready one after the other are one moment.
-    let mut ready = 0;
-    for milestone in told {
-        let is_ready = pod.is_none() && milestone.topic == Topic::Ready;
-        if is_ready && ready > 0 {
-            ready += 1;
-            if let Some(last) = moments.last_mut() {
-                (last.words, last.why) = (format!("{ready} pods are ready").into(), None);
+    // A repeated event is only listed once.
+    let mut seen = BTreeSet::new();
+    let relevant =
+        milestones[..past].iter().rev().filter(is_relevant).filter(|milestone| seen.insert(&milestone.text));
+    let mut events = Vec::<TimelineEvent>::new();
+    // Pods that become ready one after another are merged into one event.
+    let mut ready_count = 0;
+    for milestone in relevant {
+        let is_ready = pod.is_none() && milestone.topic == MilestoneTopic::Ready;
+        if is_ready && ready_count > 0 {
+            ready_count += 1;
+            if let Some(last) = events.last_mut() {
+                (last.words, last.why) = (format!("{ready_count} pods are ready").into(), None);
             }
             continue;
         }
-        if moments.len() == PAST {
+        if events.len() == MAX_PAST_EVENTS {
             break;
         }
-        ready = u32::from(is_ready);
-        let kind = if milestone.topic == Topic::Requests { Kind::Turn } else { Kind::Past };
-        let why = milestone.why.clone().or_else(|| logged(run, milestone));
-        moments.push(Moment { at: milestone.at, words: Arc::clone(&milestone.text), why, kind });
+        ready_count = u32::from(is_ready);
+        let kind = if milestone.topic == MilestoneTopic::Requests {
+            TimelineEventKind::Turn
+        } else {
+            TimelineEventKind::Past
+        };
+        let why = milestone.why.clone().or_else(|| log_line_at(run, milestone));
+        events.push(TimelineEvent { at: milestone.at, words: Arc::clone(&milestone.text), why, kind });
     }
-    moments.reverse();
-    let coming = coming(run.simulation(), run.steps(), now);
-    let coming = coming.filter(|(_, pods)| pod.is_none_or(|pod| pods.contains(&pod)));
-    moments.extend(coming.map(|(moment, _)| moment).take(COMING));
-    moments
+    events.reverse();
+    let upcoming = upcoming_events(run.simulation(), run.steps(), now);
+    let upcoming = upcoming.filter(|(_, pods)| pod.is_none_or(|pod| pods.contains(&pod)));
+    events.extend(upcoming.map(|(event, _)| event).take(MAX_UPCOMING_EVENTS));
+    events
 }
 
-/// What is planned after an instant, by time, with the pods that it concerns.
-pub fn coming(
+/// The commands scheduled after an instant, in time order, each with the pods that it affects.
+pub fn upcoming_events(
     simulation: &Simulation,
     steps: &[TimedCommand],
     after: Instant,
-) -> impl Iterator<Item = (Moment, Vec<u32>)> {
-    let coming = in_order(steps).into_iter().skip(done(steps, after)).map(|place| &steps[place]);
-    coming.filter(|step| is_event(&step.command)).map(move |step| {
-        let words = in_words(&step.command, false, store_name(simulation)).into();
-        let why = (!step.note.is_empty()).then(|| Why::Reason(step.note.as_str().into()));
-        let moment = Moment { at: Instant::START + step.at.0, words, why, kind: Kind::Coming };
-        (moment, concerned(&step.command, simulation))
+) -> impl Iterator<Item = (TimelineEvent, Vec<u32>)> {
+    let pending =
+        execution_order(steps).into_iter().skip(executed_count(steps, after)).map(|index| &steps[index]);
+    pending.filter(|step| is_event(&step.command)).map(move |step| {
+        let description = describe_command(&step.command, false, store_name(simulation)).into();
+        let why = (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into()));
+        let event = TimelineEvent {
+            at: Instant::START + step.at.0,
+            words: description,
+            why,
+            kind: TimelineEventKind::Coming,
+        };
+        (event, affected_pods(&step.command, simulation))
     })
 }
 
-/// What the process logged at this very instant.
-fn logged(run: &Branch, milestone: &Milestone) -> Option<Why> {
-    let line = run.record().log.last_of(milestone.node?, milestone.at, 1).pop()?;
-    // What a failed request says belongs to the requests.
-    let is_its = line.at == milestone.at && !line.line.message.contains("/loki/api/");
-    is_its.then(|| Why::Loki(Arc::from(&*line.line.message)))
+/// The line that the process logged at the exact instant of the milestone.
+fn log_line_at(run: &Branch, milestone: &Milestone) -> Option<MilestoneCause> {
+    let line = run.record().log.last_lines(milestone.node?, milestone.at, 1).pop()?;
+    // The log line of a failed request doesn't explain the milestone.
+    let is_related = line.at == milestone.at && !line.line.message.contains("/loki/api/");
+    is_related.then(|| MilestoneCause::Loki(Arc::from(&*line.line.message)))
 }
 
 #[cfg(test)]
@@ -104,22 +113,22 @@ mod tests {
 
     use super::*;
     use crate::sim::experiment::catalog;
-    use crate::simulator::Laboratory;
+    use crate::simulator::Simulator;
     use crate::simulator::tests::go_to;
 
-    fn told(lab: &mut Laboratory, second: u64, pod: Option<u32>) -> Vec<String> {
-        go_to(lab, Instant::START + Duration::from_secs(second));
-        let moments = moments(lab.current(), pod).into_iter();
-        Vec::from_iter(moments.map(|one| format!("{} {}", one.at.on_watch(0), one.words)))
+    fn timeline_at(simulator: &mut Simulator, second: u64, pod: Option<u32>) -> Vec<String> {
+        go_to(simulator, Instant::START + Duration::from_secs(second));
+        let events = timeline_events(simulator.current(), pod).into_iter();
+        Vec::from_iter(events.map(|event| format!("{} {}", event.at.format_stopwatch(0), event.words)))
     }
 
     #[test]
-    fn the_story_of_a_cluster_has_each_cause_before_its_effects_and_no_details() {
-        let mut lab = Laboratory::new(catalog::find("second-ghost").unwrap()).unwrap();
-        let told = told(&mut lab, 190, None);
-        let place = |words: &str| {
-            let place = told.iter().position(|line| line.contains(words));
-            place.unwrap_or_else(|| panic!("{words} in {told:#?}"))
+    fn the_cluster_timeline_has_causes_before_effects_and_no_details() {
+        let mut simulator = Simulator::new(catalog::find("second-ghost").unwrap()).unwrap();
+        let lines = timeline_at(&mut simulator, 190, None);
+        let index_of = |text: &str| {
+            let index = lines.iter().position(|line| line.contains(text));
+            index.unwrap_or_else(|| panic!("{text} in {lines:#?}"))
         };
         let order = [
             "ingester-4 was killed",
@@ -128,23 +137,27 @@ mod tests {
             "queries and some pushes fail",
             "the entry of ingester-4 is forgotten",
         ];
-        assert!(order.map(place).is_sorted(), "{told:#?}");
-        assert!(!told.iter().any(|line| line.contains("suspects")), "{told:#?}");
-        let turn = moments(lab.current(), None).into_iter().find(|one| one.words.contains("fail"));
-        assert!(matches!(turn.and_then(|turn| turn.why), Some(Why::Loki(_))), "Loki's answer explains it");
+        assert!(order.map(index_of).is_sorted(), "{lines:#?}");
+        assert!(!lines.iter().any(|line| line.contains("suspects")), "{lines:#?}");
+        let failure =
+            timeline_events(simulator.current(), None).into_iter().find(|event| event.words.contains("fail"));
+        assert!(
+            matches!(failure.and_then(|failure| failure.why), Some(MilestoneCause::Loki(_))),
+            "Loki's answer explains it"
+        );
     }
 
     #[test]
-    fn the_story_of_a_pod_has_what_others_think_of_it_and_what_hits_its_whole_zone() {
-        let mut lab = Laboratory::new(catalog::find("zone-outage").unwrap()).unwrap();
-        let pod = lab.simulation().known_pod("ingester-4").ok();
-        let told = told(&mut lab, 100, pod);
+    fn a_pod_timeline_includes_gossip_about_it_and_zone_wide_commands() {
+        let mut simulator = Simulator::new(catalog::find("zone-outage").unwrap()).unwrap();
+        let pod = simulator.simulation().find_pod("ingester-4").ok();
+        let lines = timeline_at(&mut simulator, 100, pod);
         assert!(
-            told.iter().any(|line| line.ends_with("every pod in zone-b went down with its node")),
-            "{told:#?}"
+            lines.iter().any(|line| line.ends_with("every pod in zone-b went down with its node")),
+            "{lines:#?}"
         );
-        assert!(told.iter().any(|line| line.contains(" declares ingester-4 dead")), "{told:#?}");
-        assert!(told.iter().any(|line| line.ends_with("every pod in zone-b starts again")), "{told:#?}");
-        assert!(!told.iter().any(|line| line.contains("ingester-2")), "{told:#?}");
+        assert!(lines.iter().any(|line| line.contains(" declares ingester-4 dead")), "{lines:#?}");
+        assert!(lines.iter().any(|line| line.ends_with("every pod in zone-b starts again")), "{lines:#?}");
+        assert!(!lines.iter().any(|line| line.contains("ingester-2")), "{lines:#?}");
     }
 }

@@ -1,5 +1,6 @@
-//! What goes on in a run, in two or three sentences: what has happened, what the ring makes of it, what it means for users, and
-//! what comes next. All of it is computed from the run, so that the same moment always has the same words.
+//! Narrates a run in two or three sentences: what has happened, how the ring reacts, what that means for
+//! users, and what comes next. The text is computed from the run, so the same instant always gets the same
+//! words.
 
 pub mod ending;
 pub mod event_list;
@@ -7,68 +8,72 @@ mod outlook;
 
 use std::time::Duration;
 
-use outlook::{WELL, cut_off, next_loss, outlook};
+use outlook::{ALL_HEALTHY, cut_off_note, next_loss_warning, outlook};
 
-use super::health::reachability::unattended;
-use super::health::verdicts::Streams;
+use super::health::reachability::missing_entry_points;
+use super::health::verdicts::AffectedStreams;
 use super::run::branch::Branch;
-use super::story::ingester_names::{begin, ingesters};
-use super::story::phrases::{clause, in_words, span, store_name};
+use super::story::ingester_names::{count_ingesters, sentence_case};
+use super::story::phrases::{command_clause, describe_command, format_span, store_name};
 use super::story::{events, ingester_names};
-use super::view::cluster_picture::ClusterPicture;
-use super::view::ring_view::Services;
-use crate::base::text::{are, ascii_capital, sentences};
+use super::view::cluster_picture::ClusterDiagram;
+use super::view::ring_view::ServiceStatus;
+use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
 use crate::base::time::Instant;
-use crate::draw::ring::{COLOURED, Ingester, Link, RingEntry, RingView, Trouble};
+use crate::draw::ring::{FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, RingEntry, RingView};
 use crate::draw::snapshot::{Phase, ProcessState};
 use crate::dskit::ring::InstanceState;
-use crate::loki::service::Service;
-use crate::sim::{Command, Exit, Pod, Simulation};
+use crate::loki::service::Availability;
+use crate::sim::{Command, ExitReason, Pod, Simulation};
 
-/// For so long it is told that requests work again, or that something was done which does not show in the picture.
-const LATELY: Duration = Duration::from_secs(15);
-/// An event is announced so long before.
-const SOON: Duration = Duration::from_secs(10);
-/// Help explains a recovery if it came no longer before.
-const HELPED: Duration = Duration::from_secs(120);
-/// Processes that end within this time ended together.
-const TOGETHER: Duration = Duration::from_secs(2);
-/// What there is to see in a picture of so many ingesters while nothing happens.
+/// How long the narration reports a recovery, or a command that has no visible effect.
+const RECENT_WINDOW: Duration = Duration::from_secs(15);
+/// How far in advance a command is announced.
+const ANNOUNCE_WINDOW: Duration = Duration::from_secs(10);
+/// A fix counts as the cause of a recovery within this time.
+const FIX_WINDOW: Duration = Duration::from_secs(120);
+/// Processes that end within this time of each other are reported together.
+const SIMULTANEOUS_WINDOW: Duration = Duration::from_secs(2);
+/// Explains a diagram of this many ingesters, for times when nothing is happening.
 pub const fn legend(ingesters: usize) -> &'static str {
     match ingesters {
-        0..=COLOURED => "Grey dots are their messages; a dial fills with each heartbeat.",
+        0..=MAX_COLOURED => "Grey dots are their messages; a dial fills with each heartbeat.",
         _ => "Grey dots are their messages.",
     }
 }
 
-/// What a reader can do while nothing happens. After the first step it is known, and the picture is explained.
-pub const fn invitation(ingesters: usize, has_acted: bool) -> &'static str {
-    /// More than that are dots, and what they do together tells more than the loss of one.
-    const MANY: usize = 31;
+/// Suggests what the user can try while nothing is happening. After their first action, the legend is shown
+/// instead.
+pub const fn idle_hint(ingesters: usize, has_acted: bool) -> &'static str {
+    /// From this many on, ingesters are drawn as dots, and watching gossip teaches more than killing one.
+    const LARGE_CLUSTER: usize = 31;
 
     match (ingesters, has_acted) {
-        (MANY.., _) => "Follow one heartbeat to see how it reaches them all.",
+        (LARGE_CLUSTER.., _) => "Follow one heartbeat to see how it reaches them all.",
         (_, true) => legend(ingesters),
         (_, false) => "Click one and kill it, or draw a line between them to cut the network.",
     }
 }
 
-/// The present moment of a run, as its picture shows it. While nothing happens, the cluster in a few words, and `hint`.
-pub fn narrate(run: &Branch, picture: &ClusterPicture, hint: &str) -> String {
-    let told = news(run, picture);
-    match told.is_empty() {
-        true => format!("{}, simulated on this page. {hint}", ingesters(picture.view().ingesters.len())),
-        false => told,
+/// Describes the current instant of a run as its diagram shows it. While nothing is happening, returns a
+/// short description of the cluster followed by `hint`.
+pub fn narrate(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> String {
+    let text = describe_situation(run, diagram);
+    match text.is_empty() {
+        true => {
+            format!("{}, simulated on this page. {hint}", count_ingesters(diagram.view().ingesters.len()))
+        }
+        false => text,
     }
 }
 
-/// What there is to tell; empty while all is well and nothing is about to happen.
-fn news(run: &Branch, picture: &ClusterPicture) -> String {
-    let view = picture.view();
+/// Describes what is happening; empty while the cluster is healthy and nothing is about to happen.
+fn describe_situation(run: &Branch, diagram: &ClusterDiagram) -> String {
+    let view = diagram.view();
     if run.simulation().world.network.is_partitioned() {
-        return parted(run, picture);
+        return describe_partition(run, diagram);
     }
-    match picture.rings() {
+    match diagram.ring_count() {
         0 | 1 => {}
         _ if run.record().is_starting(run.now()) => {
             return "The cluster is starting: its pods haven\u{2019}t found each other yet. Pushes and queries work once they \
@@ -76,92 +81,94 @@ fn news(run: &Branch, picture: &ClusterPicture) -> String {
                 .to_owned();
         }
         rings => {
-            let apart = format!("{rings} rings instead of 1: these pods haven\u{2019}t found each other.");
-            return sentences([&*apart, &outlook(run, picture)]);
+            let split_note =
+                format!("{rings} rings instead of 1: these pods haven\u{2019}t found each other.");
+            return join_sentences([&*split_note, &outlook(run, diagram)]);
         }
     }
-    if let Some(news) = picture.news() {
-        return news;
+    if let Some(heartbeat_status) = diagram.heartbeat_status() {
+        return heartbeat_status;
     }
-    let moment = Moment { run, picture, view };
-    let told = [
-        Moment::recovered,
-        Moment::lost,
-        Moment::left_behind,
-        Moment::store_is_down,
-        Moment::misjudged,
-        Moment::moving,
-        Moment::refused,
-        Moment::cut_off,
-        Moment::link_is_cut,
-        Moment::done_lately,
+    let narrator = Narrator { run, diagram, view };
+    let describers = [
+        Narrator::describe_recovery,
+        Narrator::describe_losses,
+        Narrator::describe_stale_entries,
+        Narrator::describe_store_outage,
+        Narrator::describe_false_unhealthy,
+        Narrator::describe_transitions,
+        Narrator::describe_refusals,
+        Narrator::describe_cut_off,
+        Narrator::describe_cut_link,
+        Narrator::describe_recent_command,
     ];
-    let told = told.into_iter().find_map(|tell| tell(&moment));
-    match (told, moment.next()) {
-        (told, None) => told.unwrap_or_default(),
-        (Some(told), Some(next)) => sentences([&*told, &next]),
+    let text = describers.into_iter().find_map(|describe| describe(&narrator));
+    match (text, narrator.announce_next()) {
+        (text, None) => text.unwrap_or_default(),
+        (Some(text), Some(next)) => join_sentences([&*text, &next]),
         (None, Some(next)) => {
             let count = view.ingesters.len();
-            let running = format!("{} {} running.", ingesters(count), are(count));
-            sentences([&*running, &outlook(run, picture), &next])
+            let running = format!("{} {} running.", count_ingesters(count), is_or_are(count));
+            join_sentences([&*running, &outlook(run, diagram), &next])
         }
     }
 }
 
-/// What is still wrong, in a line; empty if all is well.
-pub fn damage(run: &Branch, picture: &ClusterPicture) -> String {
-    let losses = Moment { run, picture, view: picture.view() }.losses();
-    let told = match picture.rings() {
+/// A line on what is still wrong; empty if the cluster is healthy.
+pub fn remaining_damage(run: &Branch, diagram: &ClusterDiagram) -> String {
+    let losses = Narrator { run, diagram, view: diagram.view() }.losses();
+    let text = match diagram.ring_count() {
         _ if run.simulation().world.network.is_partitioned() => "The network is still cut.".to_owned(),
-        2.. => format!("There are still {} rings.", picture.rings()),
+        2.. => format!("There are still {} rings.", diagram.ring_count()),
         _ if losses.is_empty() => String::new(),
-        _ => format!("{}.", begin(&still(&Vec::from_iter(&losses), run.simulation()))),
+        _ => format!("{}.", sentence_case(&describe_still_lost(&Vec::from_iter(&losses), run.simulation()))),
     };
-    match (&*told, &*outlook(run, picture)) {
-        ("", WELL) => String::new(),
-        (told, outlook) => sentences([told, outlook]),
+    match (&*text, &*outlook(run, diagram)) {
+        ("", ALL_HEALTHY) => String::new(),
+        (text, outlook) => join_sentences([text, outlook]),
     }
 }
 
-/// What a cut network means. Its parts may fare differently.
-fn parted(run: &Branch, picture: &ClusterPicture) -> String {
-    let has_noticed = picture.view().ingesters.iter().any(|one| one.process == ProcessState::Unknown);
-    let (cut, noticed) = match (picture.rings(), has_noticed) {
+/// Describes a partitioned network. Requests may work on one side and fail on another.
+fn describe_partition(run: &Branch, diagram: &ClusterDiagram) -> String {
+    let has_noticed =
+        diagram.view().ingesters.iter().any(|ingester| ingester.process == ProcessState::Unknown);
+    let (cut, noticed) = match (diagram.ring_count(), has_noticed) {
         (0..=2, true) => ("in two".to_owned(), "Each side believes that the other is gone."),
         (0..=2, false) => ("in two".to_owned(), "Neither ring shows it yet."),
         (parts, true) => (format!("into {parts} parts"), "Each part believes that the others are gone."),
         (parts, false) => (format!("into {parts} parts"), "No ring shows it yet."),
     };
-    sentences([&*format!("The network is cut {cut}."), noticed, &outlook(run, picture)])
+    join_sentences([&*format!("The network is cut {cut}."), noticed, &outlook(run, diagram)])
 }
 
-/// A run and its picture at an instant.
-struct Moment<'r> {
+/// Describes a run and its diagram at one instant.
+struct Narrator<'r> {
     run: &'r Branch,
-    picture: &'r ClusterPicture,
+    diagram: &'r ClusterDiagram,
     view: &'r RingView,
 }
 
-/// An ingester that doesn't run, or doesn't respond to the observer.
-struct Loss<'r> {
-    ingester: &'r Ingester,
-    how: How,
+/// An ingester that isn't running, or doesn't respond to the observer.
+struct LostIngester<'r> {
+    ingester: &'r IngesterView,
+    kind: LossKind,
     at: Option<Instant>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum How {
+enum LossKind {
     Killed,
     Stopped,
     Crashed,
     Frozen,
-    /// Only the observer says so.
-    Silent,
-    /// Its end was not seen.
+    /// The observer gets no response, and doesn't know why.
+    Unresponsive,
+    /// The process is down, but its exit wasn't recorded.
     Down,
 }
 
-impl<'r> Moment<'r> {
+impl<'r> Narrator<'r> {
     fn now(&self) -> Instant {
         self.run.now()
     }
@@ -170,425 +177,456 @@ impl<'r> Moment<'r> {
         self.run.simulation()
     }
 
-    fn pod(&self, ingester: &Ingester) -> Option<&'r Pod> {
+    fn pod(&self, ingester: &IngesterView) -> Option<&'r Pod> {
         self.simulation().pod(&ingester.name)
     }
 
-    /// A text, and what users meet.
-    fn with_outlook(&self, told: &str) -> String {
-        sentences([told, &outlook(self.run, self.picture)])
+    /// Appends the sentence about which requests work.
+    fn with_outlook(&self, text: &str) -> String {
+        join_sentences([text, &outlook(self.run, self.diagram)])
     }
 
     fn ago(&self, at: Instant) -> String {
-        match &*span(self.now().since(at)) {
+        match &*format_span(self.now().since(at)) {
             "0 s" => "just now".into(),
-            since => format!("{since} ago"),
+            elapsed => format!("{elapsed} ago"),
         }
     }
 
-    /// All ingesters that are missing. Those that were scaled away are not.
-    fn losses(&self) -> Vec<Loss<'r>> {
+    /// All ingesters that are missing, except those that were scaled away.
+    fn losses(&self) -> Vec<LostIngester<'r>> {
         let all = self.view.ingesters.iter();
-        let gone = all.filter(|one| !matches!(one.process, ProcessState::Up | ProcessState::Waiting));
-        let loss = |ingester: &'r Ingester| {
+        let gone =
+            all.filter(|ingester| !matches!(ingester.process, ProcessState::Up | ProcessState::Waiting));
+        let loss = |ingester: &'r IngesterView| {
             let pod = self.pod(ingester);
-            if pod.is_some_and(|pod| self.simulation().is_scaled_away(pod)) {
+            if pod.is_some_and(|pod| self.simulation().is_scaled_down(pod)) {
                 return None;
             }
             let record = self.run.record();
-            let ended = pod.and_then(|pod| record.exit(pod.index, self.now()));
-            let (how, at) = match (ingester.process, ended) {
-                (ProcessState::Paused, _) => (How::Frozen, self.since(ingester, Phase::Paused)),
-                (ProcessState::Unknown, _) => (How::Silent, None),
-                (_, None) => (How::Down, None),
-                (_, Some((at, Exit::Killed))) => (How::Killed, Some(at)),
-                (_, Some((at, Exit::Stopped))) => (How::Stopped, Some(at)),
-                (_, Some((at, Exit::Failed))) => (How::Crashed, Some(at)),
+            let exit = pod.and_then(|pod| record.last_exit(pod.index, self.now()));
+            let (kind, at) = match (ingester.process, exit) {
+                (ProcessState::Paused, _) => {
+                    (LossKind::Frozen, self.entered_phase_at(ingester, Phase::Paused))
+                }
+                (ProcessState::Unknown, _) => (LossKind::Unresponsive, None),
+                (_, None) => (LossKind::Down, None),
+                (_, Some((at, ExitReason::Killed))) => (LossKind::Killed, Some(at)),
+                (_, Some((at, ExitReason::Stopped))) => (LossKind::Stopped, Some(at)),
+                (_, Some((at, ExitReason::Failed))) => (LossKind::Crashed, Some(at)),
             };
-            Some(Loss { ingester, how, at })
+            Some(LostIngester { ingester, kind, at })
         };
         gone.filter_map(loss).collect()
     }
 
     /// When an ingester last entered a phase.
-    fn since(&self, ingester: &Ingester, phase: Phase) -> Option<Instant> {
+    fn entered_phase_at(&self, ingester: &IngesterView, phase: Phase) -> Option<Instant> {
         let lanes = &self.run.record().history.lanes;
         let phases = lanes.get(self.pod(ingester)?.index as usize)?.phases().iter().rev();
         phases
             .filter(|(since, _)| *since <= self.now())
-            .find(|(_, one)| *one == phase)
+            .find(|(_, candidate)| *candidate == phase)
             .map(|(since, _)| *since)
     }
 
-    /// Requests work again.
-    fn recovered(&self) -> Option<String> {
-        let recovery = self.run.record().course.recovery(self.now())?;
+    /// Describes a recent recovery of requests.
+    fn describe_recovery(&self) -> Option<String> {
+        let recovery = self.run.record().course.last_recovery(self.now())?;
         let losses = self.losses();
-        let fails_again = |side: &Services| {
-            recovery.pushes && side.failing != Streams::None
-                || recovery.queries && side.query.service == Service::Fails
+        let fails_again = |side: &ServiceStatus| {
+            recovery.pushes && side.failing != AffectedStreams::None
+                || recovery.queries && side.query.service == Availability::Fails
         };
-        let is_news = self.now().since(recovery.at) <= LATELY
+        let is_current = self.now().since(recovery.at) <= RECENT_WINDOW
             && losses.iter().all(|loss| loss.at.is_none_or(|at| at <= recovery.at))
-            && !self.picture.services().any(fails_again);
-        if !is_news {
+            && !self.diagram.services().any(fails_again);
+        if !is_current {
             return None;
         }
-        let what = match (recovery.pushes, recovery.queries) {
+        let subject = match (recovery.pushes, recovery.queries) {
             (true, true) => "Pushes and queries",
             (true, false) => "Pushes",
             (false, _) => "Queries",
         };
-        let when = match self.help_before(recovery.at) {
-            Some((at, help)) if recovery.at.since(at) < Duration::from_secs(1) => {
-                format!(", right after {help}")
+        let when = match self.last_fix_before(recovery.at) {
+            Some((at, fix)) if recovery.at.since(at) < Duration::from_secs(1) => {
+                format!(", right after {fix}")
             }
-            Some((at, help)) => format!(", {} after {help}", span(recovery.at.since(at))),
+            Some((at, fix)) => format!(", {} after {fix}", format_span(recovery.at.since(at))),
             None => String::new(),
         };
-        let so = next_loss(self.picture).map_or(String::new(), |breaks| format!(", so {breaks}"));
+        let consequence =
+            next_loss_warning(self.diagram).map_or(String::new(), |risk| format!(", so {risk}"));
         let down = match losses.is_empty() {
             true => String::new(),
             false => {
-                let still = still(&Vec::from_iter(&losses), self.simulation());
-                format!("{}{so}.", begin(&still))
+                let still_down = describe_still_lost(&Vec::from_iter(&losses), self.simulation());
+                format!("{}{consequence}.", sentence_case(&still_down))
             }
         };
-        let rest = if self.picture.services().any(Services::fails) {
-            outlook(self.run, self.picture)
+        let rest = if self.diagram.services().any(ServiceStatus::fails) {
+            outlook(self.run, self.diagram)
         } else {
             String::new()
         };
-        Some(sentences([&*format!("{what} work again{when}."), &down, &rest]))
+        Some(join_sentences([&*format!("{subject} work again{when}."), &down, &rest]))
     }
 
-    /// What was done last to help before an instant, as a clause: `ingester-0 started`.
-    fn help_before(&self, end: Instant) -> Option<(Instant, String)> {
-        let is_recent = |at: Instant| at <= end && end.since(at) <= HELPED;
+    /// The last fix before `end`, with its time and as a clause: `ingester-0 started`.
+    fn last_fix_before(&self, end: Instant) -> Option<(Instant, String)> {
+        let is_recent = |at: Instant| at <= end && end.since(at) <= FIX_WINDOW;
         let lanes = &self.run.record().history.lanes;
-        let starts = self.view.ingesters.iter().filter_map(|one| {
-            let phases = lanes.get(self.pod(one)?.index as usize)?.phases().windows(2).rev();
+        let starts = self.view.ingesters.iter().filter_map(|ingester| {
+            let phases = lanes.get(self.pod(ingester)?.index as usize)?.phases().windows(2).rev();
             let starts = phases.filter(|pair| pair[0].1 == Phase::Down && pair[1].1 == Phase::Up);
             let at = starts.map(|pair| pair[1].0).find(|at| is_recent(*at))?;
-            Some((at, format!("{} started", one.name)))
+            Some((at, format!("{} started", ingester.name)))
         });
         let commands =
             events(self.run.steps()).filter(|(at, _)| is_recent(*at)).filter_map(|(at, command)| {
-                let help = match command {
+                let fix = match command {
                     Command::Heal {}
                     | Command::Resume { .. }
                     | Command::Forget { .. }
                     | Command::Store { down: false }
                     | Command::Dns { down: false }
                     | Command::Mend { .. }
-                    | Command::BlockPort { blocked: false, .. } => clause(command, true, self.store())?,
+                    | Command::BlockPort { blocked: false, .. } => {
+                        command_clause(command, true, self.store())?
+                    }
                     _ => return None,
                 };
-                Some((at, help))
+                Some((at, fix))
             });
         starts.chain(commands).max_by_key(|(at, _)| *at)
     }
 
-    /// Ingesters are missing: the latest loss, what the ring says of it, and what comes of all of them.
-    fn lost(&self) -> Option<String> {
+    /// Describes missing ingesters: the latest loss, how the ring shows it, and the effect of all losses
+    /// together.
+    fn describe_losses(&self) -> Option<String> {
         let losses = self.losses();
         let latest = losses.iter().max_by_key(|loss| loss.at)?;
-        let is_with_it = |loss: &&Loss<'_>| {
-            let apart = latest.at.zip(loss.at).map(|(latest, at)| latest.since(at));
-            loss.how == latest.how && apart.is_none_or(|apart| apart <= TOGETHER)
+        let is_with_latest = |loss: &&LostIngester<'_>| {
+            let gap = latest.at.zip(loss.at).map(|(latest, at)| latest.since(at));
+            loss.kind == latest.kind && gap.is_none_or(|gap| gap <= SIMULTANEOUS_WINDOW)
         };
-        let (new, old): (Vec<_>, Vec<_>) = losses.iter().partition(is_with_it);
-        let one = new.len() == 1;
+        let (recent, earlier): (Vec<_>, Vec<_>) = losses.iter().partition(is_with_latest);
+        let is_single = recent.len() == 1;
         let when = latest.at.map(|at| self.ago(at)).unwrap_or_default();
-        let happened = match (latest.how, one) {
-            (How::Killed, true) => format!("was killed {when}"),
-            (How::Killed, false) => format!("were killed {when}"),
-            (How::Stopped, _) => format!("stopped {when}"),
-            (How::Crashed, _) => format!("crashed {when}"),
-            (How::Frozen, true) => format!("was paused {when}"),
-            (How::Frozen, false) => format!("were paused {when}"),
-            (How::Silent, true) => "isn\u{2019}t responding".into(),
-            (How::Silent, false) => "aren\u{2019}t responding".into(),
-            (How::Down, _) => format!("{} down", are(new.len())),
+        let happened = match (latest.kind, is_single) {
+            (LossKind::Killed, true) => format!("was killed {when}"),
+            (LossKind::Killed, false) => format!("were killed {when}"),
+            (LossKind::Stopped, _) => format!("stopped {when}"),
+            (LossKind::Crashed, _) => format!("crashed {when}"),
+            (LossKind::Frozen, true) => format!("was paused {when}"),
+            (LossKind::Frozen, false) => format!("were paused {when}"),
+            (LossKind::Unresponsive, true) => "isn\u{2019}t responding".into(),
+            (LossKind::Unresponsive, false) => "aren\u{2019}t responding".into(),
+            (LossKind::Down, _) => format!("{} down", is_or_are(recent.len())),
         };
-        let others = match old.is_empty() {
+        let others = match earlier.is_empty() {
             true => String::new(),
-            false => format!(", and {}", still(&old, self.simulation())),
+            false => format!(", and {}", describe_still_lost(&earlier, self.simulation())),
         };
-        let names = named(&new, self.simulation());
-        let first = format!("{} {happened}{others}.", begin(&names));
+        let names = list_lost(&recent, self.simulation());
+        let first = format!("{} {happened}{others}.", sentence_case(&names));
         if losses.len() == self.view.ingesters.len() {
             return Some(format!("{first} No ingester is left, so pushes and queries fail."));
         }
-        // With others in the sentence before, it would not be clear who is meant.
-        let them = match (old.is_empty(), one) {
+        // If the previous sentence also names other ingesters, a pronoun would be ambiguous.
+        let object = match (earlier.is_empty(), is_single) {
             (true, true) => "it".to_owned(),
             (true, false) => "them".to_owned(),
             (false, _) => names,
         };
-        Some(self.with_outlook(&sentences([&*first, &self.in_ring(&new, &them)])))
+        Some(self.with_outlook(&join_sentences([&*first, &self.describe_ring_state(&recent, &object)])))
     }
 
-    /// Pods were scaled away, and their entries stayed.
-    fn left_behind(&self) -> Option<String> {
-        let is_left = |one: &&Ingester| {
-            let is_away = || self.pod(one).is_some_and(|pod| self.simulation().is_scaled_away(pod));
-            one.process == ProcessState::Down && one.entry.is_some() && is_away()
+    /// Describes entries that stayed in the ring after their pods were scaled away.
+    fn describe_stale_entries(&self) -> Option<String> {
+        let is_stale = |ingester: &&IngesterView| {
+            let is_away = || self.pod(ingester).is_some_and(|pod| self.simulation().is_scaled_down(pod));
+            ingester.process == ProcessState::Down && ingester.entry.is_some() && is_away()
         };
-        let left = Vec::from_iter(self.view.ingesters.iter().filter(is_left));
-        let (is, them) = match left.len() {
+        let stale = Vec::from_iter(self.view.ingesters.iter().filter(is_stale));
+        let (verb, pronoun) = match stale.len() {
             0 => return None,
             1 => ("is", "it"),
             _ => ("are", "them"),
         };
-        let names = names(&left, self.simulation());
-        let told = format!("{} {is} gone, but the ring still lists {them}.", begin(&names));
-        Some(self.with_outlook(&told))
+        let names = list_names(&stale, self.simulation());
+        let text = format!("{} {verb} gone, but the ring still lists {pronoun}.", sentence_case(&names));
+        Some(self.with_outlook(&text))
     }
 
-    /// What the ring says of some that were lost together; `them` is how they are called.
-    fn in_ring(&self, lost: &[&Loss<'_>], them: &str) -> String {
+    /// Describes how the ring shows ingesters that were lost together. `object` is the name or pronoun that
+    /// refers to them.
+    fn describe_ring_state(&self, lost: &[&LostIngester<'_>], object: &str) -> String {
         let entries = Vec::from_iter(lost.iter().filter_map(|loss| Some((loss, loss.ingester.entry?))));
         let Some((loss, entry)) = entries.iter().find(|(_, entry)| !entry.is_unhealthy()) else {
-            let was_listed = |loss: &&Loss<'_>| self.since(loss.ingester, Phase::Active).is_some();
+            let was_listed =
+                |loss: &&LostIngester<'_>| self.entered_phase_at(loss.ingester, Phase::Active).is_some();
             return match entries.is_empty() {
-                true if lost.iter().all(was_listed) => format!("The ring no longer lists {them}."),
-                true => format!("The ring doesn\u{2019}t list {them}."),
-                false => format!("The ring marks {them} as UNHEALTHY."),
+                true if lost.iter().all(was_listed) => format!("The ring no longer lists {object}."),
+                true => format!("The ring doesn\u{2019}t list {object}."),
+                false => format!("The ring marks {object} as UNHEALTHY."),
             };
         };
-        // The heartbeat of a clock that is ahead may count for very long. If it is younger than the loss, it came from one.
-        let gone = loss.at.map_or(Duration::ZERO, |at| self.now().since(at));
-        let is_ahead = entry.silent + TOGETHER < gone
-            || self.pod(loss.ingester).is_some_and(|pod| pod.clock_offset > TOGETHER.as_nanos() as i64);
-        let left = if is_ahead { None } else { self.left(entry) };
-        let left = left.map_or(String::new(), |left| format!(" for another {}", span(left)));
+        // A heartbeat from a clock that is ahead may stay valid for very long. A heartbeat that is newer than
+        // the loss must come from such a clock.
+        let down_for = loss.at.map_or(Duration::ZERO, |at| self.now().since(at));
+        let is_ahead = entry.silent + SIMULTANEOUS_WINDOW < down_for
+            || self
+                .pod(loss.ingester)
+                .is_some_and(|pod| pod.clock_offset > SIMULTANEOUS_WINDOW.as_nanos() as i64);
+        let remaining = if is_ahead { None } else { self.time_until_unhealthy(entry) };
+        let remaining =
+            remaining.map_or(String::new(), |remaining| format!(" for another {}", format_span(remaining)));
         match entries.iter().all(|(_, other)| other.state == entry.state) {
-            true => format!("The ring still shows {them} as {}{left}.", entry.state),
-            false => format!("The ring still lists {them}."),
+            true => format!("The ring still shows {object} as {}{remaining}.", entry.state),
+            false => format!("The ring still lists {object}."),
         }
     }
 
-    /// How long the ring still counts on an entry without another heartbeat; `None` if it always does.
-    fn left(&self, entry: &RingEntry) -> Option<Duration> {
+    /// The time until an entry without further heartbeats becomes UNHEALTHY; `None` if the timeout is
+    /// disabled.
+    fn time_until_unhealthy(&self, entry: &RingEntry) -> Option<Duration> {
         let timeout = self.simulation().world.options.lifecycler.heartbeat_timeout.0;
-        let left = timeout.saturating_sub(entry.silent).max(Duration::from_secs(1));
-        (timeout > Duration::ZERO).then_some(left)
+        let remaining = timeout.saturating_sub(entry.silent).max(Duration::from_secs(1));
+        (timeout > Duration::ZERO).then_some(remaining)
     }
 
     fn store(&self) -> &'static str {
         store_name(self.simulation())
     }
 
-    /// The ring is kept in a store that is down.
-    fn store_is_down(&self) -> Option<String> {
+    /// Describes an outage of the store that holds the ring.
+    fn describe_store_outage(&self) -> Option<String> {
         if !self.simulation().world.is_store_down() {
             return None;
         }
-        let entries = Vec::from_iter(self.view.ingesters.iter().filter_map(|one| one.entry));
+        let entries = Vec::from_iter(self.view.ingesters.iter().filter_map(|ingester| ingester.entry));
         let fresh = entries.iter().filter(|entry| !entry.is_unhealthy());
-        let then = match (entries.len(), fresh.clone().count()) {
+        let consequence = match (entries.len(), fresh.clone().count()) {
             (0, _) => String::new(),
             (_, 0) => "The ring marks all ingesters as UNHEALTHY, although they are running.".into(),
-            _ => fresh.filter_map(|entry| self.left(entry)).max().map_or(String::new(), |left| {
-                format!("In {} the ring marks all ingesters as UNHEALTHY.", span(left))
-            }),
+            _ => fresh.filter_map(|entry| self.time_until_unhealthy(entry)).max().map_or(
+                String::new(),
+                |remaining| {
+                    format!("In {} the ring marks all ingesters as UNHEALTHY.", format_span(remaining))
+                },
+            ),
         };
-        let down = format!("{} is down, so no heartbeat gets into the ring.", ascii_capital(self.store()));
-        let outlook = outlook(self.run, self.picture);
-        // Without heartbeats, that is a matter of time.
-        let outlook = if outlook == WELL { "Nothing fails yet." } else { &outlook };
-        Some(sentences([&*down, &then, outlook]))
+        let down = format!("{} is down, so no heartbeat gets into the ring.", capitalize_ascii(self.store()));
+        let outlook = outlook(self.run, self.diagram);
+        // Without heartbeats, failure is only a matter of time.
+        let outlook = if outlook == ALL_HEALTHY { "Nothing fails yet." } else { &outlook };
+        Some(join_sentences([&*down, &consequence, outlook]))
     }
 
-    /// The ring is wrong about some that run.
-    fn misjudged(&self) -> Option<String> {
-        let is_misjudged = |one: &&Ingester| {
-            one.process == ProcessState::Up && one.entry.is_some_and(|entry| entry.is_unhealthy())
+    /// Describes running ingesters that the ring marks as UNHEALTHY.
+    fn describe_false_unhealthy(&self) -> Option<String> {
+        let is_wrongly_marked = |ingester: &&IngesterView| {
+            ingester.process == ProcessState::Up && ingester.entry.is_some_and(|entry| entry.is_unhealthy())
         };
-        let misjudged = Vec::from_iter(self.view.ingesters.iter().filter(is_misjudged));
-        let they = match misjudged.len() {
+        let wrongly_marked = Vec::from_iter(self.view.ingesters.iter().filter(is_wrongly_marked));
+        let subject = match wrongly_marked.len() {
             0 => return None,
             1 => "it is",
             _ => "they are",
         };
-        if let [one] = misjudged[..]
-            && let Some(at) = self.since(one, Phase::Up).filter(|at| self.now().since(*at) <= LATELY)
+        if let [ingester] = wrongly_marked[..]
+            && let Some(at) =
+                self.entered_phase_at(ingester, Phase::Up).filter(|at| self.now().since(*at) <= RECENT_WINDOW)
         {
-            let (name, ago) = (&one.name, self.ago(at));
-            let told =
+            let (name, ago) = (&ingester.name, self.ago(at));
+            let text =
                 format!("{name} started {ago}. The ring marks it as UNHEALTHY until its first heartbeat.");
-            return Some(self.with_outlook(&told));
+            return Some(self.with_outlook(&text));
         }
-        let names = names(&misjudged, self.simulation());
-        let wrong = format!("The ring marks {names} as UNHEALTHY, although {they} running.");
-        Some(self.with_outlook(&wrong))
+        let names = list_names(&wrongly_marked, self.simulation());
+        let text = format!("The ring marks {names} as UNHEALTHY, although {subject} running.");
+        Some(self.with_outlook(&text))
     }
 
-    /// Ingesters come or go.
-    fn moving(&self) -> Option<String> {
+    /// Describes ingesters that are starting, joining or leaving.
+    fn describe_transitions(&self) -> Option<String> {
         let all = &self.view.ingesters;
-        let in_state = |is: fn(Option<InstanceState>) -> bool| {
-            let running = all.iter().filter(|one| one.process == ProcessState::Up);
-            Vec::from_iter(running.filter(|one| is(one.entry.map(|entry| entry.state))))
+        let in_state = |predicate: fn(Option<InstanceState>) -> bool| {
+            let running = all.iter().filter(|ingester| ingester.process == ProcessState::Up);
+            Vec::from_iter(running.filter(|ingester| predicate(ingester.entry.map(|entry| entry.state))))
         };
         let leaving = in_state(|state| state == Some(InstanceState::Leaving));
         let mut joining =
             in_state(|state| !matches!(state, Some(InstanceState::Active | InstanceState::Leaving)));
-        // A pod that shuts down has no entry any more in its last moments.
-        let process = |one: &Ingester| self.pod(one).and_then(|pod| pod.process.as_ref());
-        joining.retain(|one| process(one).is_none_or(|process| !process.stop_received));
-        // The entry is that of the process before.
-        let replays = |one: &Ingester| {
-            one.entry.is_some()
-                && process(one).is_some_and(|process| !process.stop_received && !process.answers_queries())
+        // A pod that is shutting down has no entry in its last moments, but isn't joining.
+        let process = |ingester: &IngesterView| self.pod(ingester).and_then(|pod| pod.process.as_ref());
+        joining.retain(|ingester| process(ingester).is_none_or(|process| !process.stop_received));
+        // A replaying ingester still has the entry of its previous process.
+        let is_replaying = |ingester: &IngesterView| {
+            ingester.entry.is_some()
+                && process(ingester)
+                    .is_some_and(|process| !process.stop_received && !process.serves_ingester_queries())
         };
-        let replaying = Vec::from_iter(all.iter().filter(|one| replays(one)));
+        let replaying = Vec::from_iter(all.iter().filter(|ingester| is_replaying(ingester)));
         if !replaying.is_empty() {
-            let is = are(replaying.len());
+            let verb = is_or_are(replaying.len());
             let they_have = match replaying.len() {
                 1 => "it has replayed its write-ahead log",
                 _ => "they have replayed their write-ahead logs",
             };
-            let names = names(&replaying, self.simulation());
-            let told = format!("{} {is} starting and won\u{2019}t respond until {they_have}.", begin(&names));
-            return Some(self.with_outlook(&told));
+            let names = list_names(&replaying, self.simulation());
+            let text = format!(
+                "{} {verb} starting and won\u{2019}t respond until {they_have}.",
+                sentence_case(&names)
+            );
+            return Some(self.with_outlook(&text));
         }
-        let waiting = all.iter().filter(|one| one.process == ProcessState::Waiting).count();
+        let waiting = all.iter().filter(|ingester| ingester.process == ProcessState::Waiting).count();
         if !leaving.is_empty() {
-            let (is, it) = (are(leaving.len()), if leaving.len() == 1 { "it" } else { "them" });
-            let names = names(&leaving, self.simulation());
-            let told = format!("{} {is} shutting down. The ring shows {it} as LEAVING.", begin(&names));
-            return Some(self.with_outlook(&told));
+            let (verb, pronoun) = (is_or_are(leaving.len()), if leaving.len() == 1 { "it" } else { "them" });
+            let names = list_names(&leaving, self.simulation());
+            let text = format!(
+                "{} {verb} shutting down. The ring shows {pronoun} as LEAVING.",
+                sentence_case(&names)
+            );
+            return Some(self.with_outlook(&text));
         }
         let running = all.len() - joining.len() - waiting;
         match (running, joining.len(), waiting) {
-            (_, 0, 0) => self.restarting(),
+            (_, 0, 0) => self.describe_rollout(),
             (0, 0, _) => Some("No ingester is running yet.".into()),
-            (0, count, _) => Some(format!("{} {} starting.", ingesters(count), are(count))),
+            (0, count, _) => Some(format!("{} {} starting.", count_ingesters(count), is_or_are(count))),
             (_, 0, waiting) => {
-                let have = if waiting == 1 { "hasn\u{2019}t" } else { "haven\u{2019}t" };
-                let told = format!("{waiting} of {} {have} started yet.", ingesters(all.len()));
-                Some(self.with_outlook(&told))
+                let verb = if waiting == 1 { "hasn\u{2019}t" } else { "haven\u{2019}t" };
+                let text = format!("{waiting} of {} {verb} started yet.", count_ingesters(all.len()));
+                Some(self.with_outlook(&text))
             }
             (_, count, _) => {
-                let names = names(&joining, self.simulation());
-                let told = format!("{} {} joining the ring.", begin(&names), are(count));
-                Some(self.with_outlook(&told))
+                let names = list_names(&joining, self.simulation());
+                let text = format!("{} {} joining the ring.", sentence_case(&names), is_or_are(count));
+                Some(self.with_outlook(&text))
             }
         }
     }
 
-    /// A rolling restart waits for a pod.
-    fn restarting(&self) -> Option<String> {
+    /// Describes a rolling restart that is waiting for a pod.
+    fn describe_rollout(&self) -> Option<String> {
         if !self.simulation().is_rolling() {
             return None;
         }
-        let is_awaited = |one: &&Ingester| self.pod(one).is_some_and(|pod| pod.is_up() && !pod.ready);
+        let is_awaited =
+            |ingester: &&IngesterView| self.pod(ingester).is_some_and(|pod| pod.is_up() && !pod.ready);
         let awaited = self.view.ingesters.iter().find(is_awaited)?;
-        let since = self.since(awaited, Phase::Up).map(|at| self.ago(at)).unwrap_or_default();
+        let since = self.entered_phase_at(awaited, Phase::Up).map(|at| self.ago(at)).unwrap_or_default();
         let name = &awaited.name;
-        let told =
+        let text =
             format!("{name} started {since} and isn\u{2019}t ready yet; the rolling restart waits for it.");
-        Some(self.with_outlook(&told))
+        Some(self.with_outlook(&text))
     }
 
-    /// All ingesters run, and requests fail.
-    fn refused(&self) -> Option<String> {
+    /// Describes requests that fail although all ingesters are running.
+    fn describe_refusals(&self) -> Option<String> {
         let count = self.view.ingesters.len();
-        let side = self.picture.services().find(|side| side.fails())?;
+        let side = self.diagram.services().find(|side| side.fails())?;
         let error = side.push.error.as_ref().or(side.query.error.as_ref());
-        let answer = match (error, unattended(self.simulation())) {
+        let reason = match (error, missing_entry_points(self.simulation())) {
             (Some(error), _) => format!("Loki answers: {error}."),
             (None, [true, _]) => "No pod is left to take pushes.".to_owned(),
             (None, [_, true]) => "No pod is left to answer queries.".to_owned(),
             (None, _) => String::new(),
         };
-        let running = format!("{} {} running.", ingesters(count), are(count));
-        Some(sentences([&*running, &outlook(self.run, self.picture), &answer]))
+        let running = format!("{} {} running.", count_ingesters(count), is_or_are(count));
+        Some(join_sentences([&*running, &outlook(self.run, self.diagram), &reason]))
     }
 
-    fn cut_off(&self) -> Option<String> {
-        cut_off(self.run, self.picture)
+    fn describe_cut_off(&self) -> Option<String> {
+        cut_off_note(self.run, self.diagram)
     }
 
-    fn link_is_cut(&self) -> Option<String> {
-        let [Link { from, to, trouble: Trouble::Cut }] = self.view.links[..] else { return None };
-        let ingester = |place: u32| &self.view.ingesters[place as usize];
-        let (one, other) = (ingester(from), ingester(to));
-        let is_cut = |from: &Ingester, to: &Ingester| {
+    fn describe_cut_link(&self) -> Option<String> {
+        let [FaultyLink { from, to, trouble: LinkFaultKind::Cut }] = self.view.links[..] else { return None };
+        let ingester = |index: u32| &self.view.ingesters[index as usize];
+        let (first, second) = (ingester(from), ingester(to));
+        let is_cut = |from: &IngesterView, to: &IngesterView| {
             let link = self.pod(from).map(|pod| pod.index).zip(self.pod(to).map(|pod| pod.index));
             self.simulation().world.network.cuts().any(|cut| Some(cut) == link)
         };
-        let who = match (is_cut(one, other), is_cut(other, one)) {
-            (true, true) => format!("{} and {} can\u{2019}t reach each other.", one.name, other.name),
-            (true, false) => format!("{} can\u{2019}t reach {}.", one.name, other.name),
-            (false, _) => format!("{} can\u{2019}t reach {}.", other.name, one.name),
+        let cut_note = match (is_cut(first, second), is_cut(second, first)) {
+            (true, true) => format!("{} and {} can\u{2019}t reach each other.", first.name, second.name),
+            (true, false) => format!("{} can\u{2019}t reach {}.", first.name, second.name),
+            (false, _) => format!("{} can\u{2019}t reach {}.", second.name, first.name),
         };
-        let around = if self.view.ingesters.len() > 2 { "Gossip gets there through the others." } else { "" };
-        Some(sentences([&*who, around]))
+        let gossip_note =
+            if self.view.ingesters.len() > 2 { "Gossip gets there through the others." } else { "" };
+        Some(join_sentences([&*cut_note, gossip_note]))
     }
 
-    /// Something was done that changes nothing in the picture.
-    fn done_lately(&self) -> Option<String> {
+    /// Describes a recent command that has no visible effect in the diagram.
+    fn describe_recent_command(&self) -> Option<String> {
         let past = events(self.run.steps()).filter(|(at, _)| *at <= self.now());
         let (at, command) = past.max_by_key(|(at, _)| *at)?;
-        if self.now().since(at) > LATELY {
+        if self.now().since(at) > RECENT_WINDOW {
             return None;
         }
         let ago = self.ago(at);
-        let told = match clause(command, true, self.store()) {
-            // Two lengths of time in a row are hard to read.
+        let text = match command_clause(command, true, self.store()) {
+            // Two durations in a row are hard to read.
             Some(clause) if matches!(command, Command::Clock { .. }) => {
-                format!("{}, {clause}.", ascii_capital(&ago))
+                format!("{}, {clause}.", capitalize_ascii(&ago))
             }
-            Some(clause) => format!("{} {ago}.", begin(&clause)),
-            None => format!("{} ({ago}).", ascii_capital(&command.describe())),
+            Some(clause) => format!("{} {ago}.", sentence_case(&clause)),
+            None => format!("{} ({ago}).", capitalize_ascii(&command.describe())),
         };
-        let told = self.with_outlook(&told);
+        let text = self.with_outlook(&text);
         Some(match command {
-            // One that is used was told of before.
-            Command::Store { down: true } => told.replace("fails.", "fails, because no ring is kept there."),
-            _ => told,
+            // If the store held a ring, `describe_store_outage` would have applied instead.
+            Command::Store { down: true } => text.replace("fails.", "fails, because no ring is kept there."),
+            _ => text,
         })
     }
 
-    /// What happens within the next seconds.
-    fn next(&self) -> Option<String> {
+    /// Announces the next command, if it is due within `ANNOUNCE_WINDOW`.
+    fn announce_next(&self) -> Option<String> {
         let groups = &self.simulation().world.options.groups;
-        let changes = |command: &Command| match command {
+        let has_effect = |command: &Command| match command {
             Command::Scale { group, count } => {
-                let number = groups.iter().position(|known| known.name == *group);
-                number.is_none_or(|number| self.simulation().wanted(number) != *count)
+                let group_index = groups.iter().position(|candidate| candidate.name == *group);
+                group_index.is_none_or(|group_index| self.simulation().desired_count(group_index) != *count)
             }
             _ => true,
         };
-        let coming = events(self.run.steps()).filter(|(at, command)| *at > self.now() && changes(command));
-        let next = coming.min_by_key(|(at, _)| *at);
-        let (at, command) = next.filter(|(at, _)| at.since(self.now()) <= SOON)?;
+        let upcoming =
+            events(self.run.steps()).filter(|(at, command)| *at > self.now() && has_effect(command));
+        let next = upcoming.min_by_key(|(at, _)| *at);
+        let (at, command) = next.filter(|(at, _)| at.since(self.now()) <= ANNOUNCE_WINDOW)?;
         let seconds = at.since(self.now()).as_nanos().div_ceil(1_000_000_000);
-        Some(format!("In {seconds} s, {}.", in_words(command, false, self.store())))
+        Some(format!("In {seconds} s, {}.", describe_command(command, false, self.store())))
     }
 }
 
-fn names(all: &[&Ingester], simulation: &Simulation) -> String {
-    ingester_names::named(&Vec::from_iter(all.iter().map(|one| &*one.name)), simulation)
+fn list_names(ingesters: &[&IngesterView], simulation: &Simulation) -> String {
+    ingester_names::list_ingesters(
+        &Vec::from_iter(ingesters.iter().map(|ingester| &*ingester.name)),
+        simulation,
+    )
 }
 
-fn named(lost: &[&Loss<'_>], simulation: &Simulation) -> String {
-    names(&Vec::from_iter(lost.iter().map(|loss| loss.ingester)), simulation)
+fn list_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> String {
+    list_names(&Vec::from_iter(lost.iter().map(|loss| loss.ingester)), simulation)
 }
 
-/// `ingester-4 is still down`
-fn still(lost: &[&Loss<'_>], simulation: &Simulation) -> String {
-    let state = if lost.iter().any(|loss| loss.how == How::Silent) {
+/// For example, `ingester-4 is still down`.
+fn describe_still_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> String {
+    let state = if lost.iter().any(|loss| loss.kind == LossKind::Unresponsive) {
         "not responding"
-    } else if lost.iter().all(|loss| loss.how == How::Frozen) {
+    } else if lost.iter().all(|loss| loss.kind == LossKind::Frozen) {
         "paused"
     } else {
         "down"
     };
-    format!("{} {} still {state}", named(lost, simulation), are(lost.len()))
+    format!("{} {} still {state}", list_lost(lost, simulation), is_or_are(lost.len()))
 }
 
 #[cfg(test)]

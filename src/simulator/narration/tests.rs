@@ -5,36 +5,36 @@ use super::*;
 use crate::base::kept::assert_kept;
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
-use crate::simulator::Laboratory;
+use crate::simulator::Simulator;
 use crate::simulator::tests::{finish, go_to};
-use crate::simulator::view::ring_view::Traced;
+use crate::simulator::view::ring_view::StreamSelection;
 
 fn second(second: u64) -> Instant {
     Instant::START + Duration::from_secs(second)
 }
 
-fn open(scenario: &str) -> Laboratory {
-    Laboratory::new(catalog::find(scenario).unwrap()).unwrap()
+fn open(scenario: &str) -> Simulator {
+    Simulator::new(catalog::find(scenario).unwrap()).unwrap()
 }
 
-fn go(lab: &mut Laboratory, to: u64) {
-    go_to(lab, second(to));
+fn seek_secs(simulator: &mut Simulator, to: u64) {
+    go_to(simulator, second(to));
 }
 
-/// Does things at their seconds, each as JSON.
-fn act(lab: &mut Laboratory, commands: &[(u64, &str)]) {
+/// Applies each JSON command at its second.
+fn apply_at(simulator: &mut Simulator, commands: &[(u64, &str)]) {
     for (at, command) in commands {
-        go(lab, *at);
-        lab.act(vec![Command::parse(command).unwrap()]).unwrap();
-        finish(lab);
+        seek_secs(simulator, *at);
+        simulator.apply_commands(vec![Command::parse(command).unwrap()]).unwrap();
+        finish(simulator);
     }
 }
 
-fn told(lab: &Laboratory) -> String {
+fn narration(simulator: &Simulator) -> String {
     let labels = Labels::parse("{app=\"blog\"}").unwrap();
-    let mut picture = ClusterPicture::new(Traced { tenant: "fake".into(), labels });
-    picture.observe(lab.simulation(), None, Duration::ZERO);
-    narrate(lab.current(), &picture, "Kill one.")
+    let mut diagram = ClusterDiagram::new(StreamSelection { tenant: "fake".into(), labels });
+    diagram.observe(simulator.simulation(), None, Duration::ZERO);
+    narrate(simulator.current(), &diagram, "Kill one.")
 }
 
 const KILL_4: &str = r#"{"kill": {"pod": "ingester-4"}}"#;
@@ -42,62 +42,66 @@ const KILL_5: &str = r#"{"kill": {"pod": "ingester-5"}}"#;
 const START_4: &str = r#"{"start": {"pod": "ingester-4"}}"#;
 
 #[test]
-fn a_loss_is_told_with_what_the_ring_makes_of_it_and_what_it_means() {
-    let mut lab = open("six-ingesters");
-    go(&mut lab, 60);
-    assert_eq!(told(&lab), "6 ingesters, simulated on this page. Kill one.");
-    act(&mut lab, &[(60, KILL_4)]);
-    go(&mut lab, 72);
-    let says = told(&lab);
+fn a_loss_is_narrated_with_its_ring_state_and_consequences() {
+    let mut simulator = open("six-ingesters");
+    seek_secs(&mut simulator, 60);
+    assert_eq!(narration(&simulator), "6 ingesters, simulated on this page. Kill one.");
+    apply_at(&mut simulator, &[(60, KILL_4)]);
+    seek_secs(&mut simulator, 72);
+    let text = narration(&simulator);
     let rest =
-        says.strip_prefix("ingester-4 was killed 12 s ago. The ring still shows it as ACTIVE for another ");
-    let (left, rest) = rest.and_then(|rest| rest.split_once(" s. ")).unwrap_or_else(|| panic!("{says}"));
-    assert!(rest.starts_with("Nothing fails yet, but one more loss breaks "), "{says}");
-    let left = left.parse::<u64>().unwrap();
-    go(&mut lab, 72 + left - 1);
-    assert!(told(&lab).contains("still shows it as ACTIVE"), "{}", told(&lab));
-    go(&mut lab, 72 + left + 2);
-    assert!(told(&lab).contains("The ring marks it as UNHEALTHY."), "{}", told(&lab));
+        text.strip_prefix("ingester-4 was killed 12 s ago. The ring still shows it as ACTIVE for another ");
+    let (remaining, rest) = rest.and_then(|rest| rest.split_once(" s. ")).unwrap_or_else(|| panic!("{text}"));
+    assert!(rest.starts_with("Nothing fails yet, but one more loss breaks "), "{text}");
+    let remaining = remaining.parse::<u64>().unwrap();
+    seek_secs(&mut simulator, 72 + remaining - 1);
+    assert!(narration(&simulator).contains("still shows it as ACTIVE"), "{}", narration(&simulator));
+    seek_secs(&mut simulator, 72 + remaining + 2);
+    assert!(narration(&simulator).contains("The ring marks it as UNHEALTHY."), "{}", narration(&simulator));
 }
 
 #[test]
-fn an_ingester_that_reads_its_log_is_not_said_to_shut_down() {
-    let mut lab = open("six-ingesters");
+fn an_ingester_that_replays_its_wal_is_not_described_as_stopping() {
+    let mut simulator = open("six-ingesters");
     let replay = r#"{"wal_replay": {"pod": "ingester-4", "takes": "40s"}}"#;
-    act(&mut lab, &[(60, replay), (61, KILL_4), (70, START_4)]);
-    go(&mut lab, 80);
-    let says = told(&lab);
-    let starts = "ingester-4 is starting and won\u{2019}t respond until it has replayed its write-ahead log";
-    assert!(says.starts_with(starts), "{says}");
+    apply_at(&mut simulator, &[(60, replay), (61, KILL_4), (70, START_4)]);
+    seek_secs(&mut simulator, 80);
+    let text = narration(&simulator);
+    let expected =
+        "ingester-4 is starting and won\u{2019}t respond until it has replayed its write-ahead log";
+    assert!(text.starts_with(expected), "{text}");
 }
 
 #[test]
-fn the_return_of_service_is_told_with_what_brought_it() {
-    let mut lab = open("six-ingesters");
-    act(&mut lab, &[(60, KILL_4), (65, KILL_5), (140, START_4)]);
-    go(&mut lab, 138);
-    assert!(told(&lab).contains("Queries and some pushes fail."), "{}", told(&lab));
-    // The other run, in which it was started.
-    go(&mut lab, 150);
-    let says = told(&lab);
-    assert!(says.starts_with("Pushes and queries work again, "), "{says}");
+fn a_recovery_is_narrated_with_its_cause() {
+    let mut simulator = open("six-ingesters");
+    apply_at(&mut simulator, &[(60, KILL_4), (65, KILL_5), (140, START_4)]);
+    seek_secs(&mut simulator, 138);
+    assert!(narration(&simulator).contains("Queries and some pushes fail."), "{}", narration(&simulator));
+    // By then, ingester-4 has been started again.
+    seek_secs(&mut simulator, 150);
+    let text = narration(&simulator);
+    assert!(text.starts_with("Pushes and queries work again, "), "{text}");
     let rest = " after ingester-4 started. ingester-5 is still down, so one more loss breaks ";
-    assert!(says.contains(rest), "{says}");
-    // Whoever comes back to this moment reads the same.
-    go(&mut lab, 30);
-    go(&mut lab, 150);
-    assert_eq!(told(&lab), says);
+    assert!(text.contains(rest), "{text}");
+    // Returning to the same instant gives the same text.
+    seek_secs(&mut simulator, 30);
+    seek_secs(&mut simulator, 150);
+    assert_eq!(narration(&simulator), text);
 }
 
 #[test]
 fn the_next_event_is_announced() {
-    let mut lab = open("second-ghost");
-    go(&mut lab, 55);
-    assert_eq!(told(&lab), "6 ingesters are running. Nothing fails. In 5 s, ingester-4 is killed.");
+    let mut simulator = open("second-ghost");
+    seek_secs(&mut simulator, 55);
+    assert_eq!(
+        narration(&simulator),
+        "6 ingesters are running. Nothing fails. In 5 s, ingester-4 is killed."
+    );
 }
 
-/// What else happens to clusters, beside the built-in scenarios.
-const NIGHTS: &[(&str, &[(u64, &str)])] = &[
+/// Extra faults to narrate, in addition to the built-in scenarios.
+const EXTRA_INCIDENTS: &[(&str, &[(u64, &str)])] = &[
     (
         "six-ingesters",
         &[
@@ -142,34 +146,34 @@ const NIGHTS: &[(&str, &[(u64, &str)])] = &[
 ];
 
 #[test]
-fn of_simulated_runs_the_same_is_said_as_before() {
-    let mut said = String::new();
-    let mut known = BTreeSet::new();
-    let mut faults = Vec::new();
-    let stories = catalog::names().map(|name| (name, &[][..])).chain(NIGHTS.iter().copied());
-    for (name, commands) in stories {
-        let mut lab = open(name);
-        act(&mut lab, commands);
-        let _ = writeln!(said, "\n{name}{}", if commands.is_empty() { "" } else { ", and more" });
-        let last = commands.last().map_or(lab.current().until().0.as_secs(), |(at, _)| at + 90);
+fn narration_matches_the_snapshot() {
+    let mut snapshot = String::new();
+    let mut seen_patterns = BTreeSet::new();
+    let mut malformed = Vec::new();
+    let cases = catalog::names().map(|name| (name, &[][..])).chain(EXTRA_INCIDENTS.iter().copied());
+    for (name, commands) in cases {
+        let mut simulator = open(name);
+        apply_at(&mut simulator, commands);
+        let _ = writeln!(snapshot, "\n{name}{}", if commands.is_empty() { "" } else { ", and more" });
+        let last = commands.last().map_or(simulator.current().until().0.as_secs(), |(at, _)| at + 90);
         let first = commands.first().map_or(0, |(at, _)| *at);
-        // Around each event, and now and then.
-        let events = events(lab.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);
+        // Sample around each event, and every 15 seconds.
+        let events = events(simulator.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);
         let around = events.flat_map(|at| [at.saturating_sub(5), at, at + 2, at + 5]);
         let instants = BTreeSet::from_iter((first..=last).step_by(15).chain(around));
         for at in instants.range(first..=last).copied() {
-            go(&mut lab, at);
-            let says = told(&lab);
-            let pattern = says.replace(|letter: char| letter.is_ascii_digit(), "");
-            if known.insert(pattern) {
-                let _ = writeln!(said, "{} {says}", second(at).on_watch(0));
+            seek_secs(&mut simulator, at);
+            let text = narration(&simulator);
+            let pattern = text.replace(|letter: char| letter.is_ascii_digit(), "");
+            if seen_patterns.insert(pattern) {
+                let _ = writeln!(snapshot, "{} {text}", second(at).format_stopwatch(0));
             }
-            let is_well = says.ends_with('.') && !says.contains("  ") && !says.contains("..");
-            if !is_well || says.len() > 330 {
-                faults.push(format!("{name}: {says}"));
+            let is_well_formed = text.ends_with('.') && !text.contains("  ") && !text.contains("..");
+            if !is_well_formed || text.len() > 330 {
+                malformed.push(format!("{name}: {text}"));
             }
         }
     }
-    assert_kept(&said, "said/simulator", "RINGSIDE_WRITE_SAID", "same_is_said");
-    assert!(faults.is_empty(), "{faults:#?}");
+    assert_kept(&snapshot, "said/simulator", "RINGSIDE_WRITE_SAID", "same_is_said");
+    assert!(malformed.is_empty(), "{malformed:#?}");
 }

@@ -1,20 +1,20 @@
-//! Two runs beside each other on one clock, and what one has that the other hasn't.
+//! Shows two runs side by side on one clock, and describes how they differ.
 
 use std::sync::Arc;
 
-use super::{LabError, Laboratory};
-use crate::base::text::capital;
+use super::{Simulator, SimulatorError};
+use crate::base::text::capitalize;
 use crate::base::time::Instant;
 use crate::sim::{Scenario, TimedCommand};
 use crate::simulator::run::branch::Branch;
-use crate::simulator::setup::settings::{Change, Kind, Values, group_number};
+use crate::simulator::setup::settings::{SettingChange, SettingKind, SettingValues, group_index};
 
-/// A title names so many differences, and counts the others.
-const MOST: usize = 2;
+/// A title names this many differences and counts the rest.
+const MAX_NAMED_DIFFERENCES: usize = 2;
 
-impl Laboratory {
-    /// Runs a changed scenario beside the present run, up to the same instant.
-    pub fn compare_with(&mut self, changed: Scenario) -> Result<(), LabError> {
+impl Simulator {
+    /// Runs a changed scenario next to the current run, up to the same instant.
+    pub fn compare_with(&mut self, changed: Scenario) -> Result<(), SimulatorError> {
         let (name, at) = (Arc::clone(&self.current().name), self.now());
         self.restart(changed)?;
         let before = self.branches().iter().position(|branch| branch.name == name);
@@ -24,79 +24,76 @@ impl Laboratory {
     }
 }
 
-/// A title for each of two runs, by what differs: `Zone awareness on` and `Zone awareness off`. Equal runs have their names.
-pub fn titles(one: &Branch, other: &Branch) -> [String; 2] {
-    let [first, second] = [one, other].map(Branch::scenario);
+/// A title for each of two runs, based on their differences: `Zone awareness on` and `Zone awareness off`.
+/// Identical runs are titled with their names.
+pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
+    let [first, second] = [a, b].map(Branch::scenario);
     let [mut ours, mut theirs] = [Vec::new(), Vec::new()];
-    for change in changes(&first, &second) {
-        ours.push(written(&first, &change, &change.value));
-        theirs.push(written(&second, &change, &change.before));
+    for change in setting_changes(&first, &second) {
+        ours.push(describe_setting(&first, &change, &change.value));
+        theirs.push(describe_setting(&second, &change, &change.before));
     }
     let (our_steps, their_steps) = extra_steps(&first.steps, &second.steps);
-    ours.extend(our_steps.iter().map(done));
-    theirs.extend(their_steps.iter().map(done));
-    let without = |said: &[String]| if said.len() == 1 { "Without it" } else { "Without them" }.to_owned();
+    ours.extend(our_steps.iter().map(describe_step));
+    theirs.extend(their_steps.iter().map(describe_step));
+    let without_title = |differences: &[String]| {
+        if differences.len() == 1 { "Without it" } else { "Without them" }.to_owned()
+    };
     match (&ours[..], &theirs[..]) {
-        ([], []) => [one, other].map(|run| run.name.to_string()),
-        (ours, []) => [format!("With {}", summary(ours)), without(ours)],
-        ([], theirs) => [without(theirs), format!("With {}", summary(theirs))],
-        (ours, theirs) => [ours, theirs].map(|said| capital(&summary(said))),
+        ([], []) => [a, b].map(|run| run.name.to_string()),
+        (ours, []) => [format!("With {}", summary(ours)), without_title(ours)],
+        ([], theirs) => [without_title(theirs), format!("With {}", summary(theirs))],
+        (ours, theirs) => [ours, theirs].map(|differences| capitalize(&summary(differences))),
     }
 }
 
-/// The settings of one scenario that are not as in another, also those that only the other has.
-fn changes(one: &Scenario, other: &Scenario) -> Vec<Change> {
-    let (one, other) = (Values::of(one), Values::of(other));
-    let mut changes = one.changed_since(&other);
-    let back = other.changed_since(&one).into_iter();
-    let back = back.filter(|change| changes.iter().all(|known| known.path != change.path));
-    let back = Vec::from_iter(back.map(|Change { path, setting, value, before }| Change {
-        path,
-        setting,
-        value: before,
-        before: value,
+/// The settings that differ between `a` and `b`, including those that only `b` has.
+fn setting_changes(a: &Scenario, b: &Scenario) -> Vec<SettingChange> {
+    let (a, b) = (SettingValues::from_scenario(a), SettingValues::from_scenario(b));
+    let mut changes = a.changed_since(&b);
+    let only_in_b = b.changed_since(&a).into_iter();
+    let only_in_b = only_in_b.filter(|change| changes.iter().all(|existing| existing.path != change.path));
+    let only_in_b = Vec::from_iter(only_in_b.map(|SettingChange { path, setting, value, before }| {
+        SettingChange { path, setting, value: before, before: value }
     }));
-    changes.extend(back);
+    changes.extend(only_in_b);
     changes
 }
 
-/// `Zone awareness on`, `Replication factor 3`; in a cluster of several groups of pods also whose it is.
-fn written(scenario: &Scenario, change: &Change, value: &str) -> String {
+/// For example, `Zone awareness on` or `Replication factor 3`. If the cluster has several groups of pods, a
+/// group's setting is prefixed with its name.
+fn describe_setting(scenario: &Scenario, change: &SettingChange, value: &str) -> String {
     let groups = &scenario.options.groups;
-    let group = group_number(&change.path).and_then(|number| groups.get(number)).filter(|_| groups.len() > 1);
-    let whose = group.map_or_else(String::new, |group| format!("{}: ", group.name));
+    let group = group_index(&change.path).and_then(|number| groups.get(number)).filter(|_| groups.len() > 1);
+    let prefix = group.map_or_else(String::new, |group| format!("{}: ", group.name));
     let value = match (change.setting.kind, value) {
-        (Kind::Bool, "true") => "on",
-        (Kind::Bool, _) => "off",
+        (SettingKind::Bool, "true") => "on",
+        (SettingKind::Bool, _) => "off",
         (_, "") => "not set",
         (_, value) => value,
     };
-    format!("{whose}{} {value}", change.setting.label)
+    format!("{prefix}{} {value}", change.setting.label)
 }
 
-/// `kill -9 loki-1 at 1:20`
-fn done(step: &TimedCommand) -> String {
-    format!("{} at {}", step.command.describe(), (Instant::START + step.at.0).on_watch(0))
+/// For example, `kill -9 loki-1 at 1:20`.
+fn describe_step(step: &TimedCommand) -> String {
+    format!("{} at {}", step.command.describe(), (Instant::START + step.at.0).format_stopwatch(0))
 }
 
-/// The commands between those that both runs begin and end with.
-fn extra_steps<'s>(
-    one: &'s [TimedCommand],
-    other: &'s [TimedCommand],
-) -> (&'s [TimedCommand], &'s [TimedCommand]) {
-    let is_same =
-        |(one, other): &(&TimedCommand, &TimedCommand)| (one.at, &one.command) == (other.at, &other.command);
-    let first = one.iter().zip(other).take_while(is_same).count();
-    let (one, other) = (&one[first..], &other[first..]);
-    let last = one.iter().rev().zip(other.iter().rev()).take_while(is_same).count();
-    (&one[..one.len() - last], &other[..other.len() - last])
+/// The commands of each run that remain after removing the common prefix and suffix.
+fn extra_steps<'s>(a: &'s [TimedCommand], b: &'s [TimedCommand]) -> (&'s [TimedCommand], &'s [TimedCommand]) {
+    let is_same = |(a, b): &(&TimedCommand, &TimedCommand)| (a.at, &a.command) == (b.at, &b.command);
+    let prefix_len = a.iter().zip(b).take_while(is_same).count();
+    let (a, b) = (&a[prefix_len..], &b[prefix_len..]);
+    let suffix_len = a.iter().rev().zip(b.iter().rev()).take_while(is_same).count();
+    (&a[..a.len() - suffix_len], &b[..b.len() - suffix_len])
 }
 
-fn summary(said: &[String]) -> String {
-    let shown = said[..said.len().min(MOST)].join(", ");
-    match said.len().saturating_sub(MOST) {
-        0 => shown,
-        more => format!("{shown} and {more} more"),
+fn summary(differences: &[String]) -> String {
+    let named = differences[..differences.len().min(MAX_NAMED_DIFFERENCES)].join(", ");
+    match differences.len().saturating_sub(MAX_NAMED_DIFFERENCES) {
+        0 => named,
+        more => format!("{named} and {more} more"),
     }
 }
 
@@ -110,37 +107,37 @@ mod tests {
     use crate::simulator::setup::settings;
     use crate::simulator::tests::{finish, go_to};
 
-    fn at_thirty_seconds(scenario: &str) -> Laboratory {
-        let mut lab = Laboratory::new(catalog::find(scenario).unwrap()).unwrap();
-        go_to(&mut lab, Instant::START + Duration::from_secs(30));
-        lab
+    fn at_thirty_seconds(scenario: &str) -> Simulator {
+        let mut simulator = Simulator::new(catalog::find(scenario).unwrap()).unwrap();
+        go_to(&mut simulator, Instant::START + Duration::from_secs(30));
+        simulator
     }
 
-    fn shown(lab: &Laboratory) -> [String; 2] {
-        titles(lab.current(), lab.compared().unwrap())
+    fn current_titles(simulator: &Simulator) -> [String; 2] {
+        titles(simulator.current(), simulator.compared().unwrap())
     }
 
     #[test]
-    fn two_runs_are_titled_by_the_settings_that_differ_and_stand_at_one_instant() {
-        let mut lab = at_thirty_seconds("zone-outage");
-        let before = lab.current().scenario();
+    fn compared_runs_share_an_instant_and_are_titled_by_differing_settings() {
+        let mut simulator = at_thirty_seconds("zone-outage");
+        let before = simulator.current().scenario();
         let is_on = before.options.zone_awareness_enabled;
         let changed = settings::set(&before, "zone_awareness_enabled", &(!is_on).to_string()).unwrap();
-        lab.compare_with(changed).unwrap();
-        finish(&mut lab);
-        assert_eq!(lab.now(), Instant::START + Duration::from_secs(30));
-        assert_eq!(lab.compared().unwrap().now(), lab.now());
+        simulator.compare_with(changed).unwrap();
+        finish(&mut simulator);
+        assert_eq!(simulator.now(), Instant::START + Duration::from_secs(30));
+        assert_eq!(simulator.compared().unwrap().now(), simulator.now());
         let title = |is_on| format!("Zone awareness {}", if is_on { "on" } else { "off" });
-        assert_eq!(shown(&lab), [title(!is_on), title(is_on)]);
+        assert_eq!(current_titles(&simulator), [title(!is_on), title(is_on)]);
     }
 
     #[test]
-    fn two_runs_of_one_cluster_are_titled_by_what_was_done_in_one_of_them() {
-        let mut lab = at_thirty_seconds("healthy-3");
-        lab.fork();
-        lab.compare(Some(0));
-        assert_eq!(shown(&lab), ["run 2", "run 1"], "nothing differs yet");
-        lab.act(vec![Command::Kill { pod: "loki-1".into(), dark: false }]).unwrap();
-        assert_eq!(shown(&lab), ["With kill -9 loki-1 at 0:30", "Without it"]);
+    fn forked_runs_are_titled_by_their_extra_commands() {
+        let mut simulator = at_thirty_seconds("healthy-3");
+        simulator.fork();
+        simulator.compare(Some(0));
+        assert_eq!(current_titles(&simulator), ["run 2", "run 1"], "nothing differs yet");
+        simulator.apply_commands(vec![Command::Kill { pod: "loki-1".into(), dark: false }]).unwrap();
+        assert_eq!(current_titles(&simulator), ["With kill -9 loki-1 at 0:30", "Without it"]);
     }
 }

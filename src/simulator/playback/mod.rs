@@ -1,4 +1,5 @@
-//! Everything a reader works with: runs and their branches, one cursor, a clock, and what is in progress.
+//! The simulator that the user works with: runs and their branches, one cursor, a clock, and the work in
+//! progress.
 
 pub mod compare;
 mod following;
@@ -9,61 +10,61 @@ mod undo;
 use std::sync::Arc;
 use std::time::Duration;
 
-use following::Following;
-use pace::Pace;
-use run_until::{Found, Progress, Search, Until};
-use undo::{Gone, Undo};
+use following::FollowState;
+use pace::AutoSpeed;
+use run_until::{ConditionSearch, SearchHit, SearchProgress, StopCondition};
+use undo::{DeletedBranch, UndoEntry};
 
-use super::clock::Clock;
-use super::run::branch::{Branch, SLICE};
+use super::clock::PlaybackClock;
+use super::run::branch::{Branch, WORK_SLICE};
 use crate::base::time::Instant;
 use crate::sim::{
-    Command, CommandError, MOST_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError, Span,
+    Command, CommandError, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError, Span,
     TimedCommand, first_difference,
 };
 
-/// The state of the simulator page.
+/// The state behind the Simulate view.
 #[derive(Debug)]
-pub struct Laboratory {
+pub struct Simulator {
     branches: Vec<Branch>,
     current: usize,
     compared: Option<usize>,
-    pub clock: Clock,
-    job: Option<Job>,
-    undo: Vec<Undo>,
-    /// Number of branches created so far.
-    named: u32,
-    /// Goes up with every visible change.
+    pub clock: PlaybackClock,
+    pending_job: Option<PendingJob>,
+    undo_stack: Vec<UndoEntry>,
+    /// The number of branches created so far, used to name the next one.
+    branches_created: u32,
+    /// Incremented on every visible change.
     version: u64,
-    pace: Pace,
-    following: Following,
+    pace: AutoSpeed,
+    following: FollowState,
 }
 
 /// Work that is spread over several frames.
 #[derive(Debug)]
-enum Job {
-    /// Going to an instant.
+enum PendingJob {
+    /// Seeking to an instant.
     Seek { from: Instant, to: Instant },
-    /// Going to the event with this number.
+    /// Seeking to the event with this number.
     Step(u64),
-    /// Looking for an event. If there is none, the run returns to its state from `before` the search.
-    Until { search: Box<Search>, before: Box<Branch> },
+    /// Searching for an event. If none is found, the run is restored to `before`.
+    Until { search: Box<ConditionSearch>, before: Box<Branch> },
 }
 
-/// The result of a frame.
+/// The result of one animation frame.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Frame {
+pub struct FrameResult {
     /// Whether anything visible has changed.
     pub changed: bool,
     /// The result of a search.
-    pub found: Option<Result<Found, String>>,
+    pub found: Option<Result<SearchHit, String>>,
     /// Whether the run stopped because it has become too large.
     pub is_full: bool,
 }
 
-/// Why an action failed. Nothing was changed.
+/// Why an action failed. A failed action changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum LabError {
+pub enum SimulatorError {
     /// The simulator rejects the command.
     #[error(transparent)]
     Command(#[from] CommandError),
@@ -75,25 +76,25 @@ pub enum LabError {
     Scenario(#[from] ScenarioError),
 }
 
-/// Maximum number of branches. The oldest one not in use is dropped.
-const MOST_BRANCHES: usize = 6;
-const MOST_UNDOS: usize = 50;
+/// Beyond this number, the oldest branch that isn't in use is dropped.
+const MAX_BRANCHES: usize = 6;
+const MAX_UNDOS: usize = 50;
 
-impl Laboratory {
-    /// A scenario at its start.
-    pub fn new(scenario: Scenario) -> Result<Self, LabError> {
+impl Simulator {
+    /// Creates a simulator with one run of `scenario`, positioned at its start.
+    pub fn new(scenario: Scenario) -> Result<Self, SimulatorError> {
         let branch = Branch::new("run 1", scenario)?;
         Ok(Self {
             branches: vec![branch],
             current: 0,
             compared: None,
-            clock: Clock::new(),
-            job: None,
-            undo: Vec::new(),
-            named: 1,
+            clock: PlaybackClock::new(),
+            pending_job: None,
+            undo_stack: Vec::new(),
+            branches_created: 1,
             version: 0,
-            pace: Pace::new(),
-            following: Following::default(),
+            pace: AutoSpeed::new(),
+            following: FollowState::default(),
         })
     }
 
@@ -102,17 +103,15 @@ impl Laboratory {
         &self.branches
     }
 
-    /// The current branch.
     pub fn current(&self) -> &Branch {
         &self.branches[self.current]
     }
 
-    /// The same, for questions that do not change the run.
+    /// The current branch, for queries that need `&mut` but don't change the run.
     pub fn current_mut(&mut self) -> &mut Branch {
         &mut self.branches[self.current]
     }
 
-    /// Index of the current branch.
     pub fn current_index(&self) -> usize {
         self.current
     }
@@ -122,7 +121,7 @@ impl Laboratory {
         self.branches.get(self.compared?)
     }
 
-    /// Index of the run that is shown for comparison.
+    /// The index of the branch shown for comparison.
     pub fn compared_index(&self) -> Option<usize> {
         self.compared
     }
@@ -132,72 +131,73 @@ impl Laboratory {
         self.current().simulation()
     }
 
-    /// Changes with everything visible.
+    /// A counter that changes whenever anything visible does.
     pub fn version(&self) -> u64 {
         self.version
     }
 
     /// Whether there is work for the next frames.
     pub fn is_busy(&self) -> bool {
-        self.job.is_some()
+        self.pending_job.is_some()
     }
 
-    /// The current search, if there is one.
-    pub fn searches_for(&self) -> Option<&Until> {
-        match &self.job {
-            Some(Job::Until { search, .. }) => Some(search.until()),
+    /// The condition that is being searched for, if a search is running.
+    pub fn search_target(&self) -> Option<&StopCondition> {
+        match &self.pending_job {
+            Some(PendingJob::Until { search, .. }) => Some(search.condition()),
             _ => None,
         }
     }
 
     /// Whether the runs together use more memory than a run may.
     fn is_too_large(&self) -> bool {
-        self.branches.iter().map(|branch| branch.simulation().bytes()).sum::<u64>() >> 20 >= MOST_MEGABYTES
+        self.branches.iter().map(|branch| branch.simulation().estimated_bytes()).sum::<u64>() >> 20
+            >= MAX_MEGABYTES
     }
 
-    /// The target of a jump in progress, and how much is done in percent.
-    pub fn seeks(&self) -> Option<(Instant, u64)> {
-        let Some(Job::Seek { from, to }) = &self.job else { return None };
-        let (done, all) = (self.now().since(*from).as_nanos(), to.since(*from).as_nanos());
-        Some((*to, (done * 100 / all.max(1)).min(100) as u64))
+    /// The target of a seek in progress, and the percentage that is done.
+    pub fn seek_progress(&self) -> Option<(Instant, u64)> {
+        let Some(PendingJob::Seek { from, to }) = &self.pending_job else { return None };
+        let (done, total) = (self.now().since(*from).as_nanos(), to.since(*from).as_nanos());
+        Some((*to, (done * 100 / total.max(1)).min(100) as u64))
     }
 
-    /// Advances by one frame. `real` is the duration of the last one, and `may_go_on` is asked after each slice of
-    /// work.
-    pub fn frame(&mut self, real: Duration, mut may_go_on: impl FnMut() -> bool) -> Frame {
-        let mut frame = Frame::default();
+    /// Advances by one animation frame. `real` is the duration of the previous frame, and `has_budget` is
+    /// called after each slice of work.
+    pub fn frame(&mut self, real: Duration, mut has_budget: impl FnMut() -> bool) -> FrameResult {
+        let mut frame = FrameResult::default();
         let before = (self.now(), self.simulation().steps());
-        match self.job.take() {
-            Some(Job::Seek { from, to }) => {
-                let is_there = self.branches[self.current].advance(to, &mut may_go_on);
-                self.job = (!is_there).then_some(Job::Seek { from, to });
-                if is_there {
-                    self.follow_on();
+        match self.pending_job.take() {
+            Some(PendingJob::Seek { from, to }) => {
+                let is_done = self.branches[self.current].advance(to, &mut has_budget);
+                self.pending_job = (!is_done).then_some(PendingJob::Seek { from, to });
+                if is_done {
+                    self.refollow_after_seek();
                 }
             }
-            Some(Job::Step(steps)) => self.go_to_step(steps, &mut may_go_on),
-            Some(Job::Until { mut search, before }) => {
+            Some(PendingJob::Step(steps)) => self.go_to_step(steps, &mut has_budget),
+            Some(PendingJob::Until { mut search, before }) => {
                 let branch = &mut self.branches[self.current];
                 let progress = loop {
-                    let progress = search.run(branch, SLICE);
-                    if !matches!(progress, Progress::Going) || !may_go_on() {
+                    let progress = search.run(branch, WORK_SLICE);
+                    if !matches!(progress, SearchProgress::Going) || !has_budget() {
                         break progress;
                     }
                 };
                 match progress {
-                    Progress::Found(found) => {
+                    SearchProgress::Found(found) => {
                         self.clock.playing = false;
                         frame.found = Some(Ok(found));
                     }
-                    Progress::Nothing(why) => {
+                    SearchProgress::Nothing(reason) => {
                         self.clock.playing = false;
-                        frame.found = Some(Err(search.until().missed(&why)));
+                        frame.found = Some(Err(search.condition().not_met_message(&reason)));
                         *branch = *before;
                     }
-                    Progress::Going => self.job = Some(Job::Until { search, before }),
+                    SearchProgress::Going => self.pending_job = Some(PendingJob::Until { search, before }),
                 }
             }
-            None if self.clock.playing => self.play(real, &mut may_go_on),
+            None if self.clock.playing => self.play(real, &mut has_budget),
             None => {}
         }
         let to = self.now();
@@ -207,7 +207,7 @@ impl Laboratory {
                 other.rewind(to);
             }
             if other.now() < to {
-                other.advance(to, &mut may_go_on);
+                other.advance(to, &mut has_budget);
                 frame.changed = true;
             }
         }
@@ -222,19 +222,19 @@ impl Laboratory {
         frame
     }
 
-    fn play(&mut self, real: Duration, may_go_on: &mut impl FnMut() -> bool) {
-        if self.following.play(&mut self.branches[self.current], &mut self.clock, real, may_go_on) {
+    fn play(&mut self, real: Duration, has_budget: &mut impl FnMut() -> bool) {
+        if self.following.play(&mut self.branches[self.current], &mut self.clock, real, has_budget) {
             return;
         }
-        self.keep_pace(real);
+        self.update_auto_speed(real);
         let branch = &mut self.branches[self.current];
         let from = branch.now();
-        branch.advance(from + self.clock.wanted(real), may_go_on);
-        self.clock.note(real, branch.now().since(from));
+        branch.advance(from + self.clock.frame_budget(real), has_budget);
+        self.clock.record_frame(real, branch.now().since(from));
     }
 
-    /// Lets time pass as fast as the story wants it, unless the reader has chosen a speed.
-    fn keep_pace(&mut self, real: Duration) {
+    /// Adjusts the speed to what is happening in the scenario, unless the user has chosen a speed.
+    fn update_auto_speed(&mut self, real: Duration) {
         if self.clock.skips_idle {
             let speed = self.pace.speed(&self.branches[self.current], real);
             if speed != self.clock.speed {
@@ -244,7 +244,6 @@ impl Laboratory {
         }
     }
 
-    /// The current instant.
     pub fn now(&self) -> Instant {
         self.current().now()
     }
@@ -252,168 +251,181 @@ impl Laboratory {
     /// Goes to an instant, over several frames if necessary.
     pub fn seek(&mut self, to: Instant) {
         self.branches[self.current].rewind(to);
-        self.job = Some(Job::Seek { from: self.now(), to });
-        self.touch();
+        self.pending_job = Some(PendingJob::Seek { from: self.now(), to });
+        self.mark_changed();
     }
 
-    /// Goes to the end of the scenario; from there, to the latest instant that the reader has been to in this run, also if it
-    /// has to be computed again.
+    /// Seeks to the end of the scenario. From there or later, seeks to the latest instant that the user has
+    /// visited in this run, recomputing it if necessary.
     pub fn seek_end(&mut self) {
-        let from = self.seeks().map_or(self.now(), |(to, _)| to);
+        let from = self.seek_progress().map_or(self.now(), |(to, _)| to);
         let end = Instant::START + self.current().until().0;
         self.seek(if from < end { end } else { self.current().reached().max(from) });
     }
 
-    /// Goes so many seconds ahead, or back if they are negative; during a jump, from where that ends.
+    /// Seeks ahead by `seconds`, or back if negative. During a seek, this counts from that seek's target.
     pub fn seek_by(&mut self, seconds: i64) {
-        let from = self.seeks().map_or(self.now(), |(to, _)| to);
-        let by = Duration::from_secs(seconds.unsigned_abs());
-        self.seek(if seconds < 0 { from.before(by) } else { from + by });
+        let from = self.seek_progress().map_or(self.now(), |(to, _)| to);
+        let distance = Duration::from_secs(seconds.unsigned_abs());
+        self.seek(if seconds < 0 { from.saturating_sub(distance) } else { from + distance });
     }
 
-    /// Runs until a condition is met, over several frames. If that never happens, the run returns to the present instant.
-    pub fn run_until(&mut self, until: Until) {
-        let search = Box::new(Search::new(until, self.simulation()));
-        self.job = Some(Job::Until { search, before: Box::new(self.current().clone()) });
-        self.touch();
+    /// Runs until a condition is met, over several frames. If it is never met, the run returns to the current
+    /// instant.
+    pub fn run_until(&mut self, until: StopCondition) {
+        let search = Box::new(ConditionSearch::new(until, self.simulation()));
+        self.pending_job = Some(PendingJob::Until { search, before: Box::new(self.current().clone()) });
+        self.mark_changed();
     }
 
     /// Cancels the work in progress.
     pub fn stop(&mut self) {
-        self.job = None;
+        self.pending_job = None;
         self.clock.playing = false;
-        self.touch();
+        self.mark_changed();
     }
 
     /// Executes exactly one event.
     pub fn step(&mut self) {
         self.pause();
         self.current_mut().step();
-        self.touch();
+        self.mark_changed();
     }
 
     /// Goes to the previous event, over several frames if necessary.
     pub fn step_back(&mut self) {
-        let wanted = match self.job {
-            Some(Job::Step(wanted)) => wanted,
+        let current_step = match self.pending_job {
+            Some(PendingJob::Step(target_step)) => target_step,
             _ => self.simulation().steps(),
         };
         self.pause();
-        let before = wanted.saturating_sub(1);
-        self.current_mut().rewind_to_step(before);
-        // Usually done at once.
+        let previous_step = current_step.saturating_sub(1);
+        self.current_mut().rewind_to_step(previous_step);
+        // Ten slices are usually enough to finish without waiting for the next frame.
         let mut slices = 0..10;
-        self.go_to_step(before, &mut || slices.next().is_some());
-        self.touch();
+        self.go_to_step(previous_step, &mut || slices.next().is_some());
+        self.mark_changed();
     }
 
-    fn go_to_step(&mut self, steps: u64, may_go_on: &mut impl FnMut() -> bool) {
-        let is_there = self.branches[self.current].advance_to_step(steps, may_go_on);
-        self.job = (!is_there).then_some(Job::Step(steps));
+    fn go_to_step(&mut self, steps: u64, has_budget: &mut impl FnMut() -> bool) {
+        let is_done = self.branches[self.current].advance_to_step(steps, has_budget);
+        self.pending_job = (!is_done).then_some(PendingJob::Step(steps));
     }
 
-    /// Whether the clock is running.
-    pub fn toggle(&mut self) {
-        self.job = None;
+    /// Starts or pauses the clock, and cancels the work in progress.
+    pub fn toggle_playing(&mut self) {
+        self.pending_job = None;
         self.clock.playing = !self.clock.playing;
         self.clock.reset();
-        self.pace = Pace::new();
-        self.touch();
+        self.pace = AutoSpeed::new();
+        self.mark_changed();
     }
 
     fn pause(&mut self) {
-        self.job = None;
+        self.pending_job = None;
         self.clock.playing = false;
     }
 
-    /// Applies a command now. If the run has already been further, this creates a branch.
-    pub fn act(&mut self, commands: Vec<Command>) -> Result<(), LabError> {
+    /// Applies commands at the current instant. If the run has already been simulated beyond it, this creates
+    /// a branch.
+    pub fn apply_commands(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
         let at = Span(Duration::from_nanos(self.now().nanos().saturating_add(1)));
-        let new = commands.into_iter().map(|command| TimedCommand { at, command, note: String::new() });
-        let steps = Vec::from_iter(self.current().steps().iter().cloned().chain(new));
-        self.change(steps)?;
+        let new_steps = commands.into_iter().map(|command| TimedCommand { at, command, note: String::new() });
+        let steps = Vec::from_iter(self.current().steps().iter().cloned().chain(new_steps));
+        self.replace_steps(steps)?;
         // While the clock is paused, the effect must still be visible.
-        if !self.clock.playing && !matches!(self.job, Some(Job::Until { .. })) {
+        if !self.clock.playing && !matches!(self.pending_job, Some(PendingJob::Until { .. })) {
             self.seek(Instant::START + at.0);
         }
         Ok(())
     }
 
-    /// Replaces the commands of the run. If that changes anything already seen, the old run is kept as a branch.
-    pub fn change(&mut self, steps: Vec<TimedCommand>) -> Result<(), LabError> {
+    /// Replaces the run's commands. If that changes anything already simulated, the old run is kept as a
+    /// branch.
+    pub fn replace_steps(&mut self, steps: Vec<TimedCommand>) -> Result<(), SimulatorError> {
         let at = self.now();
         let old = self.current();
         let differs_at = first_difference(old.steps(), &steps);
-        let is_new_future = differs_at.is_none_or(|differs_at| differs_at > at && old.is_at_its_end());
-        let (name, left) = match is_new_future {
+        let only_changes_future = differs_at.is_none_or(|differs_at| differs_at > at && old.is_at_latest());
+        let (name, forked_from) = match only_changes_future {
             true => (old.name.to_string(), old.left.clone()),
-            false => (format!("run {}", self.named + 1), None),
+            false => (format!("run {}", self.branches_created + 1), None),
         };
         let mut branch = old.with_steps(&name, steps)?;
-        if is_new_future {
-            branch.left = left;
-            // A search in progress continues. If it finds nothing, the run returns to here and keeps the new commands.
-            if let Some(Job::Until { before, .. }) = &mut self.job {
+        if only_changes_future {
+            branch.left = forked_from;
+            // A running search continues. If it finds nothing, the run returns to this instant and keeps the
+            // new commands.
+            if let Some(PendingJob::Until { before, .. }) = &mut self.pending_job {
                 **before = branch.clone();
             }
             let old = std::mem::replace(&mut self.branches[self.current], branch);
-            self.push_undo(Undo::Changed { branch: Arc::clone(&old.name), steps: old.steps().to_vec(), at });
+            self.push_undo(UndoEntry::StepsChanged {
+                branch: Arc::clone(&old.name),
+                steps: old.steps().to_vec(),
+                at,
+            });
         } else {
-            self.add(branch);
+            self.add_branch(branch);
         }
         if self.now() < at {
             self.seek(at);
         }
-        self.touch();
+        self.mark_changed();
         Ok(())
     }
 
     /// Opens another scenario in place of all runs.
-    pub fn open(&mut self, scenario: Scenario) -> Result<(), LabError> {
+    pub fn open(&mut self, scenario: Scenario) -> Result<(), SimulatorError> {
         let branch = Branch::new("run 1", scenario)?;
         let at = self.now();
         let runs = std::mem::replace(&mut self.branches, vec![branch]);
-        let runs = runs.iter().map(Gone::new).collect();
-        self.push_undo(Undo::Opened { runs, current: self.current, named: self.named, at });
-        (self.current, self.compared, self.named) = (0, None, 1);
+        let runs = runs.iter().map(DeletedBranch::new).collect();
+        self.push_undo(UndoEntry::ScenarioOpened {
+            runs,
+            current: self.current,
+            name_counter: self.branches_created,
+            at,
+        });
+        (self.current, self.compared, self.branches_created) = (0, None, 1);
         self.pause();
         self.clock.reset();
-        self.pace = Pace::new();
-        self.touch();
+        self.pace = AutoSpeed::new();
+        self.mark_changed();
         Ok(())
     }
 
-    /// Starts over with another scenario or settings. Old runs stay while there is room.
-    pub fn restart(&mut self, scenario: Scenario) -> Result<(), LabError> {
-        let branch = Branch::new(&format!("run {}", self.named + 1), scenario)?;
-        self.add(branch);
+    /// Starts over with another scenario or other settings. Old runs are kept, up to the branch limit.
+    pub fn restart(&mut self, scenario: Scenario) -> Result<(), SimulatorError> {
+        let branch = Branch::new(&format!("run {}", self.branches_created + 1), scenario)?;
+        self.add_branch(branch);
         self.compared = None;
-        self.touch();
+        self.mark_changed();
         Ok(())
     }
 
-    /// Creates a branch here.
+    /// Creates a branch at the current instant.
     pub fn fork(&mut self) {
-        let fork = self.current().fork(&format!("run {}", self.named + 1));
-        self.add(fork);
-        self.touch();
+        let fork = self.current().fork(&format!("run {}", self.branches_created + 1));
+        self.add_branch(fork);
+        self.mark_changed();
     }
 
-    fn add(&mut self, branch: Branch) {
-        let (made, current) = (Arc::clone(&branch.name), Arc::clone(&self.current().name));
-        let undo = Undo::Made { made, current, at: self.now() };
+    fn add_branch(&mut self, branch: Branch) {
+        let (created, current) = (Arc::clone(&branch.name), Arc::clone(&self.current().name));
+        let undo = UndoEntry::BranchCreated { created, current, at: self.now() };
         self.push_undo(undo);
-        self.named += 1;
+        self.branches_created += 1;
         self.branches.push(branch);
         let last = self.branches.len() - 1;
-        let looked_at = [self.current, last, self.compared.unwrap_or(last)];
+        let in_use = [self.current, last, self.compared.unwrap_or(last)];
         self.current = last;
-        if self.branches.len() > MOST_BRANCHES
-            && let Some(oldest) = (0..last).find(|place| !looked_at.contains(place))
+        if self.branches.len() > MAX_BRANCHES
+            && let Some(oldest) = (0..last).find(|index| !in_use.contains(index))
         {
             self.drop_branch(oldest);
         }
-        self.job = None;
+        self.pending_job = None;
     }
 
     fn drop_branch(&mut self, place: usize) {
@@ -423,93 +435,95 @@ impl Laboratory {
         self.compared = self.compared.filter(|compared| *compared != place).map(shift);
     }
 
-    fn push_undo(&mut self, undo: Undo) {
-        self.undo.push(undo);
-        if self.undo.len() > MOST_UNDOS {
-            self.undo.remove(0);
+    fn push_undo(&mut self, undo: UndoEntry) {
+        self.undo_stack.push(undo);
+        if self.undo_stack.len() > MAX_UNDOS {
+            self.undo_stack.remove(0);
         }
     }
 
     /// Whether the last action can be undone.
     pub fn can_undo(&self) -> bool {
-        !self.undo.is_empty()
+        !self.undo_stack.is_empty()
     }
 
     /// Undoes the last action.
     pub fn undo(&mut self) {
-        let place = |name: &Arc<str>, lab: &Self| lab.branches.iter().position(|branch| branch.name == *name);
-        match self.undo.pop() {
+        let index_of = |name: &Arc<str>, simulator: &Self| {
+            simulator.branches.iter().position(|branch| branch.name == *name)
+        };
+        match self.undo_stack.pop() {
             None => return,
-            Some(Undo::Made { made, current, at }) => {
-                if let (Some(made), Some(_)) = (place(&made, self), place(&current, self)) {
-                    self.drop_branch(made);
-                    self.current = place(&current, self).unwrap_or(0);
+            Some(UndoEntry::BranchCreated { created: made, current, at }) => {
+                if let (Some(created_index), Some(_)) = (index_of(&made, self), index_of(&current, self)) {
+                    self.drop_branch(created_index);
+                    self.current = index_of(&current, self).unwrap_or(0);
                     self.seek(at);
                 }
             }
-            Some(Undo::Changed { branch, steps, at }) => {
-                if let Some(place) = place(&branch, self)
-                    && let Ok(mut before) = self.branches[place].with_steps(&branch, steps)
+            Some(UndoEntry::StepsChanged { branch, steps, at }) => {
+                if let Some(index) = index_of(&branch, self)
+                    && let Ok(mut before) = self.branches[index].with_steps(&branch, steps)
                 {
-                    before.left = self.branches[place].left.clone();
+                    before.left = self.branches[index].left.clone();
                     before.reached = at;
-                    self.branches[place] = before;
-                    self.current = place;
+                    self.branches[index] = before;
+                    self.current = index;
                     self.seek(at);
                 }
             }
-            Some(Undo::Discarded(run)) => self.branches.extend(run.again()),
-            Some(Undo::Opened { runs, current, named, at }) => {
-                let runs = Vec::from_iter(runs.into_iter().filter_map(Gone::again));
+            Some(UndoEntry::BranchDeleted(run)) => self.branches.extend(run.restore()),
+            Some(UndoEntry::ScenarioOpened { runs, current, name_counter: named, at }) => {
+                let runs = Vec::from_iter(runs.into_iter().filter_map(DeletedBranch::restore));
                 if current < runs.len() {
                     (self.branches, self.current, self.compared) = (runs, current, None);
-                    self.named = named;
+                    self.branches_created = named;
                     self.seek(at);
                 }
             }
         }
-        self.touch();
+        self.mark_changed();
     }
 
     /// Switches to another branch at the same instant.
-    pub fn select(&mut self, place: usize) {
-        if place < self.branches.len() && place != self.current {
+    pub fn select(&mut self, index: usize) {
+        if index < self.branches.len() && index != self.current {
             let at = self.now();
-            if self.compared == Some(place) {
+            if self.compared == Some(index) {
                 self.compared = Some(self.current);
             }
-            self.current = place;
+            self.current = index;
             self.seek(at);
         }
     }
 
     /// Selects a branch for comparison, or none.
-    pub fn compare(&mut self, place: Option<usize>) {
-        self.compared = place.filter(|place| *place < self.branches.len() && *place != self.current);
-        self.touch();
+    pub fn compare(&mut self, index: Option<usize>) {
+        self.compared = index.filter(|index| *index < self.branches.len() && *index != self.current);
+        self.mark_changed();
     }
 
     /// Deletes a branch that is not shown.
-    pub fn discard(&mut self, place: usize) {
-        if place < self.branches.len() && place != self.current {
-            let gone = Gone::new(&self.branches[place]);
-            self.push_undo(Undo::Discarded(Box::new(gone)));
-            self.drop_branch(place);
-            self.touch();
+    pub fn discard(&mut self, index: usize) {
+        if index < self.branches.len() && index != self.current {
+            let gone = DeletedBranch::new(&self.branches[index]);
+            self.push_undo(UndoEntry::BranchDeleted(Box::new(gone)));
+            self.drop_branch(index);
+            self.mark_changed();
         }
     }
 
-    /// From when on the two compared runs differ, if they do.
-    pub fn parts_at(&self) -> Option<Instant> {
-        let (one, other) = (self.current(), self.compared()?);
+    /// The instant from which the two compared runs differ, if they do.
+    pub fn diverges_at(&self) -> Option<Instant> {
+        let (current, compared) = (self.current(), self.compared()?);
         let cluster = |branch: &Branch| (branch.scenario().seed, branch.scenario().options);
-        match cluster(one) == cluster(other) {
-            true => first_difference(one.steps(), other.steps()),
+        match cluster(current) == cluster(compared) {
+            true => first_difference(current.steps(), compared.steps()),
             false => Some(Instant::START),
         }
     }
 
-    fn touch(&mut self) {
+    fn mark_changed(&mut self) {
         self.version += 1;
     }
 }

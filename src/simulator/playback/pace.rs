@@ -1,4 +1,5 @@
-//! How fast a story is told while the reader has not chosen a speed.
+//! Chooses the playback speed automatically until the user picks one: real time around events, and faster
+//! between them.
 
 use std::time::Duration;
 
@@ -6,44 +7,48 @@ use crate::simulator::clock::Speed;
 use crate::simulator::run::branch::Branch;
 use crate::simulator::story::events;
 
-/// For so long time passes at its own speed after something has happened, by the reader's clock.
-const LINGER: Duration = Duration::from_secs(10);
-/// How fast it passes until something happens again.
-const BETWEEN: Speed = Speed::TEN;
+/// How long playback stays at real time after something has happened, measured in real time.
+const REAL_TIME_HOLD: Duration = Duration::from_secs(10);
+/// The speed between events.
+const IDLE_SPEED: Speed = Speed::TEN;
 
-/// Slows down for events.
+/// Slows playback down around events.
 #[derive(Debug, Clone)]
-pub(crate) struct Pace {
-    /// How much of [`LINGER`] is left.
-    left: Duration,
-    /// How many events and turns there had been.
-    seen: (usize, usize),
+pub(crate) struct AutoSpeed {
+    /// How much of `REAL_TIME_HOLD` remains.
+    hold_remaining: Duration,
+    /// The number of events and of health transitions at the previous frame.
+    last_counts: (usize, usize),
 }
 
-impl Pace {
-    /// What a reader sees first takes its time.
+impl AutoSpeed {
+    /// Playback starts at real time, so that the user can take in the first view.
     pub(crate) fn new() -> Self {
-        Self { left: LINGER, seen: (0, 0) }
+        Self { hold_remaining: REAL_TIME_HOLD, last_counts: (0, 0) }
     }
 
-    /// The speed for the next frame; the last one took so long.
+    /// The speed for the next frame. `real` is the duration of the previous one.
     pub(crate) fn speed(&mut self, run: &Branch, real: Duration) -> Speed {
         let now = run.now();
         let happened = events(run.steps()).filter(|(at, _)| *at <= now).count();
-        let seen = (happened, run.record().course.turns(now).len());
-        self.left = if seen == self.seen { self.left.saturating_sub(real) } else { LINGER };
-        self.seen = seen;
-        if self.left.is_zero() && has_more(run) { BETWEEN } else { Speed::REAL }
+        let counts = (happened, run.record().course.transitions(now).len());
+        self.hold_remaining = if counts == self.last_counts {
+            self.hold_remaining.saturating_sub(real)
+        } else {
+            REAL_TIME_HOLD
+        };
+        self.last_counts = counts;
+        if self.hold_remaining.is_zero() && has_pending_changes(run) { IDLE_SPEED } else { Speed::REAL }
     }
 }
 
-/// Whether something else is going to happen: otherwise there is nothing to hurry to.
-fn has_more(run: &Branch) -> bool {
+/// Whether anything else is going to happen. If not, there is no reason to speed up.
+fn has_pending_changes(run: &Branch) -> bool {
     let now = run.now();
     let is_planned = events(run.steps()).any(|(at, _)| at > now);
-    let is_unsettled = run.record().course.turns(now).last().is_none_or(|(_, condition)| {
+    let is_unsettled = run.record().course.transitions(now).last().is_none_or(|(_, health)| {
         // The ring hasn't noticed yet which pod is missing, or requests fail though none is.
-        condition.missing != condition.unhealthy || condition.missing == 0 && !condition.is_served()
+        health.missing != health.unhealthy || health.missing == 0 && !health.all_requests_work()
     });
     is_planned || is_unsettled && !run.is_over()
 }
@@ -52,30 +57,30 @@ fn has_more(run: &Branch) -> bool {
 mod tests {
     use super::*;
     use crate::sim::experiment::catalog;
-    use crate::simulator::Laboratory;
+    use crate::simulator::Simulator;
     use crate::simulator::story::opens_at;
     use crate::simulator::tests::go_to;
 
     const FRAME: Duration = Duration::from_millis(50);
 
-    /// Opens a scenario where its story begins, and lets it play.
-    fn opened(name: &str) -> Laboratory {
+    /// Opens a scenario at its default instant and starts playback.
+    fn playing(name: &str) -> Simulator {
         let scenario = catalog::find(name).unwrap();
         let at = opens_at(&scenario);
-        let mut lab = Laboratory::new(scenario).unwrap();
-        lab.clock.skips_idle = true;
-        go_to(&mut lab, at);
-        lab.clock.playing = true;
-        lab
+        let mut simulator = Simulator::new(scenario).unwrap();
+        simulator.clock.skips_idle = true;
+        go_to(&mut simulator, at);
+        simulator.clock.playing = true;
+        simulator
     }
 
-    /// The speeds for so long of the reader's time, each with the instant at which it began.
-    fn speeds(lab: &mut Laboratory, seconds: u32) -> Vec<(u64, f64)> {
+    /// Plays for `seconds` of real time, and returns each speed with the virtual second at which it began.
+    fn speeds(simulator: &mut Simulator, seconds: u32) -> Vec<(u64, f64)> {
         let mut speeds = Vec::new();
         for _ in 0..seconds * 20 {
-            let at = lab.now().nanos() / 1_000_000_000;
-            lab.frame(FRAME, || true);
-            let speed = lab.clock.speed.factor();
+            let at = simulator.now().nanos() / 1_000_000_000;
+            simulator.frame(FRAME, || true);
+            let speed = simulator.clock.speed.factor();
             if speeds.last().is_none_or(|(_, last)| *last != speed) {
                 speeds.push((at, speed));
             }
@@ -84,9 +89,9 @@ mod tests {
     }
 
     #[test]
-    fn time_hurries_between_events_and_takes_ten_seconds_for_each() {
-        let mut lab = opened("second-ghost");
-        let speeds = speeds(&mut lab, 60);
+    fn playback_speeds_up_between_events_and_slows_for_ten_seconds_at_each() {
+        let mut simulator = playing("second-ghost");
+        let speeds = speeds(&mut simulator, 60);
         let (starts, factors): (Vec<_>, Vec<_>) = speeds.into_iter().unzip();
         assert_eq!(factors[..5], [1.0, 10.0, 1.0, 10.0, 1.0], "{starts:?}");
         // A death at 1:00, the ring notices it a minute after the last heartbeat, and the second one dies at 3:00.
@@ -97,16 +102,16 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_in_which_nothing_is_going_to_happen_is_not_hurried() {
-        let mut lab = opened("six-ingesters");
-        assert_eq!(speeds(&mut lab, 30), [(60, 1.0)]);
+    fn an_uneventful_cluster_plays_in_real_time() {
+        let mut simulator = playing("six-ingesters");
+        assert_eq!(speeds(&mut simulator, 30), [(60, 1.0)]);
     }
 
     #[test]
-    fn a_speed_that_the_reader_chooses_stays() {
-        let mut lab = opened("second-ghost");
-        lab.choose_speed(Speed::REAL.faster());
-        assert_eq!(speeds(&mut lab, 30), [(55, 2.0)]);
-        assert!(!lab.clock.skips_idle);
+    fn a_speed_chosen_by_the_user_is_kept() {
+        let mut simulator = playing("second-ghost");
+        simulator.choose_speed(Speed::REAL.faster());
+        assert_eq!(speeds(&mut simulator, 30), [(55, 2.0)]);
+        assert!(!simulator.clock.skips_idle);
     }
 }

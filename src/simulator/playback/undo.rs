@@ -1,4 +1,4 @@
-//! Undoes the actions of a reader.
+//! The undo history's entries.
 
 use std::sync::Arc;
 
@@ -6,42 +6,53 @@ use crate::base::time::Instant;
 use crate::sim::{Scenario, TimedCommand};
 use crate::simulator::run::branch::Branch;
 
-/// How to undo an action.
+/// A user action, with the state needed to undo it.
 #[derive(Debug)]
-pub(crate) enum Undo {
-    /// A branch was created.
-    Made { made: Arc<str>, current: Arc<str>, at: Instant },
-    /// A branch got other commands, without losing anything that was seen.
-    Changed { branch: Arc<str>, steps: Vec<TimedCommand>, at: Instant },
-    /// A branch was deleted.
-    Discarded(Box<Gone>),
-    /// Another scenario took the place of all branches.
-    Opened { runs: Vec<Gone>, current: usize, named: u32, at: Instant },
+pub(crate) enum UndoEntry {
+    BranchCreated {
+        created: Arc<str>,
+        current: Arc<str>,
+        at: Instant,
+    },
+    /// A branch's commands were changed, without losing any recorded history.
+    StepsChanged {
+        branch: Arc<str>,
+        steps: Vec<TimedCommand>,
+        at: Instant,
+    },
+    BranchDeleted(Box<DeletedBranch>),
+    /// Another scenario replaced all branches.
+    ScenarioOpened {
+        runs: Vec<DeletedBranch>,
+        current: usize,
+        name_counter: u32,
+        at: Instant,
+    },
 }
 
-/// A run that is gone. Run again it is the same, so no more is kept of it than its scenario.
+/// A deleted branch. Runs are deterministic, so the scenario is enough to restore it.
 #[derive(Debug)]
-pub(crate) struct Gone {
+pub(crate) struct DeletedBranch {
     name: Arc<str>,
-    left: Option<(Arc<str>, Instant)>,
+    forked_from: Option<(Arc<str>, Instant)>,
     scenario: Scenario,
-    reached: Instant,
+    explored_until: Instant,
 }
 
-impl Gone {
+impl DeletedBranch {
     pub(crate) fn new(branch: &Branch) -> Self {
         Self {
             name: Arc::clone(&branch.name),
-            left: branch.left.clone(),
+            forked_from: branch.left.clone(),
             scenario: branch.scenario(),
-            reached: branch.reached(),
+            explored_until: branch.reached(),
         }
     }
 
-    /// The run once more, at its start.
-    pub(crate) fn again(self) -> Option<Branch> {
+    /// Recreates the branch, at its start.
+    pub(crate) fn restore(self) -> Option<Branch> {
         let mut branch = Branch::new(&self.name, self.scenario).ok()?;
-        (branch.left, branch.reached) = (self.left, self.reached);
+        (branch.left, branch.reached) = (self.forked_from, self.explored_until);
         Some(branch)
     }
 }

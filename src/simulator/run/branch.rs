@@ -1,45 +1,53 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::record::Record;
+use super::record::RunRecord;
 use crate::base::time::Instant;
 use crate::sim::{
-    Advance, Scenario, Simulation, SimulationError, Span, TimedCommand, Timeline, first_difference,
+    AdvanceResult, Scenario, Simulation, SimulationError, Span, TimedCommand, Timeline, first_difference,
 };
 
-/// One run. Readers can go back and forth in it, and it remembers everything seen so far.
+/// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything
+/// simulated so far.
 #[derive(Debug, Clone)]
 pub struct Branch {
     pub name: Arc<str>,
-    /// The run it was branched from, and when.
+    /// The name of the run that this one was forked from, and the instant of the fork.
     pub left: Option<(Arc<str>, Instant)>,
     timeline: Timeline,
-    record: Record,
-    /// How far the reader had been in it before it had to be computed again.
+    record: RunRecord,
+    /// The furthest instant that the user had reached before the run had to be recomputed.
     pub(crate) reached: Instant,
-    /// Journal size that the scenario itself asks for.
-    journal: usize,
+    /// The journal size that the scenario specifies, before clamping.
+    requested_journal_size: usize,
 }
 
-/// Work between two looks at the journal and the clock: about two milliseconds.
-pub(crate) const SLICE: u64 = 2_000;
-/// Going back from where the reader arrives takes running for about so much virtual time.
-const CLOSE: Duration = Duration::from_millis(300);
-/// Minimum journal size: more than all messages in one slice of work. The maximum is a limit for links, which may ask
-/// for any number.
-const JOURNAL: (usize, usize) = (20_000, 200_000);
+/// The amount of work between two checks of the journal and the time budget: about two milliseconds.
+pub(crate) const WORK_SLICE: u64 = 2_000;
+/// Extra checkpoints are kept within this much virtual time of a target, so that stepping back from it is
+/// fast.
+const CHECKPOINT_WINDOW: Duration = Duration::from_millis(300);
+/// The minimum and maximum journal size. The minimum exceeds the number of messages in one slice of work. The
+/// maximum guards against links, which can ask for any size.
+const JOURNAL_SIZE_RANGE: (usize, usize) = (20_000, 200_000);
 
 impl Branch {
-    /// A scenario at its start.
+    /// Creates a run of `scenario`, positioned at its start.
     pub fn new(name: &str, mut scenario: Scenario) -> Result<Self, SimulationError> {
-        let journal = scenario.options.journal;
-        scenario.options.journal = journal.clamp(JOURNAL.0, JOURNAL.1);
+        let requested_journal_size = scenario.options.journal;
+        scenario.options.journal = requested_journal_size.clamp(JOURNAL_SIZE_RANGE.0, JOURNAL_SIZE_RANGE.1);
         let mut timeline = Timeline::new(scenario)?;
         timeline.present_mut().world.watch_packets = true;
-        let record = Record::of(timeline.present());
-        let mut branch =
-            Self { name: name.into(), left: None, timeline, record, reached: Instant::START, journal };
-        branch.collect();
+        let record = RunRecord::new(timeline.present());
+        let mut branch = Self {
+            name: name.into(),
+            left: None,
+            timeline,
+            record,
+            reached: Instant::START,
+            requested_journal_size,
+        };
+        branch.record_events();
         Ok(branch)
     }
 
@@ -48,7 +56,7 @@ impl Branch {
         self.timeline.present()
     }
 
-    /// The same, for questions that do not change the run.
+    /// The cluster at the cursor, for queries that need `&mut` but don't change the run.
     pub fn simulation_mut(&mut self) -> &mut Simulation {
         self.timeline.present_mut()
     }
@@ -57,34 +65,33 @@ impl Branch {
         &mut self.timeline
     }
 
-    /// Everything seen of the run so far.
-    pub fn record(&self) -> &Record {
+    /// The record of everything simulated so far.
+    pub fn record(&self) -> &RunRecord {
         &self.record
     }
 
-    /// The same, for searching.
-    pub fn record_mut(&mut self) -> &mut Record {
+    /// Mutable access to the record, for searching it.
+    pub fn record_mut(&mut self) -> &mut RunRecord {
         &mut self.record
     }
 
-    /// The current instant.
     pub fn now(&self) -> Instant {
         self.timeline.now()
     }
 
-    /// The run as a scenario.
+    /// Exports the run as a scenario.
     pub fn scenario(&self) -> Scenario {
         let mut scenario = self.timeline.export();
-        scenario.options.journal = self.journal;
+        scenario.options.journal = self.requested_journal_size;
         scenario
     }
 
-    /// All commands, done and planned, in the order in which they were given.
+    /// All commands, applied and scheduled, in the order in which they were given.
     pub fn steps(&self) -> &[TimedCommand] {
         self.timeline.steps()
     }
 
-    /// Length of the scenario.
+    /// The length of the scenario.
     pub fn until(&self) -> Span {
         self.timeline.until()
     }
@@ -94,53 +101,55 @@ impl Branch {
         self.now() >= Instant::START + self.until().0
     }
 
-    /// The latest instant that the reader has been to.
+    /// The latest instant that the user has visited.
     pub fn reached(&self) -> Instant {
         self.reached.max(self.record.history.explored)
     }
 
     /// Whether the cursor is at the latest instant reached.
-    pub fn is_at_its_end(&self) -> bool {
+    pub fn is_at_latest(&self) -> bool {
         self.now() >= self.record.history.explored
     }
 
-    /// Advances to `until` in slices, for as long as it is allowed to. Returns whether it got there.
-    pub fn advance(&mut self, until: Instant, mut may_go_on: impl FnMut() -> bool) -> bool {
-        let close = until.before(CLOSE);
+    /// Advances to `until` in slices of work, while `has_budget` returns true. Returns whether it reached
+    /// `until`.
+    pub fn advance(&mut self, until: Instant, mut has_budget: impl FnMut() -> bool) -> bool {
+        let window_start = until.saturating_sub(CHECKPOINT_WINDOW);
         loop {
             // An overdue sample must not keep time from passing.
             let sample = Some(self.record.series.next_at()).filter(|at| *at > self.now());
             let mut to = sample.map_or(until, |at| at.min(until));
-            if self.now() < close {
-                to = to.min(close);
+            if self.now() < window_start {
+                to = to.min(window_start);
             } else {
-                self.timeline.keep_close();
+                self.timeline.save_checkpoint_if_far();
             }
-            let reached = self.timeline.advance(to, SLICE) == Advance::Reached;
-            self.collect();
+            let reached = self.timeline.advance(to, WORK_SLICE) == AdvanceResult::Reached;
+            self.record_events();
             if reached && to >= until {
                 return true;
             }
-            if !may_go_on() {
+            if !has_budget() {
                 return false;
             }
         }
     }
 
-    /// Advances to the first event after which `is_there` holds, but not beyond `until`. For a short way, as no
-    /// checkpoints are kept on it.
+    /// Advances to the first event after which `is_target` holds, but not beyond `until`. Only for short
+    /// distances, because it keeps no checkpoints.
     pub(crate) fn advance_to_event(
         &mut self,
         until: Instant,
-        is_there: impl Fn(&Simulation) -> bool,
-        mut may_go_on: impl FnMut() -> bool,
+        is_target: impl Fn(&Simulation) -> bool,
+        mut has_budget: impl FnMut() -> bool,
     ) {
-        /// Events between two looks at the clock.
-        const SOME: u32 = 200;
+        const EVENTS_PER_BUDGET_CHECK: u32 = 200;
 
         let present = self.timeline.present_mut();
         let mut steps = 0;
-        while !is_there(present) && (steps % SOME != SOME - 1 || may_go_on()) {
+        while !is_target(present)
+            && (steps % EVENTS_PER_BUDGET_CHECK != EVENTS_PER_BUDGET_CHECK - 1 || has_budget())
+        {
             if present.next_at().is_none_or(|at| at > until) {
                 self.advance(until, || true);
                 return;
@@ -148,29 +157,29 @@ impl Branch {
             present.step();
             steps += 1;
         }
-        self.collect();
+        self.record_events();
     }
 
     /// Executes exactly one event.
     pub fn step(&mut self) {
         self.timeline.step();
-        self.collect();
+        self.record_events();
     }
 
     /// Goes back to the nearest checkpoint with at most this many events. Continue with [`Self::advance_to_step`].
     pub fn rewind_to_step(&mut self, steps: u64) {
         self.timeline.rewind_to_step(steps);
-        self.record.rewound(self.timeline.present());
+        self.record.on_rewind(self.timeline.present());
     }
 
-    /// Advances until this many events have happened, in slices, for as long as it is allowed to. Returns whether it
-    /// got there.
-    pub fn advance_to_step(&mut self, steps: u64, mut may_go_on: impl FnMut() -> bool) -> bool {
+    /// Advances in slices of work until `steps` events have happened, while `has_budget` returns true.
+    /// Returns whether it reached that step.
+    pub fn advance_to_step(&mut self, steps: u64, mut has_budget: impl FnMut() -> bool) -> bool {
         loop {
-            let is_there = self.timeline.advance_to_step(steps, SLICE);
-            self.collect();
-            if is_there || !may_go_on() {
-                return is_there;
+            let is_done = self.timeline.advance_to_step(steps, WORK_SLICE);
+            self.record_events();
+            if is_done || !has_budget() {
+                return is_done;
             }
         }
     }
@@ -178,11 +187,11 @@ impl Branch {
     /// Goes back to the nearest checkpoint at or before an instant. Continue with [`Self::advance`].
     pub fn rewind(&mut self, to: Instant) {
         self.timeline.rewind(to);
-        self.record.rewound(self.timeline.present());
+        self.record.on_rewind(self.timeline.present());
     }
 
     /// Records new events.
-    pub fn collect(&mut self) {
+    pub fn record_events(&mut self) {
         self.record.collect(self.timeline.present());
         self.record.sample(self.timeline.present());
     }
@@ -191,30 +200,38 @@ impl Branch {
     pub fn fork(&self, name: &str) -> Self {
         let mut fork =
             Self { name: name.into(), left: Some((Arc::clone(&self.name), self.now())), ..self.clone() };
-        fork.forget_the_future();
+        fork.truncate_at_cursor();
         fork
     }
 
-    /// Forgets everything seen after the cursor, as it may happen differently.
-    pub fn forget_the_future(&mut self) {
-        // Completes this instant before anything is changed.
-        while self.timeline.advance(self.now(), u64::MAX) == Advance::OutOfBudget {}
+    /// Discards everything recorded after the cursor, because the run may continue differently.
+    pub fn truncate_at_cursor(&mut self) {
+        // Finish all events at this instant before anything is changed.
+        while self.timeline.advance(self.now(), u64::MAX) == AdvanceResult::OutOfBudget {}
         self.record.collect(self.timeline.present());
         self.record.truncate(self.timeline.present());
         self.reached = self.now();
     }
 
-    /// The same run with other commands. The cursor stays, or goes back to where the first difference is; what was seen
-    /// after it stays only if nothing differs but notes.
+    /// A copy of this run with different commands. If the first difference is before the cursor, the cursor
+    /// moves back to it. The record after the cursor is only kept if the commands differ in nothing but their
+    /// notes.
     pub fn with_steps(&self, name: &str, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
         let differs = first_difference(self.steps(), &steps).is_some();
         let timeline = self.timeline.with_steps(steps)?;
-        let left = Some((Arc::clone(&self.name), timeline.now()));
+        let forked_from = Some((Arc::clone(&self.name), timeline.now()));
         let (record, reached) = (self.record.clone(), self.reached);
-        let mut branch = Self { name: name.into(), left, timeline, record, reached, journal: self.journal };
-        branch.record.rewound(branch.timeline.present());
+        let mut branch = Self {
+            name: name.into(),
+            left: forked_from,
+            timeline,
+            record,
+            reached,
+            requested_journal_size: self.requested_journal_size,
+        };
+        branch.record.on_rewind(branch.timeline.present());
         if differs {
-            branch.forget_the_future();
+            branch.truncate_at_cursor();
         }
         Ok(branch)
     }

@@ -1,4 +1,4 @@
-//! How a whole cluster fares in the course of a run: which requests fail, and how many ingesters are missing.
+//! Tracks a cluster's health over a run: which requests fail, and how many ingesters are missing.
 
 use std::sync::Arc;
 
@@ -6,44 +6,44 @@ use litemap::LiteMap;
 
 use crate::base::time::Instant;
 use crate::dskit::ring::Ring;
-use crate::loki::service::{self, Service};
+use crate::loki::service::{self, Availability};
 use crate::sim::{Pod, Simulation};
-use crate::simulator::health::reachability::{Reach, unattended};
-use crate::simulator::health::verdicts::{AllPushes, Streams};
-use crate::simulator::view::islands::parts;
-use crate::simulator::view::ring_view::answering;
-use crate::simulator::view::snapshot::look_at_ring;
+use crate::simulator::health::reachability::{CutOffFinder, missing_entry_points};
+use crate::simulator::health::verdicts::{AffectedStreams, PushOutcomeCache};
+use crate::simulator::view::islands::find_islands;
+use crate::simulator::view::ring_view::responding_instances;
+use crate::simulator::view::snapshot::observe_ring;
 
-/// How a cluster fares at an instant.
+/// A cluster's health at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Condition {
-    /// The streams whose pushes fail; if not everywhere in the cluster, some.
-    pub pushes: Streams,
-    /// The same for queries.
-    pub queries: Streams,
+pub struct ClusterHealth {
+    /// Which streams' pushes fail. `Some` if they only fail in part of the cluster.
+    pub pushes: AffectedStreams,
+    /// Which queries fail. `Some` if they only fail in part of the cluster.
+    pub queries: AffectedStreams,
     /// How many ingesters are down or frozen.
     pub missing: usize,
     /// How many entries of the ring are UNHEALTHY.
     pub unhealthy: usize,
 }
 
-/// Looks at clusters. It keeps what takes long to count.
+/// Measures a cluster's health, and caches the expensive intermediate results.
 #[derive(Debug, Clone, Default)]
-pub struct Watch {
-    rings: Vec<(Option<Ring>, AllPushes)>,
-    reach: Reach,
-    /// Whose entries are UNHEALTHY in any ring.
+pub struct HealthProbe {
+    rings: Vec<(Option<Ring>, PushOutcomeCache)>,
+    reach: CutOffFinder,
+    /// The IDs of the instances that are UNHEALTHY in any ring.
     pub(crate) unhealthy: LiteMap<Arc<str>, ()>,
 }
 
-/// When a run began to fare differently, as far as it has been seen.
+/// The changes in a run's health, as far as the run has been simulated.
 #[derive(Debug, Clone, Default)]
-pub struct Course {
-    pub(crate) watch: Watch,
-    turns: Vec<(Instant, Condition)>,
+pub struct HealthHistory {
+    pub(crate) probe: HealthProbe,
+    transitions: Vec<(Instant, ClusterHealth)>,
 }
 
-/// Requests work again that had failed.
+/// The instant at which failing requests began to work again, and which kinds did.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Recovery {
     pub at: Instant,
@@ -51,106 +51,110 @@ pub struct Recovery {
     pub queries: bool,
 }
 
-impl Condition {
-    /// Whether all requests work.
-    pub fn is_served(self) -> bool {
-        self.pushes == Streams::None && self.queries == Streams::None
+impl ClusterHealth {
+    pub fn all_requests_work(self) -> bool {
+        self.pushes == AffectedStreams::None && self.queries == AffectedStreams::None
     }
 }
 
-impl Watch {
-    /// How many parts the cluster had at the last look.
-    pub(crate) fn parts(&self) -> usize {
+impl HealthProbe {
+    /// The number of partitions at the last measurement.
+    pub(crate) fn partition_count(&self) -> usize {
         self.rings.len()
     }
 
-    /// How a cluster fares now.
-    pub fn look(&mut self, simulation: &Simulation) -> Condition {
-        let parts = parts(simulation);
-        self.rings.resize_with(parts.len(), Default::default);
+    /// Measures the cluster's current health.
+    pub fn measure(&mut self, simulation: &Simulation) -> ClusterHealth {
+        let partitions = find_islands(simulation);
+        self.rings.resize_with(partitions.len(), Default::default);
         let missing = simulation.pods.iter().filter(|pod| is_missing(simulation, pod)).count();
-        let mut condition = Condition { missing, ..Condition::default() };
-        let mut pushes = Vec::with_capacity(parts.len());
+        let mut condition = ClusterHealth { missing, ..ClusterHealth::default() };
+        let mut pushes = Vec::with_capacity(partitions.len());
         let mut cut_off = Vec::new();
         self.unhealthy.clear();
-        for (part, (ring, all)) in parts.iter().zip(&mut self.rings) {
-            let now = look_at_ring(simulation, part.observer, ring);
+        for (partition, (ring, push_cache)) in partitions.iter().zip(&mut self.rings) {
+            let now = observe_ring(simulation, partition.observer, ring);
             let Some(ring) = ring else {
-                pushes.push(Streams::All);
-                condition.queries = Streams::All;
+                pushes.push(AffectedStreams::All);
+                condition.queries = AffectedStreams::All;
                 continue;
             };
-            let answering = answering(simulation, part.observer, ring);
-            let answers = |instance: u32| answering[instance as usize];
-            pushes.push(all.failing(ring, now, answers));
-            if service::query(ring, now, answers).service == Service::Fails {
-                condition.queries = Streams::All;
+            let responding = responding_instances(simulation, partition.observer, ring);
+            let responds = |instance: u32| responding[instance as usize];
+            pushes.push(push_cache.failing_streams(ring, now, responds));
+            if service::query_outlook(ring, now, responds).service == Availability::Fails {
+                condition.queries = AffectedStreams::All;
             }
-            // Where the cluster has fallen apart, each part is seen from inside.
-            if parts.len() == 1 {
-                cut_off = self.reach.cut_off(simulation, ring, now, answers);
+            // In a partitioned cluster, each partition is already evaluated from its own view.
+            if partitions.len() == 1 {
+                cut_off = self.reach.find(simulation, ring, now, responds);
             }
             let health = ring.health_at(now);
-            for (id, _) in ring.instances().iter().filter(|(_, entry)| !health.covers(entry.timestamp)) {
+            for (id, _) in ring.instances().iter().filter(|(_, entry)| !health.is_recent(entry.timestamp)) {
                 condition.unhealthy += 1;
                 self.unhealthy.insert(Arc::clone(id), ());
             }
         }
         condition.pushes = match pushes.first() {
-            Some(first) if pushes.iter().all(|one| one == first) => *first,
-            _ => Streams::Some,
+            Some(first) if pushes.iter().all(|streams| streams == first) => *first,
+            _ => AffectedStreams::Some,
         };
-        for one in cut_off {
-            condition.pushes = condition.pushes.max(one.pushes.min(Streams::Some));
-            if one.queries_fail {
-                condition.queries = condition.queries.max(Streams::Some);
+        for isolated in cut_off {
+            condition.pushes = condition.pushes.max(isolated.pushes.min(AffectedStreams::Some));
+            if isolated.queries_fail {
+                condition.queries = condition.queries.max(AffectedStreams::Some);
             }
         }
-        let [no_pushes, no_queries] = unattended(simulation);
+        let [no_pushes, no_queries] = missing_entry_points(simulation);
         if no_pushes {
-            condition.pushes = Streams::All;
+            condition.pushes = AffectedStreams::All;
         }
         if no_queries {
-            condition.queries = Streams::All;
+            condition.queries = AffectedStreams::All;
         }
         condition
     }
 }
 
-/// Whether a pod is an ingester that should run and does not.
+/// Whether a pod is an ingester that should be running but doesn't respond.
 pub fn is_missing(simulation: &Simulation, pod: &Pod) -> bool {
-    pod.is_ingester() && pod.epoch > 0 && !pod.responds() && !simulation.is_scaled_away(pod)
+    pod.is_ingester() && pod.epoch > 0 && !pod.is_responsive() && !simulation.is_scaled_down(pod)
 }
 
-impl Course {
-    /// Notes how the cluster fares now, if that has changed.
-    pub fn look(&mut self, simulation: &Simulation) {
-        let condition = self.watch.look(simulation);
-        if self.turns.last().is_none_or(|(_, last)| *last != condition) {
-            self.turns.push((simulation.now(), condition));
+impl HealthHistory {
+    /// Records the cluster's current health if it has changed.
+    pub fn record(&mut self, simulation: &Simulation) {
+        let condition = self.probe.measure(simulation);
+        if self.transitions.last().is_none_or(|(_, last)| *last != condition) {
+            self.transitions.push((simulation.now(), condition));
         }
     }
 
-    /// Drops what was seen after an instant.
+    /// Drops the transitions after an instant.
     pub fn truncate(&mut self, after: Instant) {
-        self.turns.retain(|(at, _)| *at <= after);
+        self.transitions.retain(|(at, _)| *at <= after);
     }
 
-    /// All changes up to an instant, oldest first.
-    pub fn turns(&self, now: Instant) -> &[(Instant, Condition)] {
-        &self.turns[..self.turns.partition_point(|(at, _)| *at <= now)]
+    /// All transitions up to `now`, oldest first.
+    pub fn transitions(&self, now: Instant) -> &[(Instant, ClusterHealth)] {
+        &self.transitions[..self.transitions.partition_point(|(at, _)| *at <= now)]
     }
 
-    /// The last time by then that requests worked again. When a cluster starts, they work for the first time.
-    pub fn recovery(&self, now: Instant) -> Option<Recovery> {
-        let turns = self.turns(now);
-        (1..turns.len()).rev().find_map(|place| {
-            let (before, (at, after)) = (turns[place - 1].1, turns[place]);
-            let again = |fails: fn(&Condition) -> bool| {
-                fails(&before) && !fails(&after) && turns[..place].iter().any(|(_, earlier)| !fails(earlier))
+    /// The most recent recovery up to `now`. Requests that work for the first time, as a cluster starts,
+    /// don't count as a recovery.
+    pub fn last_recovery(&self, now: Instant) -> Option<Recovery> {
+        let transitions = self.transitions(now);
+        (1..transitions.len()).rev().find_map(|index| {
+            let (before, (at, after)) = (transitions[index - 1].1, transitions[index]);
+            let recovered = |fails: fn(&ClusterHealth) -> bool| {
+                fails(&before)
+                    && !fails(&after)
+                    && transitions[..index].iter().any(|(_, earlier)| !fails(earlier))
             };
-            let (pushes, queries) =
-                (again(|one| one.pushes != Streams::None), again(|one| one.queries != Streams::None));
+            let (pushes, queries) = (
+                recovered(|health| health.pushes != AffectedStreams::None),
+                recovered(|health| health.queries != AffectedStreams::None),
+            );
             (pushes || queries).then_some(Recovery { at, pushes, queries })
         })
     }
@@ -162,22 +166,24 @@ mod tests {
     use crate::sim::experiment::catalog;
     use crate::sim::{Command, Span};
 
-    fn course(fails: &[(bool, bool)]) -> Course {
-        let all = |fail: bool| if fail { Streams::All } else { Streams::None };
-        let condition = |&(pushes, queries): &(bool, bool)| Condition {
-            pushes: all(pushes),
-            queries: all(queries),
-            ..Condition::default()
+    fn history(fails: &[(bool, bool)]) -> HealthHistory {
+        let streams = |fail: bool| if fail { AffectedStreams::All } else { AffectedStreams::None };
+        let condition = |&(pushes, queries): &(bool, bool)| ClusterHealth {
+            pushes: streams(pushes),
+            queries: streams(queries),
+            ..ClusterHealth::default()
         };
-        let turns = fails.iter().map(condition).zip(1..).map(|(one, at)| (Instant::from_nanos(at), one));
-        Course { watch: Watch::default(), turns: turns.collect() }
+        let transitions =
+            fails.iter().map(condition).zip(1..).map(|(health, at)| (Instant::from_nanos(at), health));
+        HealthHistory { probe: HealthProbe::default(), transitions: transitions.collect() }
     }
 
     #[test]
     fn requests_work_again_only_if_they_have_worked_before() {
-        let recovery = |fails: &[(bool, bool)], now: u64| course(fails).recovery(Instant::from_nanos(now));
-        let starts = [(true, true), (false, false)];
-        assert_eq!(recovery(&starts, 9), None);
+        let recovery =
+            |fails: &[(bool, bool)], now: u64| history(fails).last_recovery(Instant::from_nanos(now));
+        let startup = [(true, true), (false, false)];
+        assert_eq!(recovery(&startup, 9), None);
         let outage =
             [(true, true), (false, false), (false, true), (true, true), (false, true), (false, false)];
         let at = Instant::from_nanos;
@@ -188,13 +194,13 @@ mod tests {
 
     #[test]
     fn pods_that_were_scaled_away_are_not_missing_even_if_there_are_as_many_as_at_first() {
-        let mut simulation = Simulation::of(&catalog::find("healthy-3").unwrap()).unwrap();
+        let mut simulation = Simulation::from_scenario(&catalog::find("healthy-3").unwrap()).unwrap();
         for (second, count) in [(60, 4), (120, 3)] {
             simulation.run_until(Instant::START + Span::secs(second).0);
             simulation.apply(Command::Scale { group: "loki".into(), count }).unwrap();
         }
         simulation.run_until(Instant::START + Span::secs(180).0);
         assert!(!simulation.pods[3].is_up());
-        assert_eq!(Watch::default().look(&simulation).missing, 0);
+        assert_eq!(HealthProbe::default().measure(&simulation).missing, 0);
     }
 }

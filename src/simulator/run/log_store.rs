@@ -1,4 +1,4 @@
-//! All log lines of a run, as far as it has been seen.
+//! Stores and filters the log lines of a run, as far as it has been simulated.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -6,22 +6,22 @@ use std::sync::Arc;
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::time::{Instant, WallTime};
 
-/// The latest lines of a run, oldest first. Going back in time removes nothing, until [`Self::truncate`] says that
-/// the run will continue differently.
+/// The latest lines of a run, oldest first. Going back in time removes nothing; only [`Self::truncate`] does,
+/// when the run continues differently.
 #[derive(Debug, Clone, Default)]
 pub struct LogStore {
-    lines: VecDeque<Line>,
-    /// Number of the oldest line kept.
-    first: u64,
-    filter: Filter,
-    /// Numbers of the lines that match the filter.
-    passed: VecDeque<u64>,
-    /// Number of the next line to filter.
-    next: u64,
+    lines: VecDeque<StoredLogLine>,
+    /// The sequence number of the oldest line kept.
+    first_number: u64,
+    filter: LogFilter,
+    /// The sequence numbers of the lines that match the filter.
+    matching: VecDeque<u64>,
+    /// The sequence number of the next line to filter.
+    next_unfiltered: u64,
 }
 
 #[derive(Debug, Clone)]
-pub struct Line {
+pub struct StoredLogLine {
     /// Virtual time.
     pub at: Instant,
     pub pod: u32,
@@ -32,7 +32,7 @@ pub struct Line {
 
 /// A filter for lines. The default matches all.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Filter {
+pub struct LogFilter {
     /// Minimum level.
     pub level: Option<Level>,
     /// Only this pod.
@@ -43,31 +43,30 @@ pub struct Filter {
 
 /// The lines that match a filter, oldest first.
 #[derive(Debug, Clone, Copy)]
-pub struct View<'a> {
+pub struct LogView<'a> {
     store: &'a LogStore,
 }
 
-/// Maximum number of lines kept.
-pub const MOST_LINES: usize = 100_000;
-/// Maximum number of lines searched for the last ones of a pod.
-const MOST_LOOKED_AT: usize = 20_000;
+pub const MAX_LINES: usize = 100_000;
+/// How far back `last_lines` searches for a pod's lines.
+const MAX_LINES_SCANNED: usize = 20_000;
 
 impl LogStore {
     /// Adds a line. Lines must come in order of time.
-    pub fn push(&mut self, line: Line) {
+    pub fn push(&mut self, line: StoredLogLine) {
         self.lines.push_back(line);
-        if self.lines.len() > MOST_LINES {
+        if self.lines.len() > MAX_LINES {
             self.lines.pop_front();
-            self.first += 1;
+            self.first_number += 1;
         }
     }
 
     /// Removes lines after an instant, as the run continues differently from there.
     pub fn truncate(&mut self, after: Instant) {
         self.lines.truncate(self.lines.partition_point(|line| line.at <= after));
-        self.next = self.next.min(self.end());
-        while self.passed.back().is_some_and(|number| *number >= self.next) {
-            self.passed.pop_back();
+        self.next_unfiltered = self.next_unfiltered.min(self.end_number());
+        while self.matching.back().is_some_and(|number| *number >= self.next_unfiltered) {
+            self.matching.pop_back();
         }
     }
 
@@ -76,113 +75,111 @@ impl LogStore {
         self.lines.len()
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.lines.is_empty()
     }
 
     /// Number of lines dropped because of the limit.
     pub fn dropped(&self) -> u64 {
-        self.first
+        self.first_number
     }
 
     /// The lines that match `filter`. If the filter stays the same, only new lines are checked.
-    pub fn view(&mut self, filter: &Filter) -> View<'_> {
+    pub fn view(&mut self, filter: &LogFilter) -> LogView<'_> {
         if self.filter != *filter {
             self.filter = filter.clone();
-            self.passed.clear();
-            self.next = self.first;
+            self.matching.clear();
+            self.next_unfiltered = self.first_number;
         }
-        while self.passed.front().is_some_and(|number| *number < self.first) {
-            self.passed.pop_front();
+        while self.matching.front().is_some_and(|number| *number < self.first_number) {
+            self.matching.pop_front();
         }
         let words = Vec::from_iter(filter.text.split_whitespace().map(str::to_ascii_lowercase));
         let mut text = String::new();
-        for number in self.next.max(self.first)..self.end() {
-            let line = &self.lines[(number - self.first) as usize];
-            if filter.passes(line, &words, &mut text) {
-                self.passed.push_back(number);
+        for number in self.next_unfiltered.max(self.first_number)..self.end_number() {
+            let line = &self.lines[(number - self.first_number) as usize];
+            if filter.matches(line, &words, &mut text) {
+                self.matching.push_back(number);
             }
         }
-        self.next = self.end();
-        View { store: self }
+        self.next_unfiltered = self.end_number();
+        LogView { store: self }
     }
 
-    /// The last lines of a pod up to an instant, at most `most`, oldest first.
-    pub fn last_of(&self, pod: u32, at: Instant, most: usize) -> Vec<&Line> {
+    /// A pod's last `limit` lines up to an instant, oldest first.
+    pub fn last_lines(&self, pod: u32, at: Instant, limit: usize) -> Vec<&StoredLogLine> {
         let end = self.lines.partition_point(|line| line.at <= at);
-        let before = self.lines.range(..end).rev().take(MOST_LOOKED_AT);
-        let mut found = Vec::from_iter(before.filter(|line| line.pod == pod).take(most));
+        let before = self.lines.range(..end).rev().take(MAX_LINES_SCANNED);
+        let mut found = Vec::from_iter(before.filter(|line| line.pod == pod).take(limit));
         found.reverse();
         found
     }
 
-    /// Number of the next line.
-    fn end(&self) -> u64 {
-        self.first + self.lines.len() as u64
+    /// The sequence number that the next added line gets.
+    fn end_number(&self) -> u64 {
+        self.first_number + self.lines.len() as u64
     }
 }
 
-impl View<'_> {
+impl LogView<'_> {
     pub fn len(&self) -> usize {
-        self.store.passed.len()
+        self.store.matching.len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.store.passed.is_empty()
+        self.store.matching.is_empty()
     }
 
     /// The line in this row.
-    pub fn line(&self, row: usize) -> Option<&Line> {
-        let number = self.store.passed.get(row)?;
-        self.store.lines.get(number.checked_sub(self.store.first)? as usize)
+    pub fn line(&self, row: usize) -> Option<&StoredLogLine> {
+        let number = self.store.matching.get(row)?;
+        self.store.lines.get(number.checked_sub(self.store.first_number)? as usize)
     }
 
     /// A stable number for the line in this row.
     pub fn number(&self, row: usize) -> Option<u64> {
-        self.store.passed.get(row).copied()
+        self.store.matching.get(row).copied()
     }
 
     /// The row of the line with this number.
     pub fn row_of(&self, number: u64) -> Option<usize> {
-        self.store.passed.binary_search(&number).ok()
+        self.store.matching.binary_search(&number).ok()
     }
 
     /// Number of lines up to an instant, which is the row after the cursor.
     pub fn index_at(&self, at: Instant) -> usize {
         let lines = &self.store.lines;
-        let first = self.store.first;
-        self.store.passed.partition_point(|number| lines[(number - first) as usize].at <= at)
+        let first = self.store.first_number;
+        self.store.matching.partition_point(|number| lines[(number - first) as usize].at <= at)
     }
 }
 
-impl Line {
+impl StoredLogLine {
     /// The line without the writer's clock and source location.
     pub fn message(&self) -> String {
         let text = self.text();
         let is_stamp = |word: &&str| word.starts_with("ts=") || word.starts_with("caller=");
-        // Both are among the first words, none of which is quoted.
+        // `ts` and `caller` come before `msg`, where no value is quoted.
         let (head, rest) = text.split_once(" msg=").map_or((&*text, None), |(head, rest)| (head, Some(rest)));
-        let mut said = Vec::from_iter(head.split(' ').filter(|word| !is_stamp(word))).join(" ");
+        let mut message = Vec::from_iter(head.split(' ').filter(|word| !is_stamp(word))).join(" ");
         if let Some(rest) = rest {
-            said.push_str(" msg=");
-            said.push_str(rest);
+            message.push_str(" msg=");
+            message.push_str(rest);
         }
-        said
+        message
     }
 
-    /// Its log level.
     pub fn level(&self) -> Level {
         self.line.level
     }
 
     /// The line as printed by Loki.
     pub fn text(&self) -> String {
-        self.line.logfmt(self.clock)
+        self.line.to_logfmt(self.clock)
     }
 
-    /// The component that logged it, with an explanation.
-    pub fn part(&self) -> &'static str {
+    /// The component that logged the line, with a short explanation.
+    pub fn component(&self) -> &'static str {
         match self.line.caller.split(':').next().unwrap_or("") {
             "memberlist_client.go" => "memberlist KV (dskit): ring updates over gossip",
             "memberlist_logger.go" | "tcp_transport.go" | "node_zone_aware_routing.go" => {
@@ -206,35 +203,35 @@ impl Line {
     }
 }
 
-/// Splits a text into parts, and marks those that match the search.
-pub fn marked(text: &str, searched: &str) -> Vec<(bool, String)> {
+/// Splits `text` into pieces, each with a flag for whether it matches a word of `query`.
+pub fn highlight(text: &str, query: &str) -> Vec<(bool, String)> {
     let lower = text.to_ascii_lowercase();
     let mut found = Vec::new();
-    for word in searched.split_whitespace().map(str::to_ascii_lowercase) {
+    for word in query.split_whitespace().map(str::to_ascii_lowercase) {
         found.extend(lower.match_indices(&word).map(|(start, word)| (start, start + word.len())));
     }
     found.sort_unstable();
     let mut pieces = Vec::new();
-    let mut done = 0;
+    let mut offset = 0;
     for (start, end) in found {
-        let start = start.max(done);
+        let start = start.max(offset);
         if end <= start {
             continue;
         }
-        if start > done {
-            pieces.push((false, text[done..start].to_owned()));
+        if start > offset {
+            pieces.push((false, text[offset..start].to_owned()));
         }
         pieces.push((true, text[start..end].to_owned()));
-        done = end;
+        offset = end;
     }
-    if done < text.len() {
-        pieces.push((false, text[done..].to_owned()));
+    if offset < text.len() {
+        pieces.push((false, text[offset..].to_owned()));
     }
     pieces
 }
 
-impl Filter {
-    fn passes(&self, line: &Line, words: &[String], text: &mut String) -> bool {
+impl LogFilter {
+    fn matches(&self, line: &StoredLogLine, words: &[String], text: &mut String) -> bool {
         if self.level.is_some_and(|level| line.level() < level) || self.pod.is_some_and(|pod| line.pod != pod)
         {
             return false;
@@ -242,13 +239,13 @@ impl Filter {
         if words.is_empty() {
             return true;
         }
-        write_plain(&line.line, text);
+        write_searchable(&line.line, text);
         words.iter().all(|word| text.contains(&**word))
     }
 }
 
-/// The line without its time and quotes, in lower case.
-fn write_plain(line: &LogLine, text: &mut String) {
+/// Writes the line into `text` in lower case, without its timestamp and quotes.
+fn write_searchable(line: &LogLine, text: &mut String) {
     text.clear();
     for part in ["level=", line.level.name(), " caller=", line.caller] {
         text.push_str(part);
@@ -289,7 +286,7 @@ mod tests {
         branch().with_steps("run", vec![step]).unwrap()
     }
 
-    fn texts(store: &mut LogStore, filter: &Filter) -> Vec<String> {
+    fn texts(store: &mut LogStore, filter: &LogFilter) -> Vec<String> {
         let view = store.view(filter);
         Vec::from_iter((0..view.len()).map(|row| view.line(row).unwrap().text()))
     }
@@ -297,20 +294,20 @@ mod tests {
     #[test]
     fn every_line_is_kept_once_however_often_time_goes_back() {
         let mut straight = branch();
-        let all = texts(play(&mut straight, 40), &Filter::default());
+        let all = texts(play(&mut straight, 40), &LogFilter::default());
         assert!(all.len() > 30, "{}", all.len());
         let mut wandering = branch();
         for until in [25, 10, 40] {
             wandering.rewind(at(until));
             play(&mut wandering, until);
         }
-        assert_eq!(texts(&mut wandering.record_mut().log, &Filter::default()), all);
+        assert_eq!(texts(&mut wandering.record_mut().log, &LogFilter::default()), all);
     }
 
     #[test]
-    fn a_run_that_goes_on_differently_keeps_what_came_before_and_takes_what_comes_now() {
+    fn a_diverging_run_keeps_earlier_lines_and_replaces_later_ones() {
         let mut run = branch();
-        play(&mut run, 60).view(&Filter::default());
+        play(&mut run, 60).view(&LogFilter::default());
         run.rewind(at(20));
         play(&mut run, 20);
         let mut steps = run.steps().to_vec();
@@ -321,42 +318,45 @@ mod tests {
         });
         let mut other = run.with_steps("other", steps.clone()).unwrap();
         play(&mut other, 60);
-        let mut known_from_the_beginning = branch().with_steps("whole", steps).unwrap();
-        play(&mut known_from_the_beginning, 60);
+        let mut from_scratch = branch().with_steps("whole", steps).unwrap();
+        play(&mut from_scratch, 60);
         assert_eq!(
-            texts(&mut other.record_mut().log, &Filter::default()),
-            texts(&mut known_from_the_beginning.record_mut().log, &Filter::default())
+            texts(&mut other.record_mut().log, &LogFilter::default()),
+            texts(&mut from_scratch.record_mut().log, &LogFilter::default())
         );
-        let filter = Filter { text: "received SIGINT/SIGTERM".into(), ..Filter::default() };
+        let filter = LogFilter { text: "received SIGINT/SIGTERM".into(), ..LogFilter::default() };
         assert_eq!(other.record_mut().log.view(&filter).len(), 1);
         assert_eq!(run.record_mut().log.view(&filter).len(), 0);
     }
 
     #[test]
-    fn a_filter_asks_for_loudness_a_pod_and_words_in_any_order_and_case() {
+    fn a_filter_matches_level_pod_and_words_in_any_order_and_case() {
         let mut run = killed(true);
         let store = play(&mut run, 100);
-        let warnings = Filter { level: Some(Level::Warn), ..Filter::default() };
-        let loud = texts(store, &warnings);
-        assert!(!loud.is_empty() && loud.iter().all(|line| !line.contains("level=info")), "{loud:?}");
-        let mine = Filter { pod: Some(2), ..Filter::default() };
-        let view = store.view(&mine);
+        let warnings = LogFilter { level: Some(Level::Warn), ..LogFilter::default() };
+        let warning_lines = texts(store, &warnings);
+        assert!(
+            !warning_lines.is_empty() && warning_lines.iter().all(|line| !line.contains("level=info")),
+            "{warning_lines:?}"
+        );
+        let one_pod = LogFilter { pod: Some(2), ..LogFilter::default() };
+        let view = store.view(&one_pod);
         assert!(!view.is_empty() && (0..view.len()).all(|row| view.line(row).unwrap().pod == 2));
-        let words = Filter { text: "FAILED  suspect loki-1".into(), ..Filter::default() };
+        let words = LogFilter { text: "FAILED  suspect loki-1".into(), ..LogFilter::default() };
         let found = texts(store, &words);
-        let all = texts(store, &Filter::default()).into_iter();
-        let has = |line: &String| {
+        let all = texts(store, &LogFilter::default()).into_iter();
+        let has_all_words = |line: &String| {
             ["failed", "suspect", "loki-1"].iter().all(|word| line.to_lowercase().contains(word))
         };
-        assert_eq!(found, Vec::from_iter(all.filter(has)));
+        assert_eq!(found, Vec::from_iter(all.filter(has_all_words)));
         assert!(found.iter().any(|line| line.contains("Suspect loki-1")), "{found:?}");
-        let none = Filter { text: "suspect loki-99".into(), ..Filter::default() };
+        let none = LogFilter { text: "suspect loki-99".into(), ..LogFilter::default() };
         assert!(store.view(&none).is_empty());
     }
 
     #[test]
-    fn a_view_that_grew_with_the_log_is_the_one_that_is_made_anew() {
-        let filter = Filter { text: "memberlist".into(), ..Filter::default() };
+    fn an_incrementally_updated_view_equals_a_fresh_one() {
+        let filter = LogFilter { text: "memberlist".into(), ..LogFilter::default() };
         let mut growing = branch();
         for until in [5, 20, 60] {
             play(&mut growing, until).view(&filter);
@@ -367,63 +367,63 @@ mod tests {
     }
 
     #[test]
-    fn the_cursor_stands_before_the_first_line_that_is_still_to_come() {
+    fn the_cursor_is_before_the_first_future_line() {
         let mut run = branch();
         let store = play(&mut run, 60);
-        let filter = Filter::default();
+        let filter = LogFilter::default();
         let view = store.view(&filter);
-        let place = view.index_at(at(10));
-        assert!(view.line(place - 1).unwrap().at <= at(10));
-        assert!(view.line(place).is_none_or(|line| line.at > at(10)));
+        let index = view.index_at(at(10));
+        assert!(view.line(index - 1).unwrap().at <= at(10));
+        assert!(view.line(index).is_none_or(|line| line.at > at(10)));
     }
 
     #[test]
-    fn words_are_marked_wherever_they_stand_and_pieces_make_the_line() {
-        let whole = |text, searched| {
-            let pieces = marked(text, searched);
+    fn highlighting_finds_all_words_and_preserves_the_text() {
+        let highlighted = |text, query| {
+            let pieces = highlight(text, query);
             assert_eq!(pieces.iter().map(|(_, piece)| &**piece).collect::<String>(), text);
             Vec::from_iter(pieces.into_iter().filter(|(is_found, _)| *is_found).map(|(_, piece)| piece))
         };
-        assert_eq!(whole("level=WARN msg=warned", "warn msg"), ["WARN", "msg", "warn"]);
-        assert_eq!(whole("aXb \u{e4}ab", "ab axb xb"), ["aXb", "ab"]);
-        assert_eq!(whole("nothing", "zz"), Vec::<String>::new());
-        assert_eq!(whole("", "a"), Vec::<String>::new());
+        assert_eq!(highlighted("level=WARN msg=warned", "warn msg"), ["WARN", "msg", "warn"]);
+        assert_eq!(highlighted("aXb \u{e4}ab", "ab axb xb"), ["aXb", "ab"]);
+        assert_eq!(highlighted("nothing", "zz"), Vec::<String>::new());
+        assert_eq!(highlighted("", "a"), Vec::<String>::new());
     }
 
     #[test]
-    fn every_line_of_a_run_is_of_a_part_that_is_named() {
+    fn every_line_of_a_run_has_a_known_component() {
         let mut run = killed(true);
         let store = play(&mut run, 100);
-        let view = store.view(&Filter::default());
+        let view = store.view(&LogFilter::default());
         let lines = (0..view.len()).map(|row| view.line(row).unwrap());
-        let nameless =
-            Vec::from_iter(lines.filter(|line| line.part() == "Loki").map(|line| line.line.caller));
-        assert_eq!(nameless, [""; 0]);
+        let unknown_callers =
+            Vec::from_iter(lines.filter(|line| line.component() == "Loki").map(|line| line.line.caller));
+        assert_eq!(unknown_callers, [""; 0]);
     }
 
     #[test]
     fn the_last_lines_of_a_pod_are_those_before_the_cursor() {
         let mut run = branch();
         let store = play(&mut run, 60);
-        let last = store.last_of(1, at(10), 3);
+        let last = store.last_lines(1, at(10), 3);
         assert!(last.len() == 3 && last.iter().all(|line| line.pod == 1 && line.at <= at(10)));
         let last = last[2].text();
-        let view = store.view(&Filter { pod: Some(1), ..Filter::default() });
+        let view = store.view(&LogFilter { pod: Some(1), ..LogFilter::default() });
         assert_eq!(view.line(view.index_at(at(10)) - 1).unwrap().text(), last);
     }
 
     #[test]
     fn the_oldest_lines_go_first_and_rows_keep_their_numbers() {
-        let line = |secs| Line {
+        let line = |secs| StoredLogLine {
             at: at(secs),
             pod: 0,
             line: Arc::new(LogLine::new(Level::Info, "a.go:1", "hello")),
             clock: WallTime::from_unix_secs(0),
         };
         let mut store = LogStore::default();
-        (0..MOST_LINES as u64 + 10).for_each(|secs| store.push(line(secs)));
-        assert_eq!((store.len(), store.dropped()), (MOST_LINES, 10));
-        let view = store.view(&Filter::default());
+        (0..MAX_LINES as u64 + 10).for_each(|secs| store.push(line(secs)));
+        assert_eq!((store.len(), store.dropped()), (MAX_LINES, 10));
+        let view = store.view(&LogFilter::default());
         assert_eq!((view.line(0).unwrap().at, view.number(0)), (at(10), Some(10)));
         assert_eq!((view.row_of(12), view.row_of(9)), (Some(2), None));
     }

@@ -3,61 +3,61 @@ use std::time::Duration;
 
 use litemap::LiteMap;
 
-use super::health_history::Course;
-use super::log_store::{Line, LogStore};
-use super::request_failures::{Effects, Request};
+use super::health_history::HealthHistory;
+use super::log_store::{LogStore, StoredLogLine};
+use super::request_failures::{ClientRequest, FailureLog};
 use crate::base::time::Instant;
-use crate::draw::snapshot::{History, Lane, Milestone, Phase, Topic, Why};
+use crate::draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::State;
+use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{Exit, JournalEntry, JournalEvent, Pod, Simulation, TimedCommand};
-use crate::simulator::story::ingester_names::named;
+use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, TimedCommand};
+use crate::simulator::story::ingester_names::list_ingesters;
 use crate::simulator::story::is_event;
-use crate::simulator::story::phrases::{concerned, in_words, store_name};
+use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
 use crate::simulator::view::series::Series;
 use crate::simulator::view::snapshot;
 
-/// Everything seen of a run so far. It stays when the reader goes back in time.
+/// Everything recorded about a run so far. Rewinding the simulation keeps the record.
 #[derive(Debug, Clone, Default)]
-pub struct Record {
+pub struct RunRecord {
     pub history: History,
     pub series: Series,
     /// The log of all pods.
     pub log: LogStore,
-    /// How the cluster fared, noted with each sample of the charts.
-    pub course: Course,
-    /// What came of what was done, noted at the same times.
-    effects: Effects,
-    /// When processes ended, with their pods and the reason.
-    exits: Vec<(Instant, u32, Exit)>,
+    /// The cluster's health over time, checked with each chart sample.
+    pub course: HealthHistory,
+    /// Which entries are UNHEALTHY and which requests fail, also updated with each sample.
+    effects: FailureLog,
+    /// The time, pod index and reason of each process exit.
+    exits: Vec<(Instant, u32, ExitReason)>,
     /// Number of journal events recorded, since the start.
-    taken: u64,
+    events_recorded: u64,
     /// Number of entries read from the current journal, and how many of them were events.
-    looked_at: (u64, u64),
+    journal_cursor: (u64, u64),
     /// The last known state of each unhealthy member.
-    members: LiteMap<Arc<str>, State>,
-    paused: Vec<bool>,
-    /// Ownership, until an instance comes or goes.
-    owned: Option<(f64, f64)>,
+    members: LiteMap<Arc<str>, MemberState>,
+    was_paused: Vec<bool>,
+    /// The cached minimum and maximum share of the ring. Cleared when an instance changes state.
+    ownership_spread: Option<(f64, f64)>,
 }
 
-/// The longest time from a command to what it does to a process.
-const SAME_MOMENT: Duration = Duration::from_millis(100);
+/// The maximum delay between a command and its effect on a process.
+const MAX_COMMAND_DELAY: Duration = Duration::from_millis(100);
 
-impl Record {
-    /// The record of a run at its beginning, with what was running before.
-    pub fn of(simulation: &Simulation) -> Self {
+impl RunRecord {
+    /// Starts the record of a run, including the pods that are already running.
+    pub fn new(simulation: &Simulation) -> Self {
         let mut record = Self::default();
         if simulation.pods.iter().any(Pod::is_up) {
             record.history.lanes.resize_with(simulation.pods.len(), Lane::default);
-            record.paused.resize(simulation.pods.len(), false);
+            record.was_paused.resize(simulation.pods.len(), false);
         }
         for pod in simulation.pods.iter().filter(|pod| pod.is_up()) {
             let slot = pod.process.as_ref().and_then(|process| process.slot(RingKind::Ingester));
             let is_instance = slot.is_some_and(|slot| slot.lifecycler.is_some());
             let phase = if is_instance { Phase::Active } else { Phase::Up };
-            record.enter(Some(pod.index), simulation.now(), phase);
+            record.enter_phase(Some(pod.index), simulation.now(), phase);
         }
         record
     }
@@ -65,20 +65,20 @@ impl Record {
     /// Records new entries of the simulation's journal.
     pub fn collect(&mut self, simulation: &Simulation) {
         let journal = &simulation.world.journal;
-        let (seen, mut told) = self.looked_at;
-        if journal.written() > seen {
-            // After going back there may be fewer pods, but the events of the later ones stay.
+        let (entries_read, mut events_read) = self.journal_cursor;
+        if journal.total_written() > entries_read {
+            // After a rewind there may be fewer pods, but the lanes of the pods created later are kept.
             let count = simulation.pods.len().max(self.history.lanes.len());
             self.history.lanes.resize_with(count, Lane::default);
-            self.paused.resize(count, false);
-            for entry in journal.since(seen).filter(|entry| !entry.what.is_message()) {
-                told += 1;
-                if told > self.taken {
-                    self.take(entry, simulation);
+            self.was_paused.resize(count, false);
+            for entry in journal.since(entries_read).filter(|entry| !entry.what.is_message()) {
+                events_read += 1;
+                if events_read > self.events_recorded {
+                    self.record_entry(entry, simulation);
                 }
             }
-            self.looked_at = (journal.written(), journal.told());
-            self.taken = self.taken.max(journal.told());
+            self.journal_cursor = (journal.total_written(), journal.non_message_count());
+            self.events_recorded = self.events_recorded.max(journal.non_message_count());
         }
         self.history.explored = self.history.explored.max(simulation.now());
     }
@@ -86,45 +86,46 @@ impl Record {
     /// Takes a sample for the charts, if one is due.
     pub fn sample(&mut self, simulation: &Simulation) {
         if simulation.now() >= self.series.next_at() && simulation.now() >= self.history.explored {
-            let owned = *self.owned.get_or_insert_with(|| snapshot::ownership_spread(simulation));
-            self.series.push(snapshot::sample(simulation, owned));
-            self.course.look(simulation);
-            self.note_effects(simulation);
+            let spread = *self.ownership_spread.get_or_insert_with(|| snapshot::ownership_spread(simulation));
+            self.series.push(snapshot::sample(simulation, spread));
+            self.course.record(simulation);
+            self.record_effects(simulation);
         }
     }
 
-    /// When a pod's process last ended by an instant, and why.
-    pub fn exit(&self, pod: u32, now: Instant) -> Option<(Instant, Exit)> {
-        let ended = self.exits.iter().rev().find(|(at, of, _)| *of == pod && *at <= now);
-        ended.map(|(at, _, reason)| (*at, *reason))
+    /// The time and reason of the pod's last process exit up to `now`.
+    pub fn last_exit(&self, pod: u32, now: Instant) -> Option<(Instant, ExitReason)> {
+        let latest = self.exits.iter().rev().find(|(at, exited_pod, _)| *exited_pod == pod && *at <= now);
+        latest.map(|(at, _, reason)| (*at, *reason))
     }
 
-    /// Whether the cluster has only just been started: no request has worked yet, which is no reason to worry.
+    /// Whether the cluster is still starting up, so that it is normal that no request has succeeded yet.
     pub fn is_starting(&self, now: Instant) -> bool {
-        /// A start takes less than that, unless something is wrong.
-        const PATIENCE: Duration = Duration::from_secs(60);
+        /// A healthy cluster starts within this time.
+        const STARTUP_GRACE: Duration = Duration::from_secs(60);
 
         let lanes = &self.history.lanes;
-        let begins = lanes.iter().filter_map(|lane| Some(lane.phases().first()?.0)).filter(|at| *at <= now);
-        begins.max().is_none_or(|at| now.since(at) < PATIENCE)
-            && self.course.turns(now).iter().all(|(_, condition)| !condition.is_served())
-            && lanes.iter().all(|lane| lane.at(now) != Phase::Down)
+        let start_times =
+            lanes.iter().filter_map(|lane| Some(lane.phases().first()?.0)).filter(|at| *at <= now);
+        start_times.max().is_none_or(|at| now.since(at) < STARTUP_GRACE)
+            && self.course.transitions(now).iter().all(|(_, condition)| !condition.all_requests_work())
+            && lanes.iter().all(|lane| lane.phase_at(now) != Phase::Down)
     }
 
-    /// Whether some clients' pushes, and queries, were refused in the 30 s before an instant although by the ring everything
-    /// works.
+    /// `[pushes, queries]`: true where some requests were refused in the 30 s before `now`, although the ring
+    /// looks healthy.
     pub fn refusals(&self, now: Instant) -> [bool; 2] {
-        self.effects.refusals(now, &self.course)
+        self.effects.unexplained_refusals(now, &self.course)
     }
 
-    /// After the simulation has gone back: everything up to the last recorded event is already known.
-    pub fn rewound(&mut self, simulation: &Simulation) {
+    /// Call this after rewinding the simulation. Events that are replayed from there aren't recorded twice.
+    pub fn on_rewind(&mut self, simulation: &Simulation) {
         let journal = &simulation.world.journal;
-        self.looked_at = (journal.written(), journal.told());
+        self.journal_cursor = (journal.total_written(), journal.non_message_count());
     }
 
-    /// Drops everything after the simulation's present, as it will happen differently. All events of this instant
-    /// must have been executed.
+    /// Drops everything after the simulation's current time, because the run diverges there. All events of
+    /// the current instant must have been executed.
     pub fn truncate(&mut self, simulation: &Simulation) {
         let now = simulation.now();
         self.history.truncate(now);
@@ -134,56 +135,59 @@ impl Record {
         self.course.truncate(now);
         self.effects.truncate(now);
         self.exits.retain(|(at, ..)| *at <= now);
-        self.taken = simulation.world.journal.told();
+        self.events_recorded = simulation.world.journal.non_message_count();
         self.members.clear();
-        self.owned = None;
-        self.paused = simulation.pods.iter().map(|pod| pod.paused).collect();
-        self.rewound(simulation);
+        self.ownership_spread = None;
+        self.was_paused = simulation.pods.iter().map(|pod| pod.paused).collect();
+        self.on_rewind(simulation);
     }
 
-    fn take(&mut self, entry: &JournalEntry, simulation: &Simulation) {
+    fn record_entry(&mut self, entry: &JournalEntry, simulation: &Simulation) {
         let at = entry.at;
-        let name =
+        let pod_name =
             || entry.pod.map_or_else(|| Arc::from(""), |pod| Arc::clone(&simulation.pods[pod as usize].name));
         match &entry.what {
             JournalEvent::Log { line, clock } => {
                 let pod = entry.pod.unwrap_or(u32::MAX);
-                self.log.push(Line { at, pod, line: Arc::clone(line), clock: *clock });
+                self.log.push(StoredLogLine { at, pod, line: Arc::clone(line), clock: *clock });
             }
             JournalEvent::Fault { text, .. } => {
-                // The journal has the words of a command; the command itself says whom it concerns, and why.
-                let is_it = |step: &&TimedCommand| {
+                // The journal has only the command's description; the command itself has the affected pods
+                // and the note.
+                let is_source = |step: &&TimedCommand| {
                     Instant::START + step.at.0 == at && step.command.describe() == *text
                 };
-                match simulation.commands().iter().find(is_it) {
-                    Some(step) => self.history.milestones.push(told(step, simulation)),
-                    // What a pod answers to a command.
-                    None if entry.pod.is_some() => self.mark(entry, Topic::Detail, text.clone()),
-                    None => self.mark(entry, Topic::Other, text.clone()),
+                match simulation.commands().iter().find(is_source) {
+                    Some(step) => self.history.milestones.push(command_milestone(step, simulation)),
+                    // A pod's response to a command.
+                    None if entry.pod.is_some() => {
+                        self.add_milestone(entry, MilestoneTopic::Detail, text.clone())
+                    }
+                    None => self.add_milestone(entry, MilestoneTopic::Other, text.clone()),
                 }
-                self.note_pauses(at, simulation);
+                self.record_pauses(at, simulation);
             }
             JournalEvent::Started { run } => {
-                self.enter(entry.pod, at, Phase::Up);
-                if *run > 1 && !self.is_told(entry) {
-                    self.mark(entry, Topic::Other, format!("{} restarted", name()));
+                self.enter_phase(entry.pod, at, Phase::Up);
+                if *run > 1 && !self.is_covered_by_command(entry) {
+                    self.add_milestone(entry, MilestoneTopic::Other, format!("{} restarted", pod_name()));
                 }
             }
             JournalEvent::Exited { reason } => {
-                self.enter(entry.pod, at, Phase::Down);
+                self.enter_phase(entry.pod, at, Phase::Down);
                 self.exits.extend(entry.pod.map(|pod| (at, pod, *reason)));
-                let how = match reason {
-                    Exit::Stopped => "stopped",
-                    Exit::Killed => "was killed",
-                    Exit::Failed => "crashed",
+                let verb = match reason {
+                    ExitReason::Stopped => "stopped",
+                    ExitReason::Killed => "was killed",
+                    ExitReason::Failed => "crashed",
                 };
-                if !(*reason == Exit::Killed && self.is_told(entry)) {
-                    self.mark(entry, Topic::Other, format!("{} {how}", name()));
+                if !(*reason == ExitReason::Killed && self.is_covered_by_command(entry)) {
+                    self.add_milestone(entry, MilestoneTopic::Other, format!("{} {verb}", pod_name()));
                 }
             }
             JournalEvent::Instance { ring, id, state } => {
-                self.owned = None;
-                if *ring == RingKind::Ingester.name() && *id == name() {
+                self.ownership_spread = None;
+                if *ring == RingKind::Ingester.name() && *id == pod_name() {
                     let phase = match state {
                         InstanceState::Pending => Phase::Pending,
                         InstanceState::Joining => Phase::Joining,
@@ -191,24 +195,24 @@ impl Record {
                         InstanceState::Leaving => Phase::Leaving,
                         InstanceState::Left => Phase::Up,
                     };
-                    self.enter(entry.pod, at, phase);
+                    self.enter_phase(entry.pod, at, phase);
                 }
             }
             JournalEvent::Member { name: member, state } => {
-                let news = match state {
-                    State::Alive | State::Left => {
+                let is_new_state = match state {
+                    MemberState::Alive | MemberState::Left => {
                         self.members.remove(member);
                         return;
                     }
                     _ => self.members.insert(Arc::clone(member), *state) != Some(*state),
                 };
-                if news {
-                    let (name, other) = (name(), called(member, simulation));
+                if is_new_state {
+                    let (name, other) = (pod_name(), member_display_name(member, simulation));
                     let text = match state {
-                        State::Suspect => format!("{name} suspects {other}"),
+                        MemberState::Suspect => format!("{name} suspects {other}"),
                         _ => format!("{name} declares {other} dead"),
                     };
-                    self.mark(entry, Topic::Detail, text);
+                    self.add_milestone(entry, MilestoneTopic::Detail, text);
                     let pod = simulation.world.pod_of_member(member).map(|(pod, _)| pod);
                     if let Some(milestone) = self.history.milestones.last_mut() {
                         milestone.others.extend(pod);
@@ -216,18 +220,22 @@ impl Record {
                 }
             }
             JournalEvent::Readiness { ready, .. } => {
-                // If there is no process, a pod that isn't ready is no news.
+                // A pod without a process is obviously not ready, so that gets no milestone.
                 let lane = entry.pod.and_then(|pod| self.history.lanes.get(pod as usize));
-                if *ready || lane.is_none_or(|lane| lane.at(at) != Phase::Down) {
-                    let (topic, how) = match ready {
-                        true => (Topic::Ready, "is ready"),
-                        false => (Topic::Detail, "is not ready"),
+                if *ready || lane.is_none_or(|lane| lane.phase_at(at) != Phase::Down) {
+                    let (topic, status) = match ready {
+                        true => (MilestoneTopic::Ready, "is ready"),
+                        false => (MilestoneTopic::Detail, "is not ready"),
                     };
-                    self.mark(entry, topic, format!("{} {how}", name()));
+                    self.add_milestone(entry, topic, format!("{} {status}", pod_name()));
                 }
             }
-            JournalEvent::Push { error: Some(error), .. } => self.refuse(Request::Push, error, at),
-            JournalEvent::Query { error: Some(error), .. } => self.refuse(Request::Query, error, at),
+            JournalEvent::Push { error: Some(error), .. } => {
+                self.record_refusal(ClientRequest::Push, error, at)
+            }
+            JournalEvent::Query { error: Some(error), .. } => {
+                self.record_refusal(ClientRequest::Query, error, at)
+            }
             JournalEvent::Push { .. }
             | JournalEvent::Query { .. }
             | JournalEvent::Packet { .. }
@@ -235,78 +243,82 @@ impl Record {
         }
     }
 
-    fn enter(&mut self, pod: Option<u32>, at: Instant, phase: Phase) {
+    fn enter_phase(&mut self, pod: Option<u32>, at: Instant, phase: Phase) {
         if let Some(lane) = pod.and_then(|pod| self.history.lanes.get_mut(pod as usize)) {
             lane.enter(at, phase);
         }
     }
 
-    fn mark(&mut self, entry: &JournalEntry, topic: Topic, text: String) {
+    fn add_milestone(&mut self, entry: &JournalEntry, topic: MilestoneTopic, text: String) {
         let (at, node, text) = (entry.at, entry.pod, text.into());
         self.history.milestones.push(Milestone { at, node, topic, text, ..Milestone::default() });
     }
 
-    /// Whether the command that did this to a pod has said it already.
-    fn is_told(&self, entry: &JournalEntry) -> bool {
+    /// Whether a command's milestone already covers this event of the pod.
+    fn is_covered_by_command(&self, entry: &JournalEntry) -> bool {
         let recent = self.history.milestones.iter().rev();
-        let mut recent = recent.take_while(|milestone| entry.at.since(milestone.at) < SAME_MOMENT);
-        recent.any(|one| one.topic == Topic::Command && entry.pod.is_some_and(|pod| one.concerns(pod)))
+        let mut recent = recent.take_while(|milestone| entry.at.since(milestone.at) < MAX_COMMAND_DELAY);
+        recent.any(|milestone| {
+            milestone.topic == MilestoneTopic::Command && entry.pod.is_some_and(|pod| milestone.involves(pod))
+        })
     }
 
-    /// A client's request failed. If it was told before that they do, the first answer explains it.
-    fn refuse(&mut self, request: Request, error: &str, at: Instant) {
-        self.effects.refuse(request, error, at);
-        let mut turns = self.history.milestones.iter_mut().rev();
-        let last = turns.find(|milestone| milestone.topic == Topic::Requests);
+    /// Records a failed client request. If the last milestone about requests has no explanation yet, Loki's
+    /// error becomes its explanation.
+    fn record_refusal(&mut self, request: ClientRequest, error: &str, at: Instant) {
+        self.effects.record_refusal(request, error, at);
+        let mut newest_first = self.history.milestones.iter_mut().rev();
+        let last = newest_first.find(|milestone| milestone.topic == MilestoneTopic::Requests);
         if let Some(last) = last.filter(|last| last.why.is_none()) {
-            last.why = self.effects.answer(at).map(Why::Loki);
+            last.why = self.effects.recent_error(at).map(MilestoneCause::Loki);
         }
     }
 
-    /// Notes what comes of what was done: first what the ring says, then what users meet.
-    fn note_effects(&mut self, simulation: &Simulation) {
+    /// Adds milestones for changes in health: first entries that became UNHEALTHY, then the impact on
+    /// requests.
+    fn record_effects(&mut self, simulation: &Simulation) {
         let at = simulation.now();
-        let [marked, cleared] = self.effects.mark(at, &self.course.watch.unhealthy);
-        let pod = |id: &Arc<str>| simulation.pod(id).map(|pod| pod.index);
-        let is_whole = self.course.watch.parts() == 1;
+        let [marked, cleared] = self.effects.update_unhealthy(at, &self.course.probe.unhealthy);
+        let pod_index = |id: &Arc<str>| simulation.pod(id).map(|pod_index| pod_index.index);
+        let is_single_ring = self.course.probe.partition_count() == 1;
         let changes = [
-            (&marked, Phase::Active, Phase::Unhealthy, is_whole),
+            (&marked, Phase::Active, Phase::Unhealthy, is_single_ring),
             (&cleared, Phase::Unhealthy, Phase::Active, true),
         ];
         for (ids, from, to, _) in changes.into_iter().filter(|(.., is_shown)| *is_shown) {
-            for pod in ids.iter().filter_map(pod) {
+            for pod in ids.iter().filter_map(pod_index) {
                 if let Some(lane) =
-                    self.history.lanes.get_mut(pod as usize).filter(|lane| lane.at(at) == from)
+                    self.history.lanes.get_mut(pod as usize).filter(|lane| lane.phase_at(at) == from)
                 {
                     lane.enter(at, to);
                 }
             }
         }
         if !marked.is_empty() {
-            let text = match is_whole {
+            let text = match is_single_ring {
                 true => {
                     let names = Vec::from_iter(marked.iter().map(|id| &**id));
-                    format!("the ring marks {} as UNHEALTHY", named(&names, simulation))
+                    format!("the ring marks {} as UNHEALTHY", list_ingesters(&names, simulation))
                 }
                 false => "each part of the cluster marks the others as UNHEALTHY".to_owned(),
             };
-            let (node, others) = places(marked.iter().filter_map(pod).collect());
+            let (node, others) = node_and_others(marked.iter().filter_map(pod_index).collect());
             let text = text.into();
             self.history.milestones.push(Milestone { at, node, others, text, ..Milestone::default() });
         }
-        let is_starting = !is_whole && self.is_starting(at);
-        if let Some(text) = (!is_starting).then(|| self.effects.turn(at, &self.course)).flatten() {
-            let why = self.effects.answer(at).map(Why::Loki);
-            let (topic, text) = (Topic::Requests, text.into());
+        let is_starting = !is_single_ring && self.is_starting(at);
+        if let Some(text) = (!is_starting).then(|| self.effects.update_failing(at, &self.course)).flatten() {
+            let why = self.effects.recent_error(at).map(MilestoneCause::Loki);
+            let (topic, text) = (MilestoneTopic::Requests, text.into());
             self.history.milestones.push(Milestone { at, topic, text, why, ..Milestone::default() });
         }
     }
 
     /// A fault may have paused or resumed processes, which continue in their previous phase.
-    fn note_pauses(&mut self, at: Instant, simulation: &Simulation) {
+    fn record_pauses(&mut self, at: Instant, simulation: &Simulation) {
         for (pod, lane) in simulation.pods.iter().zip(&mut self.history.lanes) {
-            let was = std::mem::replace(&mut self.paused[pod.index as usize], pod.paused);
-            match (was, pod.paused) {
+            let was_paused = std::mem::replace(&mut self.was_paused[pod.index as usize], pod.paused);
+            match (was_paused, pod.paused) {
                 (false, true) => lane.enter(at, Phase::Paused),
                 (true, false) if pod.is_up() => lane.resume(at),
                 _ => {}
@@ -315,30 +327,30 @@ impl Record {
     }
 }
 
-/// The pod behind a member, whose name in memberlist has a random end. If the pod has restarted since, it is called
-/// the old one.
-fn called(member: &str, simulation: &Simulation) -> String {
+/// The pod name for a memberlist name, which has a random suffix. If the pod has restarted since, the result
+/// is "the old" plus its name.
+fn member_display_name(member: &str, simulation: &Simulation) -> String {
     let Some((pod, epoch)) = simulation.world.pod_of_member(member) else { return member.to_owned() };
     let pod = &simulation.pods[pod as usize];
     if pod.is_up() && pod.epoch > epoch { format!("the old {}", pod.name) } else { pod.name.to_string() }
 }
 
-/// A command that was carried out.
-fn told(step: &TimedCommand, simulation: &Simulation) -> Milestone {
-    let (node, others) = places(concerned(&step.command, simulation));
+fn command_milestone(step: &TimedCommand, simulation: &Simulation) -> Milestone {
+    let (node, others) = node_and_others(affected_pods(&step.command, simulation));
     Milestone {
         at: Instant::START + step.at.0,
         node,
         others,
-        is_fault: step.command.hurts(),
-        topic: if is_event(&step.command) { Topic::Command } else { Topic::Detail },
-        text: in_words(&step.command, true, store_name(simulation)).into(),
-        why: (!step.note.is_empty()).then(|| Why::Reason(step.note.as_str().into())),
+        is_fault: step.command.is_harmful(),
+        topic: if is_event(&step.command) { MilestoneTopic::Command } else { MilestoneTopic::Detail },
+        text: describe_command(&step.command, true, store_name(simulation)).into(),
+        why: (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into())),
     }
 }
 
-/// Where something stands that is about these pods: at the only one, or at none.
-fn places(pods: Vec<u32>) -> (Option<u32>, Vec<u32>) {
+/// The `node` and `others` of a milestone about these pods: a single pod is the `node`, several go into
+/// `others`.
+fn node_and_others(pods: Vec<u32>) -> (Option<u32>, Vec<u32>) {
     match pods[..] {
         [only] => (Some(only), Vec::new()),
         _ => (None, pods),

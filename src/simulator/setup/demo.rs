@@ -1,19 +1,18 @@
-//! A simulated cluster that is watched like a real one, and gets into trouble while it is: one of three pods is killed
-//! after a quarter of a minute, another half a minute later, and both come back.
+//! A simulated cluster that can be watched like a real one, and that fails while being watched. One of its
+//! three pods is killed after 15 seconds and another 30 seconds later; then both come back.
 
 use std::time::Duration;
 
 use crate::base::time::{Instant, WallTime};
-use crate::sim::{Response, Scenario, Simulation, page};
+use crate::sim::{Response, Scenario, Simulation, http_get};
 
-/// Its processes.
 pub const PODS: [&str; 3] = ["loki-0", "loki-1", "loki-2"];
 
-/// By then the pods know each other and are ready.
-const SETTLED: Duration = Duration::from_secs(60);
+/// By this time, the pods know each other and are ready.
+const WARM_UP: Duration = Duration::from_secs(60);
 
-/// The times are those of the run, a minute later than for the viewer.
-const PLAN: &str = r#"{
+/// The times count from the start of the simulation, which is `WARM_UP` before the user starts watching.
+const SCENARIO_JSON: &str = r#"{
     "name": "demo", "until": "1h",
     "options": {
         "groups": [{"name": "loki", "count": 3}],
@@ -28,33 +27,33 @@ const PLAN: &str = r#"{
     ]
 }"#;
 
-/// The address of a pod's ring page.
-pub fn address(pod: &str) -> String {
+/// The URL of a pod's `/ring` endpoint.
+pub fn ring_url(pod: &str) -> String {
     format!("http://{pod}.demo/ring")
 }
 
-/// The cluster, and its start by the viewer's clock.
-pub struct Demo {
+/// The demo's simulation, and the wall-clock time at which it started.
+pub struct DemoCluster {
     simulation: Simulation,
-    began: WallTime,
+    started_at: WallTime,
 }
 
-impl Demo {
-    /// A cluster that has been running for a minute.
+impl DemoCluster {
+    /// Creates a cluster that has already been running for a minute.
     pub fn start(now: WallTime) -> Self {
-        let mut scenario = Scenario::parse(PLAN).expect("the plan is valid");
-        let began = now.unix_secs() - SETTLED.as_secs() as i64;
-        scenario.options.epoch = began;
-        let simulation = Simulation::of(&scenario).expect("the plan is valid");
-        Self { simulation, began: WallTime::from_unix_secs(began) }
+        let mut scenario = Scenario::parse(SCENARIO_JSON).expect("the plan is valid");
+        let started_at = now.unix_secs() - WARM_UP.as_secs() as i64;
+        scenario.options.epoch = started_at;
+        let simulation = Simulation::from_scenario(&scenario).expect("the plan is valid");
+        Self { simulation, started_at: WallTime::from_unix_secs(started_at) }
     }
 
-    /// What `GET address` answers now; `None` if the address belongs to another cluster.
-    pub fn ask(&mut self, address: &str, now: WallTime) -> Option<Response> {
-        let (host, path) = address.strip_prefix("http://")?.split_once('/')?;
-        let pod = self.simulation.known_pod(host.strip_suffix(".demo")?).ok()?;
-        self.simulation.run_until(Instant::START + now.since(self.began).unwrap_or_default());
-        Some(page(&mut self.simulation, pod, &format!("/{path}")))
+    /// The response to `GET url` at `now`; `None` if the URL isn't one of this cluster's.
+    pub fn get(&mut self, url: &str, now: WallTime) -> Option<Response> {
+        let (host, path) = url.strip_prefix("http://")?.split_once('/')?;
+        let pod = self.simulation.find_pod(host.strip_suffix(".demo")?).ok()?;
+        self.simulation.run_until(Instant::START + now.since(self.started_at).unwrap_or_default());
+        Some(http_get(&mut self.simulation, pod, &format!("/{path}")))
     }
 }
 
@@ -64,20 +63,20 @@ mod tests {
     use crate::cluster::endpoints::ring;
 
     #[test]
-    fn two_pods_fall_silent_one_after_the_other_and_come_back() {
+    fn two_pods_stop_responding_in_turn_and_come_back() {
         let start = WallTime::from_unix_secs(1_790_000_000);
-        let mut demo = Demo::start(start);
-        let mut answering = |seconds: i64| {
+        let mut demo = DemoCluster::start(start);
+        let mut responding = |seconds: i64| {
             let now = start.offset(seconds * 1_000_000_000);
-            let answers = PODS.map(|pod| demo.ask(&address(pod), now).unwrap());
-            let ring = ring::parse(&answers[0].body).unwrap();
+            let responses = PODS.map(|pod| demo.get(&ring_url(pod), now).unwrap());
+            let ring = ring::parse(&responses[0].body).unwrap();
             assert_eq!(ring.now.unwrap().unix_secs(), now.unix_secs(), "it has the reader's clock");
-            answers.map(|answer| answer.status == 200)
+            responses.map(|response| response.status == 200)
         };
-        assert_eq!(answering(1), [true; 3]);
-        assert_eq!(answering(20), [true, true, false]);
-        assert_eq!(answering(50), [true, false, false]);
-        assert_eq!(answering(240), [true; 3]);
-        assert!(demo.ask("http://loki-0/ring", start).is_none(), "the address of another cluster");
+        assert_eq!(responding(1), [true; 3]);
+        assert_eq!(responding(20), [true, true, false]);
+        assert_eq!(responding(50), [true, false, false]);
+        assert_eq!(responding(240), [true; 3]);
+        assert!(demo.get("http://loki-0/ring", start).is_none(), "the address of another cluster");
     }
 }

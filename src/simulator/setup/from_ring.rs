@@ -1,28 +1,28 @@
-//! Builds a simulated cluster from a real ring: same names, zones and tokens, and soon the same states.
+//! Builds a simulated cluster from a real ring, with the same names, zones and tokens. After a short time it
+//! also has the same states.
 //!
-//! A ring page has nothing about the rest of the cluster. So every instance becomes a process with a token file, which runs
-//! already, and everything else has Loki's defaults. Then UNHEALTHY instances are killed and LEAVING ones are stopped.
+//! `/ring` says nothing about the rest of the cluster. So every instance becomes an already running process
+//! with a tokens file, and everything else gets Loki's defaults. Then UNHEALTHY instances are killed and
+//! LEAVING ones are stopped.
 
 use std::collections::BTreeMap;
 
 use crate::base::time::{Instant, WallTime};
-use crate::dskit::ring::{ReplicationStrategy, Ring, ShownState};
-use crate::sim::{Command, Group, Options, Scenario, Span, Target, TimedCommand};
+use crate::dskit::ring::{DisplayedState, ReplicationStrategy, Ring};
+use crate::sim::{Command, Options, PodGroup, Scenario, Span, Target, TimedCommand};
 
 /// When unhealthy instances are stopped.
 const STOPPED_AT: Span = Span::secs(1);
 /// Larger rings would be too slow to use.
-pub const MOST_INSTANCES: usize = 1_000;
+pub const MAX_INSTANCES: usize = 1_000;
 
 /// Why a ring cannot become a cluster.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FromRingError {
-    /// It is empty.
     #[error("the ring is empty, so there is no cluster to build")]
     Empty,
-    #[error("the ring has {0} instances; the simulator takes at most {MOST_INSTANCES}")]
+    #[error("the ring has {0} instances; the simulator takes at most {MAX_INSTANCES}")]
     TooMany(usize),
-    /// It is not an ingester ring.
     #[error("this is not the ingesters\u{2019} ring, and the simulator needs that one to build a cluster")]
     NotIngesters,
 }
@@ -31,7 +31,6 @@ pub enum FromRingError {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ScenarioAt {
     pub scenario: Scenario,
-    /// The instant at which the cluster looks like the ring.
     pub at: Instant,
 }
 
@@ -40,7 +39,7 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
     let count = ring.instances().len();
     match () {
         () if count == 0 => return Err(FromRingError::Empty),
-        () if count > MOST_INSTANCES => return Err(FromRingError::TooMany(count)),
+        () if count > MAX_INSTANCES => return Err(FromRingError::TooMany(count)),
         () if ring.config().strategy != ReplicationStrategy::Default => {
             return Err(FromRingError::NotIngesters);
         }
@@ -57,22 +56,22 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
     };
     options.lifecycler.persist_tokens = true;
     options.lifecycler.heartbeat_timeout = Span(ring.config().heartbeat_timeout);
-    let most_tokens = ring.instances().iter().map(|(_, instance)| instance.tokens.len()).max().unwrap_or(0);
-    options.lifecycler.num_tokens = most_tokens.clamp(1, 4096);
+    let max_tokens = ring.instances().iter().map(|(_, instance)| instance.tokens.len()).max().unwrap_or(0);
+    options.lifecycler.num_tokens = max_tokens.clamp(1, 4096);
     // Killed pods stay down, as in the real cluster.
     options.deployment.restart_backoff = Span::ZERO;
 
     let mut steps = Vec::new();
     for (id, instance) in ring.instances() {
         let pod = id.to_string();
-        let (command, note) = match ShownState::of(instance, health) {
-            ShownState::Unhealthy => (Command::Kill { pod, dark: false }, "it was UNHEALTHY"),
-            ShownState::LEAVING => {
+        let (command, note) = match DisplayedState::from_instance(instance, health) {
+            DisplayedState::Unhealthy => (Command::Kill { pod, dark: false }, "it was UNHEALTHY"),
+            DisplayedState::LEAVING => {
                 // An instance that unregisters is only LEAVING for a moment.
                 options.lifecycler.unregister_on_shutdown = false;
                 (Command::Terminate { pod }, "it was LEAVING")
             }
-            ShownState::Stated(_) => continue,
+            DisplayedState::Stated(_) => continue,
         };
         steps.push(TimedCommand { at: STOPPED_AT, command, note: note.to_owned() });
     }
@@ -98,43 +97,43 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
 }
 
 /// One group per zone. Ingesters alone cannot take pushes and queries, so other pods are added.
-fn groups(ring: &Ring) -> Vec<Group> {
-    let target = target_of(ring);
+fn groups(ring: &Ring) -> Vec<PodGroup> {
+    let target = guess_target(ring);
     let mut zones: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for (id, instance) in ring.instances() {
         zones.entry(&instance.zone).or_default().push(id.to_string());
     }
-    let group = |(zone, names): (&str, Vec<String>)| Group {
+    let group = |(zone, names): (&str, Vec<String>)| PodGroup {
         name: if zone.is_empty() { "observed".to_owned() } else { format!("observed-{zone}") },
         count: names.len(),
         names,
         target,
         zones: if zone.is_empty() { Vec::new() } else { vec![zone.to_owned()] },
-        ..Group::default()
+        ..PodGroup::default()
     };
     let mut groups = Vec::from_iter(zones.into_iter().map(group));
-    let company: &[(&str, Target)] = match target {
+    let extra_pods: &[(&str, Target)] = match target {
         Target::Ingester => &[("distributor", Target::Distributor), ("querier", Target::Querier)],
         Target::Write => &[("read", Target::Read)],
         _ => &[],
     };
-    let single = |&(name, target): &(&str, Target)| Group {
+    let single_pod_group = |&(name, target): &(&str, Target)| PodGroup {
         name: format!("observed-{name}"),
         names: vec![format!("{name}-x")],
         count: 1,
         target,
-        ..Group::default()
+        ..PodGroup::default()
     };
-    groups.extend(company.iter().map(single));
+    groups.extend(extra_pods.iter().map(single_pod_group));
     groups
 }
 
 /// Guesses the target from the instances' names.
-fn target_of(ring: &Ring) -> Target {
-    let all = |word: &str| ring.instances().iter().all(|(id, _)| id.contains(word));
+fn guess_target(ring: &Ring) -> Target {
+    let all_contain = |word: &str| ring.instances().iter().all(|(id, _)| id.contains(word));
     match () {
-        () if all("ingester") => Target::Ingester,
-        () if all("write") => Target::Write,
+        () if all_contain("ingester") => Target::Ingester,
+        () if all_contain("write") => Target::Write,
         () => Target::All,
     }
 }
@@ -149,14 +148,14 @@ mod tests {
     use super::*;
     use crate::cluster::endpoints::ring;
     use crate::dskit::ring::RingConfig;
-    use crate::loki::tally::{Share, Tally};
+    use crate::loki::tally::{InstanceStats, RingStats};
     use crate::simulator::tests::go_to;
-    use crate::simulator::{Laboratory, look_at_ring};
+    use crate::simulator::{Simulator, observe_ring};
 
-    fn seen(entries: &[(&str, &str, &str)]) -> (Ring, WallTime) {
-        let shard = |(place, (id, state, zone)): (usize, &(&str, &str, &str))| {
+    fn ring_with(entries: &[(&str, &str, &str)]) -> (Ring, WallTime) {
+        let shard = |(index, (id, state, zone)): (usize, &(&str, &str, &str))| {
             let heartbeat = if *state == "UNHEALTHY" { 10 } else { 1000 };
-            let tokens = (0..16).map(|token| token * 250_000_000 + place as u32 * 7_000_001 + 3);
+            let tokens = (0..16).map(|token| token * 250_000_000 + index as u32 * 7_000_001 + 3);
             format!(
                 r#"{{"id":"{id}","state":"{state}","zone":"{zone}","timestamp":{heartbeat},"tokens":{:?}}}"#,
                 Vec::from_iter(tokens)
@@ -168,54 +167,55 @@ mod tests {
         (Ring::new(&page.desc, config), WallTime::from_unix_secs(1000))
     }
 
-    /// Names, zones, tokens and states of the ring in the laboratory.
-    fn facts(ring: &Ring, now: WallTime) -> Vec<String> {
-        let states = Tally::of(ring, now).instances;
-        let fact =
-            |((id, instance), share): (&(std::sync::Arc<str>, crate::dskit::ring::InstanceDesc), &Share)| {
-                format!("{id} {} {} {:?}", instance.zone, share.shown_state, instance.tokens)
-            };
-        ring.instances().iter().zip(&states).map(fact).collect()
+    /// One line for each instance of a ring, with its name, zone, state and tokens.
+    fn describe_ring(ring: &Ring, now: WallTime) -> Vec<String> {
+        let states = RingStats::new(ring, now).instances;
+        let describe_instance =
+            |((id, instance), share): (
+                &(std::sync::Arc<str>, crate::dskit::ring::InstanceDesc),
+                &InstanceStats,
+            )| { format!("{id} {} {} {:?}", instance.zone, share.shown_state, instance.tokens) };
+        ring.instances().iter().zip(&states).map(describe_instance).collect()
     }
 
-    fn rebuilt(ring: &Ring, now: WallTime) -> Vec<String> {
-        let handed = scenario_from_ring(ring, now).unwrap();
-        let mut lab = Laboratory::new(handed.scenario).unwrap();
-        go_to(&mut lab, handed.at);
-        let simulation = lab.simulation();
+    fn describe_rebuilt(ring: &Ring, now: WallTime) -> Vec<String> {
+        let built = scenario_from_ring(ring, now).unwrap();
+        let mut simulator = Simulator::new(built.scenario).unwrap();
+        go_to(&mut simulator, built.at);
+        let simulation = simulator.simulation();
         let observer = simulation.pods.iter().find(|pod| pod.process.is_some()).unwrap().index;
-        let mut seen = None;
-        let wall = look_at_ring(simulation, Some(observer), &mut seen);
-        facts(&seen.unwrap(), wall)
+        let mut observed = None;
+        let wall = observe_ring(simulation, Some(observer), &mut observed);
+        describe_ring(&observed.unwrap(), wall)
     }
 
     #[test]
     fn a_healthy_ring_comes_up_with_its_names_and_tokens() {
         let (ring, now) =
-            seen(&[("loki-1", "ACTIVE", ""), ("loki-7", "ACTIVE", ""), ("odd name", "ACTIVE", "")]);
-        assert_eq!(rebuilt(&ring, now), facts(&ring, now));
+            ring_with(&[("loki-1", "ACTIVE", ""), ("loki-7", "ACTIVE", ""), ("odd name", "ACTIVE", "")]);
+        assert_eq!(describe_rebuilt(&ring, now), describe_ring(&ring, now));
     }
 
     #[test]
-    fn zones_stay_and_those_that_were_not_well_are_not_well_again() {
-        let (ring, now) = seen(&[
+    fn zones_and_unhealthy_states_are_reproduced() {
+        let (ring, now) = ring_with(&[
             ("ingester-0", "ACTIVE", "a"),
             ("ingester-1", "UNHEALTHY", "b"),
             ("ingester-2", "ACTIVE", "c"),
             ("ingester-3", "LEAVING", "a"),
             ("ingester-4", "ACTIVE", "b"),
         ]);
-        let (rebuilt, seen) = (rebuilt(&ring, now), facts(&ring, now));
+        let (rebuilt, original) = (describe_rebuilt(&ring, now), describe_ring(&ring, now));
         // A LEAVING entry without heartbeats is UNHEALTHY by then, as in the real ring.
-        let expected = Vec::from_iter(seen.iter().map(|fact| fact.replace("LEAVING", "UNHEALTHY")));
+        let expected = Vec::from_iter(original.iter().map(|line| line.replace("LEAVING", "UNHEALTHY")));
         assert_eq!(rebuilt, expected);
     }
 
     #[test]
-    fn a_ring_that_makes_no_cluster_is_refused() {
+    fn empty_and_non_ingester_rings_are_rejected() {
         let empty = Ring::new(&crate::dskit::ring::Desc::default(), RingConfig::default());
         assert_eq!(scenario_from_ring(&empty, WallTime::from_unix_secs(0)), Err(FromRingError::Empty));
-        let (ring, now) = seen(&[("a", "ACTIVE", "")]);
+        let (ring, now) = ring_with(&[("a", "ACTIVE", "")]);
         let config = RingConfig { strategy: ReplicationStrategy::IgnoreUnhealthy, ..RingConfig::default() };
         let desc = ring.instances().iter().cloned().collect();
         assert_eq!(scenario_from_ring(&Ring::new(&desc, config), now), Err(FromRingError::NotIngesters));

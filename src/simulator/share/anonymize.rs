@@ -1,23 +1,23 @@
-//! Takes the names of a real cluster out of a run before it is shared.
+//! Removes a real cluster's names from a run before it is shared.
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::Shared;
-use crate::sim::{Group, Scenario};
+use super::Permalink;
+use crate::sim::{PodGroup, Scenario};
 
-impl Shared {
-    /// Names that were given to single pods, as those of a real cluster are.
-    pub fn given_names(&self) -> impl Iterator<Item = &str> {
+impl Permalink {
+    /// The names that were set explicitly for individual pods, as in a scenario made from a real cluster.
+    pub fn custom_pod_names(&self) -> impl Iterator<Item = &str> {
         self.scenario.options.groups.iter().flat_map(|group| &group.names).map(String::as_str)
     }
 
-    /// The same run with other names for pods, groups and zones. `None` if it would not be a scenario any more.
-    pub fn renamed(&self) -> Option<Self> {
+    /// A copy with generic names for pods, groups and zones. `None` if the result isn't a valid scenario.
+    pub fn anonymized(&self) -> Option<Self> {
         let groups = &self.scenario.options.groups;
         let mut names = BTreeMap::new();
-        for (number, Group { name, zones, .. }) in groups.iter().enumerate() {
+        for (number, PodGroup { name, zones, .. }) in groups.iter().enumerate() {
             names.insert(name.clone(), format!("group-{number}"));
             for zone in zones.iter().filter(|zone| !zone.is_empty()) {
                 let number = names.len();
@@ -25,32 +25,35 @@ impl Shared {
             }
         }
         names.extend(
-            self.given_names().enumerate().map(|(number, name)| (name.to_owned(), format!("pod-{number}"))),
+            self.custom_pod_names()
+                .enumerate()
+                .map(|(number, name)| (name.to_owned(), format!("pod-{number}"))),
         );
         let mut value = serde_json::to_value(&self.scenario).ok()?;
         rename(&mut value, &names);
         let scenario = Scenario::from_value(&value).ok()?;
-        let new = |name: &Option<String>| Some(names.get(name.as_ref()?)?.clone());
-        // Names decide which process is asked first, so the new run differs in details.
-        let [observer, selected, follow] = [&self.observer, &self.selected, &self.follow].map(new);
+        let new_name = |name: &Option<String>| Some(names.get(name.as_ref()?)?.clone());
+        // Names decide which process is contacted first, so the new run differs in details and has no
+        // fingerprint.
+        let [observer, selected, follow] = [&self.observer, &self.selected, &self.follow].map(new_name);
         Some(Self { scenario, observer, selected, follow, fingerprint: None, ..self.clone() })
     }
 }
 
-/// Replaces every text and key that is one of these names, alone or behind `group:` or `zone:`.
+/// Replaces every string and key that equals one of `names`, either alone or after `group:` or `zone:`.
 fn rename(value: &mut Value, names: &BTreeMap<String, String>) {
     let renamed = |text: &str| {
         let (kind, name) = match text.split_once(':') {
             Some((kind @ ("group" | "zone"), name)) => (Some(kind), name),
             _ => (None, text),
         };
-        let new = names.get(name)?;
-        Some(kind.map_or_else(|| new.clone(), |kind| format!("{kind}:{new}")))
+        let new_name = names.get(name)?;
+        Some(kind.map_or_else(|| new_name.clone(), |kind| format!("{kind}:{new_name}")))
     };
     match value {
         Value::String(text) => {
-            if let Some(new) = renamed(text) {
-                *text = new;
+            if let Some(new_text) = renamed(text) {
+                *text = new_text;
             }
         }
         Value::Array(items) => items.iter_mut().for_each(|item| rename(item, names)),
@@ -70,7 +73,7 @@ mod tests {
     use super::*;
     use crate::base::time::WallTime;
     use crate::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
-    use crate::simulator::Laboratory;
+    use crate::simulator::Simulator;
     use crate::simulator::setup::from_ring::scenario_from_ring;
 
     #[test]
@@ -86,12 +89,13 @@ mod tests {
         };
         let ring = Ring::new(&(0..3).map(instance).collect::<Desc>(), RingConfig::default());
         let real = scenario_from_ring(&ring, WallTime::from_unix_secs(1_003)).unwrap();
-        let shared = Shared { observer: Some("loki-payments-1".into()), ..Shared::new(real.scenario) };
-        assert!(shared.given_names().any(|name| name == "loki-payments-2"));
-        let renamed = shared.renamed().unwrap();
-        let text = renamed.to_file();
+        let permalink =
+            Permalink { observer: Some("loki-payments-1".into()), ..Permalink::new(real.scenario) };
+        assert!(permalink.custom_pod_names().any(|name| name == "loki-payments-2"));
+        let anonymized = permalink.anonymized().unwrap();
+        let text = anonymized.to_file();
         assert!(!text.contains("payments") && !text.contains("secret"), "{text}");
-        assert_eq!(renamed.observer.as_deref(), Some("pod-1"));
-        Laboratory::new(renamed.scenario).unwrap();
+        assert_eq!(anonymized.observer.as_deref(), Some("pod-1"));
+        Simulator::new(anonymized.scenario).unwrap();
     }
 }

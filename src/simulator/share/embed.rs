@@ -1,112 +1,123 @@
-//! A run in a page of others. Whatever form it takes there is written from the same attributes of `<ringside-figure>`, and
-//! so is the preview. So they show the same.
+//! Options for embedding a run in another page. Every embed format, and the preview, is generated from the
+//! same `<ringside-figure>` attributes, so they all show the same thing.
 
 use std::fmt::Write as _;
 
-use super::{Shared, TooLong};
+use super::{LinkTooLong, Permalink};
 use crate::base::query;
-use crate::draw::svg::escaped;
+use crate::draw::svg::escape_xml;
 
-/// How a run gets into a page: each place allows something else.
+/// How a run is embedded. Different sites allow different formats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Form {
+pub enum EmbedFormat {
     Frame,
     Element,
-    /// A fenced block of Markdown.
+    /// A fenced code block in Markdown.
     Block,
     Picture,
-    /// An HTML file that holds everything.
+    /// A self-contained HTML file.
     File,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Theme {
+pub enum EmbedTheme {
     Light,
     Dark,
-    /// That of the page around it. A frame can't see that page, and takes the theme of the reader's system.
+    /// The theme of the surrounding page. An iframe can't see that page, so it uses the system theme.
     Around,
 }
 
-/// What the author of a page chooses for a figure.
+/// The choices that a page's author makes for an embedded figure.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Wish {
-    /// A line below it.
+pub struct EmbedOptions {
+    /// A line of text below the figure.
     pub caption: String,
-    /// What readers can try.
+    /// A suggestion for what readers can try.
     pub hint: String,
-    /// What the run has to say in the end, such as `queries fail`.
+    /// A condition for readers to reach, such as `queries fail`.
     pub goal: String,
-    /// Whether it waits until the reader starts it.
+    /// Whether the figure waits for a click before it plays.
     pub waits: bool,
-    /// `None` for the usual one of the form.
-    pub theme: Option<Theme>,
-    /// In pixels; `None` for what suits the width.
+    /// `None` for the format's default theme.
+    pub theme: Option<EmbedTheme>,
+    /// The height in pixels; `None` for a height that suits the width.
     pub height: Option<u32>,
 }
 
-impl Wish {
-    pub fn theme(&self, form: Form) -> Theme {
-        self.theme.unwrap_or(match form {
-            // Most handbooks are light, whatever the reader's system is.
-            Form::Frame | Form::Picture => Theme::Light,
-            Form::Element | Form::Block | Form::File => Theme::Around,
+impl EmbedOptions {
+    pub fn theme(&self, format: EmbedFormat) -> EmbedTheme {
+        self.theme.unwrap_or(match format {
+            // Most documentation sites are light, regardless of the reader's system theme.
+            EmbedFormat::Frame | EmbedFormat::Picture => EmbedTheme::Light,
+            EmbedFormat::Element | EmbedFormat::Block | EmbedFormat::File => EmbedTheme::Around,
         })
     }
 
-    /// The lines above and below the figure, by their attributes.
+    /// The non-empty lines of text above and below the figure, each with the name of its attribute.
     fn lines(&self) -> impl Iterator<Item = (&'static str, String)> {
         let lines = [("caption", &self.caption), ("hint", &self.hint), ("goal", &self.goal)];
         let lines = lines.map(|(name, text)| (name, text.replace(char::is_control, " ").trim().to_owned()));
         lines.into_iter().filter(|(_, text)| !text.is_empty())
     }
 
-    /// What a frame needs besides its ring, in pixels.
-    pub(super) fn around(&self) -> u32 {
+    /// The height in pixels that an iframe needs in addition to the ring.
+    pub(super) fn extra_height(&self) -> u32 {
         150 + 32 * self.lines().count() as u32
     }
 }
 
-/// The height of the ring in a frame where its width sets no limit, in pixels.
-const RING: u32 = 410;
+/// The height in pixels of the ring in an iframe that is wide enough not to limit it.
+const RING_HEIGHT: u32 = 410;
 
-/// The first tag of an element with these attributes.
-pub(super) fn first_tag<'a>(attributes: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
+/// The opening `<ringside-figure>` tag with these attributes.
+pub(super) fn opening_tag<'a>(attributes: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
     let mut tag = "<ringside-figure".to_owned();
     for (name, value) in attributes {
-        let _ = write!(tag, " {name}=\"{}\"", escaped(value));
+        let _ = write!(tag, " {name}=\"{}\"", escape_xml(value));
     }
     tag + ">"
 }
 
-/// The attributes of the element that shows a run as wished. A picture has those of its preview.
-pub fn attributes(shared: &Shared, wish: &Wish, form: Form) -> Result<Vec<(String, String)>, TooLong> {
-    // Only the simulator has a second picture, and compares runs.
-    let run =
-        Shared { picture: String::new(), second: None, selected: None, fingerprint: None, ..shared.clone() };
-    let mut all = match form {
-        Form::File => vec![("state".to_owned(), run.to_whole_link())],
+/// The attributes of an element that shows `permalink` with these options. For an image, they are the
+/// attributes of its preview.
+pub fn figure_attributes(
+    permalink: &Permalink,
+    options: &EmbedOptions,
+    format: EmbedFormat,
+) -> Result<Vec<(String, String)>, LinkTooLong> {
+    // Only the simulator shows a second diagram and compares fingerprints.
+    let run = Permalink {
+        picture: String::new(),
+        second: None,
+        selected: None,
+        fingerprint: None,
+        ..permalink.clone()
+    };
+    let mut attributes = match format {
+        EmbedFormat::File => vec![("state".to_owned(), run.to_self_contained_link())],
         _ if run.is_built_in() => {
             let link = run.to_link()?;
-            let pairs = query::read(&link).map(|(name, value)| (name.to_owned(), value.unwrap_or_default()));
+            let pairs =
+                query::decode(&link).map(|(name, value)| (name.to_owned(), value.unwrap_or_default()));
             pairs.filter(|(name, value)| name != "seed" || value != "1").collect()
         }
         _ => vec![("state".to_owned(), run.to_link()?)],
     };
-    let mut add = |name: &str, value: String| all.push((name.to_owned(), value));
+    let mut add = |name: &str, value: String| attributes.push((name.to_owned(), value));
     add("controls", "time".into());
-    if wish.waits {
+    if options.waits {
         add("play", "click".into());
     }
-    wish.lines().for_each(|(name, text)| add(name, text));
-    match wish.theme(form) {
-        Theme::Light => add("theme", "light".into()),
-        Theme::Dark => add("theme", "dark".into()),
-        Theme::Around if form == Form::Frame => add("theme", "system".into()),
-        Theme::Around => {}
+    options.lines().for_each(|(name, text)| add(name, text));
+    match options.theme(format) {
+        EmbedTheme::Light => add("theme", "light".into()),
+        EmbedTheme::Dark => add("theme", "dark".into()),
+        EmbedTheme::Around if format == EmbedFormat::Frame => add("theme", "system".into()),
+        EmbedTheme::Around => {}
     }
-    let usual = (form == Form::Frame).then(|| RING + wish.around());
-    if let Some(height) = wish.height.or(usual) {
+    let default_height = (format == EmbedFormat::Frame).then(|| RING_HEIGHT + options.extra_height());
+    if let Some(height) = options.height.or(default_height) {
         add("height", height.to_string());
     }
-    Ok(all)
+    Ok(attributes)
 }

@@ -1,20 +1,19 @@
-//! Files: `{"ringside": 1, "scenario": …, "at": "42.18s", …}`, or just a scenario.
+//! Saves and loads a run as a file: `{"ringside": 1, "scenario": …, "at": "42.18s", …}`, or a bare scenario.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::link::{instant_text, parse_fingerprint, parse_instant};
-use super::{LinkError, Shared, VERSION};
+use super::link::{format_instant, parse_fingerprint, parse_instant};
+use super::{FILE_FORMAT_VERSION, LinkError, Permalink};
 use crate::base::json;
 use crate::sim::{Scenario, ScenarioError};
 
-/// Size limit in bytes.
-pub const LONGEST_FILE: usize = 20_000_000;
+pub const MAX_FILE_BYTES: usize = 20_000_000;
 
-/// What a file has besides the scenario.
+/// The file format: a scenario, plus the instant and the state of the UI.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct File<S> {
+struct PermalinkFile<S> {
     ringside: u64,
     at: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -34,12 +33,12 @@ struct File<S> {
     scenario: S,
 }
 
-impl Shared {
-    /// The content of a file, readable for people too.
+impl Permalink {
+    /// The file's contents, as pretty-printed JSON.
     pub fn to_file(&self) -> String {
-        let file = File {
-            ringside: VERSION,
-            at: instant_text(self.at),
+        let file = PermalinkFile {
+            ringside: FILE_FORMAT_VERSION,
+            at: format_instant(self.at),
             view: self.picture.clone(),
             view2: self.second.clone(),
             observer: self.observer.clone(),
@@ -52,29 +51,31 @@ impl Shared {
         serde_json::to_string_pretty(&file).unwrap_or_default()
     }
 
-    /// Reads a file. One with just a scenario starts at its beginning.
+    /// Parses a file. A file with only a scenario opens at the scenario's start.
     pub fn from_file(text: &str) -> Result<Self, LinkError> {
-        if text.len() > LONGEST_FILE {
-            return Err(LinkError::TooLong { what: "the file", length: text.len(), most: LONGEST_FILE });
+        if text.len() > MAX_FILE_BYTES {
+            return Err(LinkError::TooLong { what: "the file", length: text.len(), most: MAX_FILE_BYTES });
         }
-        let value: Value = serde_json::from_str(text).map_err(|error| shape("file", error.to_string()))?;
+        let value: Value =
+            serde_json::from_str(text).map_err(|error| shape_error("file", error.to_string()))?;
         match value.get("ringside") {
             None => return Ok(Self::new(Scenario::parse(text)?)),
-            Some(version) if version.as_u64() != Some(VERSION) => {
+            Some(version) if version.as_u64() != Some(FILE_FORMAT_VERSION) => {
                 return Err(LinkError::Version { version: version.to_string().chars().take(20).collect() });
             }
             Some(_) => {}
         }
-        let file: File<Value> = json::read(text).map_err(|error| shape(&error.path, error.reason))?;
-        let wrong = |name, value: &str, allowed: &str| LinkError::Value {
+        let file: PermalinkFile<Value> =
+            json::parse(text).map_err(|error| shape_error(&error.path, error.reason))?;
+        let invalid_value = |name, value: &str, allowed: &str| LinkError::Value {
             name,
             value: value.chars().take(80).collect(),
             allowed: allowed.to_owned(),
         };
         let at = parse_instant(&file.at)
-            .ok_or_else(|| wrong("at", &file.at, "a duration such as 42.18s or 1m0s"))?;
+            .ok_or_else(|| invalid_value("at", &file.at, "a duration such as 42.18s or 1m0s"))?;
         let fingerprint = file.fingerprint.as_deref().map(|text| {
-            parse_fingerprint(text).ok_or_else(|| wrong("fingerprint", text, "16 hexadecimal digits"))
+            parse_fingerprint(text).ok_or_else(|| invalid_value("fingerprint", text, "16 hexadecimal digits"))
         });
         Ok(Self {
             scenario: Scenario::from_value(&file.scenario)?,
@@ -90,7 +91,7 @@ impl Shared {
     }
 }
 
-fn shape(field: &str, reason: String) -> LinkError {
+fn shape_error(field: &str, reason: String) -> LinkError {
     let field = if field == "." { "file" } else { field };
     ScenarioError::Shape { field: field.to_owned(), reason }.into()
 }

@@ -1,7 +1,8 @@
-//! Shares the current instant of a run, and checks that it is the same where it is opened.
+//! Creates a permalink to a run's current instant, and uses a fingerprint to check that the opened run is
+//! identical.
 
-use super::Shared;
-use crate::sim::Advance;
+use super::Permalink;
+use crate::sim::AdvanceResult;
 use crate::simulator::Branch;
 
 /// The result of comparing fingerprints.
@@ -9,35 +10,36 @@ use crate::simulator::Branch;
 pub enum FingerprintCheck {
     /// The run is identical.
     Same(u64),
-    /// Something happened differently, so this is another version.
+    /// The run differs, which means that the link comes from another version of Ringside.
     Other {
         /// The fingerprint in the link.
         shared: u64,
-        /// The fingerprint here.
+        /// The fingerprint of the local run.
         here: u64,
     },
 }
 
-impl Shared {
-    /// The run at its cursor, after all events at this instant, and the heartbeat that is followed there.
-    pub fn of(branch: &Branch) -> Self {
-        let fingerprint = Some(fingerprint(branch));
+impl Permalink {
+    /// A permalink to the branch's current instant, after all events at that instant. It includes the
+    /// followed heartbeat.
+    pub fn from_branch(branch: &Branch) -> Self {
+        let fingerprint = Some(branch_fingerprint(branch));
         let follow = branch.simulation().world.followed.as_ref().map(|heartbeat| heartbeat.id.to_string());
         Self { at: branch.now(), follow, fingerprint, ..Self::new(branch.scenario()) }
     }
 }
 
 impl FingerprintCheck {
-    /// Compares a run at the shared instant with the link.
-    pub fn of(branch: &Branch, shared: u64) -> Self {
-        let here = fingerprint(branch);
-        if shared == here { Self::Same(here) } else { Self::Other { shared, here } }
+    /// Compares a run at the shared instant with the fingerprint from the link.
+    pub fn compare(branch: &Branch, expected: u64) -> Self {
+        let actual = branch_fingerprint(branch);
+        if expected == actual { Self::Same(actual) } else { Self::Other { shared: expected, here: actual } }
     }
 }
 
-fn fingerprint(branch: &Branch) -> u64 {
+fn branch_fingerprint(branch: &Branch) -> u64 {
     let mut simulation = branch.simulation().clone();
-    while simulation.advance(branch.now(), u64::MAX) == Advance::OutOfBudget {}
+    while simulation.advance(branch.now(), u64::MAX) == AdvanceResult::OutOfBudget {}
     simulation.fingerprint()
 }
 
@@ -47,13 +49,13 @@ mod tests {
     use crate::base::time::Instant;
     use crate::sim::Command;
     use crate::sim::experiment::catalog;
-    use crate::simulator::Laboratory;
+    use crate::simulator::Simulator;
     use crate::simulator::tests::go_to;
 
-    fn opened(shared: &Shared) -> Laboratory {
-        let mut laboratory = Laboratory::new(shared.scenario.clone()).unwrap();
-        go_to(&mut laboratory, shared.at);
-        laboratory
+    fn open(permalink: &Permalink) -> Simulator {
+        let mut simulator = Simulator::new(permalink.scenario.clone()).unwrap();
+        go_to(&mut simulator, permalink.at);
+        simulator
     }
 
     fn secs(secs: u64) -> Instant {
@@ -61,37 +63,37 @@ mod tests {
     }
 
     #[test]
-    fn what_was_done_by_hand_is_the_same_run_where_the_link_is_opened() {
-        let mut laboratory = Laboratory::new(catalog::find("healthy-3").unwrap()).unwrap();
-        go_to(&mut laboratory, secs(20));
-        laboratory.act(vec![Command::Kill { pod: "loki-1".into(), dark: false }]).unwrap();
-        go_to(&mut laboratory, secs(40));
-        go_to(&mut laboratory, secs(33));
-        laboratory.act(vec![Command::Loss { millionths: 500_000 }]).unwrap();
-        go_to(&mut laboratory, secs(70));
+    fn a_link_reproduces_a_run_with_manual_actions() {
+        let mut simulator = Simulator::new(catalog::find("healthy-3").unwrap()).unwrap();
+        go_to(&mut simulator, secs(20));
+        simulator.apply_commands(vec![Command::Kill { pod: "loki-1".into(), dark: false }]).unwrap();
+        go_to(&mut simulator, secs(40));
+        go_to(&mut simulator, secs(33));
+        simulator.apply_commands(vec![Command::Loss { millionths: 500_000 }]).unwrap();
+        go_to(&mut simulator, secs(70));
         for _ in 0..5 {
-            laboratory.step();
-            let shared = Shared::of(laboratory.current());
-            let link = shared.to_link().unwrap();
-            let there = Shared::from_link(&link).unwrap().unwrap();
-            assert_eq!(there, shared);
-            let fingerprint = shared.fingerprint.unwrap();
-            let there = opened(&there);
+            simulator.step();
+            let permalink = Permalink::from_branch(simulator.current());
+            let link = permalink.to_link().unwrap();
+            let parsed = Permalink::from_link(&link).unwrap().unwrap();
+            assert_eq!(parsed, permalink);
+            let fingerprint = permalink.fingerprint.unwrap();
+            let reopened = open(&parsed);
             assert_eq!(
-                FingerprintCheck::of(there.current(), fingerprint),
+                FingerprintCheck::compare(reopened.current(), fingerprint),
                 FingerprintCheck::Same(fingerprint)
             );
-            let other = FingerprintCheck::Other { shared: 7, here: fingerprint };
-            assert_eq!(FingerprintCheck::of(there.current(), 7), other);
+            let mismatch = FingerprintCheck::Other { shared: 7, here: fingerprint };
+            assert_eq!(FingerprintCheck::compare(reopened.current(), 7), mismatch);
         }
     }
 
     #[test]
-    fn a_scenario_that_came_with_the_page_is_called_by_its_name() {
+    fn a_built_in_scenario_is_linked_by_name() {
         for scenario in catalog::all() {
             let name = scenario.name.clone();
-            let laboratory = Laboratory::new(scenario).unwrap();
-            let link = Shared::of(laboratory.current()).to_link().unwrap();
+            let simulator = Simulator::new(scenario).unwrap();
+            let link = Permalink::from_branch(simulator.current()).to_link().unwrap();
             assert!(link.starts_with(&format!("scenario={name}&seed=1&t=0s&fp=")), "{link}");
         }
     }

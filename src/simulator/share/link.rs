@@ -1,40 +1,42 @@
-use super::packed::{Unpacked, pack, unpack};
-use super::{LONGEST_LINK, LinkError, Shared, TooLong, minimal};
+use super::packed::{UnpackedText, pack, unpack};
+use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, Permalink, minimal_json};
 use crate::base::go::duration;
 use crate::base::query;
 use crate::base::time::Instant;
 use crate::sim::experiment::catalog;
 use crate::sim::{Scenario, ScenarioError};
 
-/// Size limit for reading, in bytes. Larger than for writing, as others may add to a link.
-const LONGEST_READ: usize = 200_000;
+/// The size limit for parsing a link. It is higher than the limit for writing one, because other tools may
+/// append to a link.
+const MAX_PARSED_LINK_BYTES: usize = 200_000;
 
-/// Size limit of a name in a link, in bytes.
-const LONGEST_NAME: usize = 300;
+/// The size limit for a name or another short value in a link.
+const MAX_NAME_BYTES: usize = 300;
 
-impl Shared {
-    /// The query of a link: `scenario=NAME&seed=7&t=42.18s&view=mesh`. A scenario that is not built in is packed into
-    /// `s=`.
-    pub fn to_link(&self) -> Result<String, TooLong> {
-        let link = self.query(self.is_built_in());
-        if link.len() > LONGEST_LINK { Err(TooLong { length: link.len() }) } else { Ok(link) }
+impl Permalink {
+    /// The query string of a link: `scenario=NAME&seed=7&t=42.18s&view=mesh`. A scenario that isn't built in
+    /// is packed into `s=`.
+    pub fn to_link(&self) -> Result<String, LinkTooLong> {
+        let link = self.query_string(self.is_built_in());
+        if link.len() > MAX_LINK_BYTES { Err(LinkTooLong { length: link.len() }) } else { Ok(link) }
     }
 
-    /// The same with the scenario inside, whatever its length: for files, which no site stands behind.
-    pub(super) fn to_whole_link(&self) -> String {
-        self.query(false)
+    /// A link that always embeds the scenario and has no length limit. For standalone files, which have no
+    /// site to provide the built-in scenarios.
+    pub(super) fn to_self_contained_link(&self) -> String {
+        self.query_string(false)
     }
 
-    fn query(&self, is_named: bool) -> String {
+    fn query_string(&self, is_built_in: bool) -> String {
         let seed = self.scenario.seed.to_string();
-        let at = instant_text(self.at);
+        let at = format_instant(self.at);
         let fingerprint = self.fingerprint.map(|fingerprint| format!("{fingerprint:016x}"));
-        let packed = (!is_named).then(|| pack(&minimal(&self.scenario).to_string()));
-        let which = match &packed {
+        let packed = (!is_built_in).then(|| pack(&minimal_json(&self.scenario).to_string()));
+        let scenario_params = match &packed {
             Some(packed) => [Some(("s", &**packed)), None],
             None => [Some(("scenario", &*self.scenario.name)), Some(("seed", &*seed))],
         };
-        let look = [
+        let view_params = [
             Some(("t", &*at)),
             Some(("view", &*self.picture)).filter(|(_, picture)| !picture.is_empty()),
             self.second.as_deref().map(|second| ("view2", second)),
@@ -44,58 +46,66 @@ impl Shared {
             self.stream.as_deref().map(|stream| ("stream", stream)),
             fingerprint.as_deref().map(|fingerprint| ("fp", fingerprint)),
         ];
-        query::write(which.into_iter().chain(look).flatten())
+        query::encode(scenario_params.into_iter().chain(view_params).flatten())
     }
 
-    /// Reads the query of a link; `None` if it has no scenario. Ignores unknown names.
+    /// Parses a link's query string; `None` if it has no scenario. Ignores unknown parameters.
     pub fn from_link(link: &str) -> Result<Option<Self>, LinkError> {
-        if link.len() > LONGEST_READ {
-            return Err(LinkError::TooLong { what: "the link", length: link.len(), most: LONGEST_READ });
+        if link.len() > MAX_PARSED_LINK_BYTES {
+            return Err(LinkError::TooLong {
+                what: "the link",
+                length: link.len(),
+                most: MAX_PARSED_LINK_BYTES,
+            });
         }
-        let scenario = match (text(link, "s", LONGEST_READ)?, text(link, "scenario", LONGEST_NAME)?) {
-            (Some(packed), _) => packed_scenario(&packed)?,
+        let scenario = match (
+            text_param(link, "s", MAX_PARSED_LINK_BYTES)?,
+            text_param(link, "scenario", MAX_NAME_BYTES)?,
+        ) {
+            (Some(packed), _) => unpack_scenario(&packed)?,
             (None, Some(name)) => {
-                let mut scenario = built_in(&name)?;
-                if let Some(seed) = parsed(link, "seed", "a whole number", |seed| seed.parse().ok())? {
+                let mut scenario = find_built_in(&name)?;
+                if let Some(seed) = parse_param(link, "seed", "a whole number", |seed| seed.parse().ok())? {
                     scenario.seed = seed;
                 }
                 scenario
             }
             (None, None) => return Ok(None),
         };
-        let name = |name| text(link, name, LONGEST_NAME);
+        let name = |name| text_param(link, name, MAX_NAME_BYTES);
         Ok(Some(Self {
             scenario,
-            at: parsed(link, "t", "a duration such as 42.18s or 1m0s", parse_instant)?.unwrap_or_default(),
+            at: parse_param(link, "t", "a duration such as 42.18s or 1m0s", parse_instant)?
+                .unwrap_or_default(),
             picture: name("view")?.unwrap_or_default(),
             second: name("view2")?,
             observer: name("observer")?,
             selected: name("selected")?,
             follow: name("follow")?,
-            stream: text(link, "stream", LONGEST_READ)?,
-            fingerprint: fingerprint(link)?,
+            stream: text_param(link, "stream", MAX_PARSED_LINK_BYTES)?,
+            fingerprint: fingerprint_param(link)?,
         }))
     }
 
-    /// Whether a link names an instant. Without one the simulator chooses, see [`opens_at`](crate::simulator::story::opens_at).
-    pub fn names_instant(link: &str) -> bool {
-        query::read(link).any(|(name, _)| name == "t")
+    /// Whether a link specifies an instant. Without one, the simulator chooses where to start.
+    pub fn has_instant(link: &str) -> bool {
+        query::decode(link).any(|(name, _)| name == "t")
     }
 
-    /// The same link without its instant, so that the story is told from where it begins.
+    /// Removes the instant from a link, so that the scenario plays from the beginning.
     pub fn without_instant(link: &str) -> String {
         Vec::from_iter(link.split('&').filter(|part| !part.starts_with("t="))).join("&")
     }
 
     /// Whether a scenario is built in and unchanged, except for its seed.
     pub fn is_built_in(&self) -> bool {
-        let known = catalog::find(&self.scenario.name);
-        known.is_some_and(|known| Scenario { seed: self.scenario.seed, ..known } == self.scenario)
+        let built_in = catalog::find(&self.scenario.name);
+        built_in.is_some_and(|built_in| Scenario { seed: self.scenario.seed, ..built_in } == self.scenario)
     }
 }
 
-/// An instant in a link or file: the time since the start, in ASCII.
-pub(super) fn instant_text(at: Instant) -> String {
+/// Formats an instant for a link or a file, as the time since the start in ASCII.
+pub(super) fn format_instant(at: Instant) -> String {
     duration::format(at.since(Instant::START)).replace('\u{b5}', "u")
 }
 
@@ -108,12 +118,12 @@ pub(super) fn parse_fingerprint(text: &str) -> Option<u64> {
     u64::from_str_radix(text, 16).ok().filter(|_| is_hex)
 }
 
-/// The scenario that travels in a link.
-fn packed_scenario(packed: &str) -> Result<Scenario, LinkError> {
-    // URL-safe base 64 contains no such marks.
-    let Unpacked { text, is_checked } = unpack(packed.trim_end_matches(is_mark))?;
+/// Unpacks and parses the scenario in a link's `s` parameter.
+fn unpack_scenario(packed: &str) -> Result<Scenario, LinkError> {
+    // URL-safe Base64 contains no punctuation besides `-` and `_`, so trimming is safe.
+    let UnpackedText { text, is_verified: is_checked } = unpack(packed.trim_end_matches(is_punctuation))?;
     Scenario::parse(&text).map_err(|error| match error {
-        // Only valid scenarios are packed, so an unknown field means that a character has changed.
+        // Only valid scenarios are packed, so an unknown field means that the link is corrupted.
         ScenarioError::Shape { .. } if !is_checked => {
             LinkError::Packed { reason: "it is not a valid scenario".to_owned() }
         }
@@ -121,49 +131,49 @@ fn packed_scenario(packed: &str) -> Result<Scenario, LinkError> {
     })
 }
 
-/// The fingerprint. Only the page writes it, so an invalid one means that the link is damaged.
-fn fingerprint(link: &str) -> Result<Option<u64>, LinkError> {
-    let value = text(link, "fp", LONGEST_NAME)?;
-    let read = |value: String| {
-        let fingerprint = parse_fingerprint(value.trim_end_matches(is_mark));
+/// Only the web UI writes fingerprints, so an invalid one means that the link is damaged.
+fn fingerprint_param(link: &str) -> Result<Option<u64>, LinkError> {
+    let value = text_param(link, "fp", MAX_NAME_BYTES)?;
+    let parse = |value: String| {
+        let fingerprint = parse_fingerprint(value.trim_end_matches(is_punctuation));
         fingerprint.ok_or(LinkError::Fingerprint { value })
     };
-    value.map(read).transpose()
+    value.map(parse).transpose()
 }
 
-/// Whether a character belongs to the sentence around the link and not to a value.
-fn is_mark(c: char) -> bool {
+/// Whether a trailing character belongs to the sentence around the link rather than to a value.
+fn is_punctuation(c: char) -> bool {
     !c.is_ascii_alphanumeric() && !matches!(c, '-' | '_')
 }
 
-/// The built-in scenario that a link names. If there is none, the error has the whole value.
-fn built_in(name: &str) -> Result<Scenario, LinkError> {
-    catalog::find(name.trim_end_matches(is_mark)).ok_or_else(|| LinkError::UnknownScenario {
+/// Looks up the built-in scenario that a link names. The error contains the untrimmed name.
+fn find_built_in(name: &str) -> Result<Scenario, LinkError> {
+    catalog::find(name.trim_end_matches(is_punctuation)).ok_or_else(|| LinkError::UnknownScenario {
         name: name.to_owned(),
         known: catalog::names().collect::<Vec<_>>().join(", "),
     })
 }
 
-/// The last value with this name.
-fn text(link: &str, name: &'static str, most: usize) -> Result<Option<String>, LinkError> {
-    let Some((_, value)) = query::read(link).filter(|(known, _)| *known == name).last() else {
+/// The decoded value of the last parameter called `name`.
+fn text_param(link: &str, name: &'static str, max_len: usize) -> Result<Option<String>, LinkError> {
+    let Some((_, value)) = query::decode(link).filter(|(key, _)| *key == name).last() else {
         return Ok(None);
     };
     let value = value.ok_or(LinkError::Escape { name })?;
-    if value.len() > most {
-        return Err(LinkError::TooLong { what: name, length: value.len(), most });
+    if value.len() > max_len {
+        return Err(LinkError::TooLong { what: name, length: value.len(), most: max_len });
     }
     Ok(Some(value))
 }
 
-fn parsed<T>(
+fn parse_param<T>(
     link: &str,
     name: &'static str,
     allowed: &str,
     parse: impl FnOnce(&str) -> Option<T>,
 ) -> Result<Option<T>, LinkError> {
-    let Some(value) = text(link, name, LONGEST_NAME)? else { return Ok(None) };
-    match parse(value.trim_end_matches(is_mark)) {
+    let Some(value) = text_param(link, name, MAX_NAME_BYTES)? else { return Ok(None) };
+    match parse(value.trim_end_matches(is_punctuation)) {
         Some(parsed) => Ok(Some(parsed)),
         None => Err(LinkError::Value { name, value, allowed: allowed.to_owned() }),
     }

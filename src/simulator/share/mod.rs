@@ -1,8 +1,8 @@
-//! Links and files that restore a scenario, an instant and what was shown.
+//! Links and files that restore a scenario, an instant and the state of the UI.
 //!
-//! A built-in scenario is referred to by name, which keeps the link readable. Any other is part of the link, deflated
-//! (RFC 1951, without a header) and in URL-safe base 64 (RFC 4648, section 5). The size of untrusted input is checked
-//! before it is read.
+//! A built-in scenario is referred to by name, which keeps the link readable. Any other scenario is embedded
+//! in the link, deflated (RFC 1951, without a header) and encoded as URL-safe Base64 (RFC 4648, section 5).
+//! The size of untrusted input is checked before it is parsed.
 
 mod anonymize;
 mod embed;
@@ -14,41 +14,41 @@ mod packed;
 mod snippets;
 pub(crate) mod standalone;
 
-pub use embed::{Form, Theme, Wish, attributes};
-pub use file::LONGEST_FILE;
+pub use embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes};
+pub use file::MAX_FILE_BYTES;
 pub use fingerprint::FingerprintCheck;
-pub use minimal::minimal;
+pub use minimal::minimal_json;
 pub(crate) use packed::{pack, unpack};
-pub use snippets::Snippets;
-pub use standalone::{Program, one_file, program_files};
+pub use snippets::EmbedSnippets;
+pub use standalone::{FigureAssets, asset_file_names, standalone_html};
 
 use crate::base::time::Instant;
 use crate::sim::{Scenario, ScenarioError};
 
 /// The content of a link or a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Shared {
+pub struct Permalink {
     pub scenario: Scenario,
-    /// The current instant.
+    /// The instant at which the simulation opens.
     pub at: Instant,
-    /// The picture; empty for the default.
+    /// The name of the diagram; empty for the default.
     pub picture: String,
-    /// The second picture, if there is one.
+    /// The name of the second diagram, if two are shown.
     pub second: Option<String>,
-    /// The observer; empty for the true state.
+    /// The pod whose view of the ring is shown; `None` for the true state.
     pub observer: Option<String>,
-    /// The selection.
+    /// The name of the selected pod.
     pub selected: Option<String>,
     /// The ingester whose next heartbeat is followed.
     pub follow: Option<String>,
-    /// The labels of the log stream that arrives; empty for the usual ones.
+    /// The labels of the traced log stream; `None` for the default labels.
     pub stream: Option<String>,
-    /// Fingerprint of the run at that instant, to verify that it is the same.
+    /// The run's fingerprint at `at`, used to verify that the opened run is identical.
     pub fingerprint: Option<u64>,
 }
 
-impl Shared {
-    /// A scenario at its start.
+impl Permalink {
+    /// A permalink to the start of `scenario`.
     pub fn new(scenario: Scenario) -> Self {
         Self {
             scenario,
@@ -64,15 +64,15 @@ impl Shared {
     }
 }
 
-/// Maximum length of a link that browsers, mail and chats handle.
-pub const LONGEST_LINK: usize = 8_000;
+/// The longest link that browsers, mail and chat clients all handle.
+pub const MAX_LINK_BYTES: usize = 8_000;
 
 /// The link would be longer than [`LONGEST_LINK`]. Files have no such limit.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "the link would have {length} characters; more than {LONGEST_LINK} do not work everywhere, so save a file instead"
+    "the link would have {length} characters; more than {MAX_LINK_BYTES} do not work everywhere, so save a file instead"
 )]
-pub struct TooLong {
+pub struct LinkTooLong {
     pub length: usize,
 }
 
@@ -84,7 +84,7 @@ pub enum LinkError {
     TooLong {
         what: &'static str,
         length: usize,
-        /// The limit.
+        /// The size limit in bytes.
         most: usize,
     },
     /// A value with broken escapes.
@@ -97,7 +97,7 @@ pub enum LinkError {
     #[error("there is no scenario {name:?}; there are {known}")]
     UnknownScenario {
         name: String,
-        /// The known names.
+        /// The names of the built-in scenarios.
         known: String,
     },
     /// The packed scenario is damaged.
@@ -111,7 +111,7 @@ pub enum LinkError {
     Fingerprint { value: String },
     /// The file was written by a newer version.
     #[error(
-        "the file has version {version}, but this page reads version {VERSION}: reload the page to update it"
+        "the file has version {version}, but this page reads version {FILE_FORMAT_VERSION}: reload the page to update it"
     )]
     Version { version: String },
     /// The scenario is invalid.
@@ -119,8 +119,7 @@ pub enum LinkError {
     Scenario(#[from] ScenarioError),
 }
 
-/// The version of the file format.
-const VERSION: u64 = 1;
+const FILE_FORMAT_VERSION: u64 = 1;
 
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,5 @@
-//! Packs text for a link: deflated, with a checksum behind it, in base 64. Older links have no checksum.
+//! Packs text for a link: deflates it, appends a checksum, and encodes it as Base64. Older links have no
+//! checksum.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -10,8 +11,7 @@ use xxhash_rust::xxh64::xxh64;
 
 use super::LinkError;
 
-/// Size limit of an unpacked text in bytes.
-pub(super) const MOST_UNPACKED: usize = 2_000_000;
+pub(super) const MAX_UNPACKED_BYTES: usize = 2_000_000;
 
 pub(crate) fn pack(text: &str) -> String {
     let mut packed = compress_to_vec(text.as_bytes(), 9);
@@ -23,29 +23,28 @@ fn checksum(text: &[u8]) -> [u8; 4] {
     (xxh64(text, 0) as u32).to_be_bytes()
 }
 
-/// An unpacked text.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Unpacked {
+pub(crate) struct UnpackedText {
     pub(crate) text: String,
-    /// Whether a checksum confirmed that this is what was packed. Older links have none.
-    pub(super) is_checked: bool,
+    /// Whether the text was verified against a checksum. Older links have none.
+    pub(super) is_verified: bool,
 }
 
-/// Unpacks a text, but never more than [`MOST_UNPACKED`] bytes.
-pub(crate) fn unpack(packed: &str) -> Result<Unpacked, LinkError> {
+/// Unpacks a text, and fails if it is longer than `MAX_UNPACKED_BYTES`.
+pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
     let damaged = |reason: String| LinkError::Packed { reason };
     let deflated = BASE64_URL_SAFE_NO_PAD.decode(packed).map_err(|error| damaged(error.to_string()))?;
     let (mut decoder, mut bytes, mut rest) = (Box::<DecompressorOxide>::default(), Vec::new(), &deflated[..]);
     loop {
         let length = bytes.len();
-        bytes.resize((2 * length).clamp(4 << 10, MOST_UNPACKED + 1), 0);
+        bytes.resize((2 * length).clamp(4 << 10, MAX_UNPACKED_BYTES + 1), 0);
         let (status, read, written) = decompress(&mut decoder, rest, &mut bytes, length, IN_ONE_PIECE);
         bytes.truncate(length + written);
         rest = rest.get(read..).unwrap_or_default();
         match status {
-            _ if bytes.len() > MOST_UNPACKED => {
+            _ if bytes.len() > MAX_UNPACKED_BYTES => {
                 let (what, length) = ("the link's scenario", bytes.len());
-                return Err(LinkError::TooLong { what, length, most: MOST_UNPACKED });
+                return Err(LinkError::TooLong { what, length, most: MAX_UNPACKED_BYTES });
             }
             TINFLStatus::HasMoreOutput => {}
             TINFLStatus::Done => break,
@@ -57,7 +56,7 @@ pub(crate) fn unpack(packed: &str) -> Result<Unpacked, LinkError> {
         return Err(damaged("its checksum is wrong".to_owned()));
     }
     let text = String::from_utf8(bytes).map_err(|error| damaged(error.to_string()))?;
-    Ok(Unpacked { text, is_checked: !rest.is_empty() })
+    Ok(UnpackedText { text, is_verified: !rest.is_empty() })
 }
 
 #[cfg(test)]
@@ -65,40 +64,43 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_packed_unpacks() {
+    fn packed_text_round_trips() {
         for text in ["", "{}", "\u{b5}s", &"gossip ".repeat(10_000)] {
             let packed = pack(text);
             assert!(packed.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte)));
-            assert_eq!(unpack(&packed).unwrap(), Unpacked { text: text.to_owned(), is_checked: true });
+            assert_eq!(unpack(&packed).unwrap(), UnpackedText { text: text.to_owned(), is_verified: true });
         }
         assert!(pack(&"gossip ".repeat(10_000)).len() < 300);
     }
 
     #[test]
     fn a_small_link_cannot_fill_the_memory() {
-        let bomb = pack(&" ".repeat(MOST_UNPACKED + 1));
+        let bomb = pack(&" ".repeat(MAX_UNPACKED_BYTES + 1));
         assert!(bomb.len() < 4_000);
         let error = unpack(&bomb).unwrap_err();
-        assert!(matches!(error, LinkError::TooLong { most: MOST_UNPACKED, .. }), "{error}");
-        assert_eq!(unpack(&pack(&" ".repeat(MOST_UNPACKED))).unwrap().text.len(), MOST_UNPACKED);
+        assert!(matches!(error, LinkError::TooLong { most: MAX_UNPACKED_BYTES, .. }), "{error}");
+        assert_eq!(unpack(&pack(&" ".repeat(MAX_UNPACKED_BYTES))).unwrap().text.len(), MAX_UNPACKED_BYTES);
     }
 
     #[test]
     fn no_changed_character_goes_unnoticed() {
         let text = crate::sim::experiment::catalog::find("second-ghost").unwrap().to_json();
         let packed = pack(&text);
-        for place in 0..packed.len() {
-            let other = if packed.as_bytes()[place] == b'x' { "y" } else { "x" };
+        for offset in 0..packed.len() {
+            let replacement = if packed.as_bytes()[offset] == b'x' { "y" } else { "x" };
             let mut changed = packed.clone();
-            changed.replace_range(place..=place, other);
+            changed.replace_range(offset..=offset, replacement);
             // The last character has unused bits.
-            let read = unpack(&changed);
-            assert!(read.is_err() || read.is_ok_and(|read| read.text == text && read.is_checked), "{place}");
+            let result = unpack(&changed);
+            assert!(
+                result.is_err() || result.is_ok_and(|unpacked| unpacked.text == text && unpacked.is_verified),
+                "{offset}"
+            );
         }
     }
 
     #[test]
-    fn what_is_cut_off_or_changed_is_told() {
+    fn truncated_or_corrupted_input_is_reported() {
         let packed = pack(&crate::sim::experiment::catalog::find("final-sleep").unwrap().to_json());
         for damaged in [&packed[..packed.len() / 2], "!", "A", "____", ""] {
             let error = unpack(damaged).unwrap_err().to_string();

@@ -1,239 +1,276 @@
-//! Texts to paste into other pages: a run in a frame, as an element, as a fenced block, or as a picture with a link.
+//! Snippets that embed a run in another page: as an iframe, a custom element, a fenced code block, or a
+//! linked image.
 
-use super::embed::{Form, Theme, Wish, attributes, first_tag};
-use super::{Shared, TooLong};
-use crate::base::markdown::{block, words};
+use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes, opening_tag};
+use super::{LinkTooLong, Permalink};
+use crate::base::markdown::{code_block, escape};
 use crate::base::query;
-use crate::draw::svg::escaped;
+use crate::draw::svg::escape_xml;
 
-/// The texts that the author of a page copies.
+/// The snippets that a page's author can copy.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Snippets {
+pub struct EmbedSnippets {
     /// HTML for pages that allow no scripts from other sites.
     pub frame: String,
     /// HTML for pages that allow scripts. The figure becomes part of the page.
     pub element: String,
-    /// Markdown for places that allow neither.
+    /// Markdown for sites that allow neither iframes nor scripts.
     pub picture: String,
 }
 
-impl Snippets {
-    /// For the run behind a link; `site` is the address of the page, with a slash at its end. `picture` is the file that the
-    /// author saves beside the text.
-    pub fn new(site: &str, shared: &Shared, link: &str, picture: &str) -> Self {
-        let wish = Wish::default();
+impl EmbedSnippets {
+    /// Builds the snippets for the run at `link`. `site` is the web UI's URL, with a trailing slash.
+    /// `image_file` is the name of the image that the author saves next to the text.
+    pub fn new(site: &str, permalink: &Permalink, link: &str, image_file: &str) -> Self {
+        let options = EmbedOptions::default();
         let attributes =
             [("state", link), ("controls", "time")].map(|(name, value)| (name.into(), value.into()));
-        let title = title(shared, &wish);
+        let title = embed_title(permalink, &options);
         Self {
-            frame: frame(site, title, &attributes, &wish),
-            element: element(site, title, &attributes, link),
-            picture: format!("[![{}]({picture})]({site}#/simulate?{link})", words(title)),
+            frame: iframe_snippet(site, title, &attributes, &options),
+            element: element_snippet(site, title, &attributes, link),
+            picture: format!("[![{}]({image_file})]({site}#/simulate?{link})", escape(title)),
         }
     }
 }
 
-impl Form {
-    /// What to paste for a run as wished; a file is no text. `site` is the address of the page, with a slash at its end. The
-    /// pictures are `NAME.svg` and, for dark pages, `NAME-dark.svg`.
-    pub fn snippet(self, site: &str, shared: &Shared, wish: &Wish, name: &str) -> Result<String, TooLong> {
-        let title = title(shared, wish);
-        let figure = || attributes(shared, wish, self);
+impl EmbedFormat {
+    /// The snippet that embeds a run in this format; empty for `File`, which isn't a snippet. `site` is the
+    /// web UI's URL, with a trailing slash. The images are `NAME.svg` and, for dark pages, `NAME-dark.svg`.
+    pub fn snippet(
+        self,
+        site: &str,
+        permalink: &Permalink,
+        options: &EmbedOptions,
+        name: &str,
+    ) -> Result<String, LinkTooLong> {
+        let title = embed_title(permalink, options);
+        let element_attributes = || figure_attributes(permalink, options, self);
         Ok(match self {
-            Self::Frame => frame(site, title, &figure()?, wish),
-            Self::Element => element(site, title, &figure()?, &shared.to_link()?),
+            Self::Frame => iframe_snippet(site, title, &element_attributes()?, options),
+            Self::Element => element_snippet(site, title, &element_attributes()?, &permalink.to_link()?),
             Self::Block => {
-                let lines = figure()?.into_iter().map(|(name, value)| format!("{name}: {value}\n"));
-                block(&lines.collect::<String>(), "ringside")
+                let lines =
+                    element_attributes()?.into_iter().map(|(name, value)| format!("{name}: {value}\n"));
+                code_block(&lines.collect::<String>(), "ringside")
             }
-            Self::Picture => picture(site, title, &shared.to_link()?, wish, name),
+            Self::Picture => image_snippet(site, title, &permalink.to_link()?, options, name),
             Self::File => String::new(),
         })
     }
 }
 
-fn title<'a>(shared: &'a Shared, wish: &'a Wish) -> &'a str {
-    let titles = [&wish.caption, &shared.scenario.title, &shared.scenario.name];
+fn embed_title<'a>(permalink: &'a Permalink, options: &'a EmbedOptions) -> &'a str {
+    let titles = [&options.caption, &permalink.scenario.title, &permalink.scenario.name];
     titles.into_iter().find(|title| !title.trim().is_empty()).map_or("", |title| title.trim())
 }
 
-/// The address has what the element would have, in the words of a link.
-fn frame(site: &str, title: &str, attributes: &[(String, String)], wish: &Wish) -> String {
-    let value = |wanted: &str| attributes.iter().find(|(name, _)| name == wanted).map(|(_, value)| &**value);
-    let usual = [("controls", "time"), ("theme", "light")];
+/// The iframe's URL carries the element's attributes as link parameters.
+fn iframe_snippet(
+    site: &str,
+    title: &str,
+    attributes: &[(String, String)],
+    options: &EmbedOptions,
+) -> String {
+    let value = |key: &str| attributes.iter().find(|(name, _)| name == key).map(|(_, value)| &**value);
+    let defaults = [("controls", "time"), ("theme", "light")];
     let pairs = attributes.iter().map(|(name, value)| (&**name, &**value));
-    let pairs = pairs.filter(|pair| !usual.contains(pair) && !["state", "height"].contains(&pair.0));
-    let pairs = query::write(pairs);
-    let address = Vec::from_iter(value("state").into_iter().chain([&*pairs]).filter(|part| !part.is_empty()));
-    let (around, height) = (wish.around(), value("height").unwrap_or("560"));
+    let pairs = pairs.filter(|pair| !defaults.contains(pair) && !["state", "height"].contains(&pair.0));
+    let pairs = query::encode(pairs);
+    let query_parts =
+        Vec::from_iter(value("state").into_iter().chain([&*pairs]).filter(|part| !part.is_empty()));
+    let (extra_height, height) = (options.extra_height(), value("height").unwrap_or("560"));
     format!(
         "<iframe src=\"{}embed.html?{}\" title=\"{}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
-         style=\"border: 0; height: min(100vw + {around}px, {height}px)\"></iframe>",
-        escaped(site),
-        escaped(&address.join("&")),
-        escaped(title)
+         style=\"border: 0; height: min(100vw + {extra_height}px, {height}px)\"></iframe>",
+        escape_xml(site),
+        escape_xml(&query_parts.join("&")),
+        escape_xml(title)
     )
 }
 
-fn element(site: &str, title: &str, attributes: &[(String, String)], link: &str) -> String {
-    let (site, title) = (escaped(site), escaped(title));
-    let tag = first_tag(attributes.iter().map(|(name, value)| (&**name, &**value)));
+fn element_snippet(site: &str, title: &str, attributes: &[(String, String)], link: &str) -> String {
+    let (site, title) = (escape_xml(site), escape_xml(title));
+    let tag = opening_tag(attributes.iter().map(|(name, value)| (&**name, &**value)));
     format!(
         "<script type=\"module\" src=\"{site}ringside.js\"></script>\n\
          {tag}<a href=\"{site}#/simulate?{}\">{title}</a></ringside-figure>",
-        escaped(link)
+        escape_xml(link)
     )
 }
 
-/// Tools for documentation find pictures that Markdown names. A pair for light and dark pages needs HTML, as GitHub allows it.
-fn picture(site: &str, title: &str, link: &str, wish: &Wish, name: &str) -> String {
-    let markdown = |end: &str| format!("[![{}]({name}{end}.svg)]({site}#/simulate?{link})", words(title));
-    let picture = match wish.theme(Form::Picture) {
-        Theme::Light => markdown(""),
-        Theme::Dark => markdown("-dark"),
-        Theme::Around => format!(
+/// Prefers Markdown, because documentation tools find images that Markdown references. A pair of images for
+/// light and dark pages needs HTML, in the form that GitHub allows.
+fn image_snippet(site: &str, title: &str, link: &str, options: &EmbedOptions, name: &str) -> String {
+    let markdown =
+        |suffix: &str| format!("[![{}]({name}{suffix}.svg)]({site}#/simulate?{link})", escape(title));
+    let image = match options.theme(EmbedFormat::Picture) {
+        EmbedTheme::Light => markdown(""),
+        EmbedTheme::Dark => markdown("-dark"),
+        EmbedTheme::Around => format!(
             "<a href=\"{}#/simulate?{}\"><picture>\n  <source media=\"(prefers-color-scheme: dark)\" srcset=\"{name}-dark.svg\">\n  \
              <img src=\"{name}.svg\" alt=\"{}\">\n</picture></a>",
-            escaped(site),
-            escaped(link),
-            escaped(title)
+            escape_xml(site),
+            escape_xml(link),
+            escape_xml(title)
         ),
     };
-    match wish.caption.trim() {
-        "" => picture,
-        caption => format!("{picture}\n\n{}", words(caption)),
+    match options.caption.trim() {
+        "" => image,
+        caption => format!("{image}\n\n{}", escape(caption)),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::figure::Opening;
+    use crate::figure::FigureOptions;
     use crate::sim::experiment::catalog;
 
     const SITE: &str = "https://x/";
 
-    /// A built-in run with a view of its own, and one that a link has to carry.
-    fn runs() -> [Shared; 2] {
-        let built_in = Shared {
+    /// A built-in scenario with a custom view, and a modified scenario that has to be embedded in the link.
+    fn sample_permalinks() -> [Permalink; 2] {
+        let built_in = Permalink {
             at: crate::base::time::Instant::from_nanos(75_500_000_000),
             observer: Some("loki-1".into()),
             stream: Some("{app=\"a & b\"}".into()),
             fingerprint: Some(7),
-            ..Shared::new(catalog::find("healthy-3").unwrap())
+            ..Permalink::new(catalog::find("healthy-3").unwrap())
         };
-        let mut own = built_in.clone();
-        own.scenario.options.replication_factor = 2;
-        own.scenario.seed = 9;
-        [built_in, own]
+        let mut modified = built_in.clone();
+        modified.scenario.options.replication_factor = 2;
+        modified.scenario.seed = 9;
+        [built_in, modified]
     }
 
-    fn wish() -> Wish {
-        Wish {
+    fn custom_options() -> EmbedOptions {
+        EmbedOptions {
             caption: "\"><script>](x): 3 & more\n```".into(),
             hint: "Kill <b>2</b>.".into(),
             goal: "queries fail".into(),
             waits: true,
-            theme: Some(Theme::Dark),
+            theme: Some(EmbedTheme::Dark),
             height: Some(500),
         }
     }
 
-    fn unescaped(text: &str) -> String {
+    fn unescape(text: &str) -> String {
         text.replace("&quot;", "\"").replace("&gt;", ">").replace("&lt;", "<").replace("&amp;", "&")
     }
 
-    /// The value of an attribute in HTML.
-    fn of_html(html: &str, name: &str) -> Option<String> {
+    fn html_attribute(html: &str, name: &str) -> Option<String> {
         let (_, value) = html.split_once(&format!(" {name}=\""))?;
-        Some(unescaped(value.split_once('"')?.0))
+        Some(unescape(value.split_once('"')?.0))
     }
 
     #[test]
-    fn what_is_pasted_opens_as_the_preview_does() {
-        for shared in runs() {
-            for form in [Form::Frame, Form::Element, Form::Block, Form::File] {
-                let preview = attributes(&shared, &wish(), form).unwrap();
-                let of_preview = |wanted: &str| {
-                    preview.iter().find(|(name, _)| name == wanted).map(|(_, value)| value.clone())
-                };
-                let snippet = form.snippet(SITE, &shared, &wish(), "x").unwrap();
-                let there = |name: &str| match form {
-                    Form::Frame => {
-                        let address = of_html(&snippet, "src")?;
-                        let link = address.split_once('?')?.1;
-                        let found = query::read(link).find(|(known, _)| *known == name);
-                        // Its page adds these two.
+    fn every_snippet_opens_like_its_preview() {
+        for permalink in sample_permalinks() {
+            for format in [EmbedFormat::Frame, EmbedFormat::Element, EmbedFormat::Block, EmbedFormat::File] {
+                let preview = figure_attributes(&permalink, &custom_options(), format).unwrap();
+                let preview_attribute =
+                    |key: &str| preview.iter().find(|(name, _)| name == key).map(|(_, value)| value.clone());
+                let snippet = format.snippet(SITE, &permalink, &custom_options(), "x").unwrap();
+                let snippet_attribute = |name: &str| match format {
+                    EmbedFormat::Frame => {
+                        let url = html_attribute(&snippet, "src")?;
+                        let link = url.split_once('?')?.1;
+                        let found = query::decode(link).find(|(key, _)| *key == name);
+                        // `embed.html` adds these two attributes.
                         match name {
                             "state" => Some(link.to_owned()),
                             "controls" => Some("time".into()),
                             _ => found?.1,
                         }
                     }
-                    Form::Block => snippet
+                    EmbedFormat::Block => snippet
                         .lines()
                         .find_map(|line| Some(line.strip_prefix(name)?.strip_prefix(": ")?.into())),
-                    Form::File => of_preview(name),
-                    _ => of_html(snippet.split_once("<ringside-figure")?.1, name),
+                    EmbedFormat::File => preview_attribute(name),
+                    _ => html_attribute(snippet.split_once("<ringside-figure")?.1, name),
                 };
-                let (here, opened) = (Opening::read(of_preview).unwrap(), Opening::read(there).unwrap());
+                let (previewed, opened) = (
+                    FigureOptions::from_attributes(preview_attribute).unwrap(),
+                    FigureOptions::from_attributes(snippet_attribute).unwrap(),
+                );
                 assert_eq!(
-                    (&here.stream, here.play, here.controls),
+                    (&previewed.stream, previewed.play, previewed.controls),
                     (&opened.stream, opened.play, opened.controls),
                     "{snippet}"
                 );
-                let run = |opening: &Opening| {
-                    (opening.shared.scenario.clone(), opening.shared.at, opening.shared.observer.clone())
+                let run = |figure_options: &FigureOptions| {
+                    (
+                        figure_options.shared.scenario.clone(),
+                        figure_options.shared.at,
+                        figure_options.shared.observer.clone(),
+                    )
                 };
-                assert_eq!(run(&here), run(&opened), "{snippet}");
-                assert_eq!(run(&here), (shared.scenario.clone(), shared.at, shared.observer.clone()));
+                assert_eq!(run(&previewed), run(&opened), "{snippet}");
+                assert_eq!(
+                    run(&previewed),
+                    (permalink.scenario.clone(), permalink.at, permalink.observer.clone())
+                );
                 for name in ["caption", "hint", "goal", "theme"] {
-                    assert_eq!(of_preview(name), there(name), "{form:?} {name}: {snippet}");
+                    assert_eq!(
+                        preview_attribute(name),
+                        snippet_attribute(name),
+                        "{format:?} {name}: {snippet}"
+                    );
                 }
             }
         }
     }
 
     #[test]
-    fn a_built_in_run_is_a_snippet_that_people_can_read_and_change() {
-        let shared = Shared { at: runs()[0].at, ..Shared::new(catalog::find("healthy-3").unwrap()) };
-        let snippet = |form: Form, wish: &Wish| form.snippet(SITE, &shared, wish, "three").unwrap();
-        let usual = Wish::default();
+    fn snippets_of_built_in_scenarios_are_readable() {
+        let permalink = Permalink {
+            at: sample_permalinks()[0].at,
+            ..Permalink::new(catalog::find("healthy-3").unwrap())
+        };
+        let snippet = |format: EmbedFormat, options: &EmbedOptions| {
+            format.snippet(SITE, &permalink, options, "three").unwrap()
+        };
+        let defaults = EmbedOptions::default();
         assert_eq!(
-            snippet(Form::Frame, &usual),
+            snippet(EmbedFormat::Frame, &defaults),
             "<iframe src=\"https://x/embed.html?scenario=healthy-3&amp;t=1m15.5s\" title=\"What does a healthy ring look like?\" \
              width=\"100%\" height=\"560\" loading=\"lazy\" style=\"border: 0; height: min(100vw + 150px, 560px)\"></iframe>"
         );
-        let goal = Wish { goal: "queries fail".into(), ..usual.clone() };
+        let with_goal = EmbedOptions { goal: "queries fail".into(), ..defaults.clone() };
         assert_eq!(
-            snippet(Form::Block, &goal),
+            snippet(EmbedFormat::Block, &with_goal),
             "```ringside\nscenario: healthy-3\nt: 1m15.5s\ncontrols: time\ngoal: queries fail\n```\n"
         );
-        assert!(snippet(Form::Frame, &goal).contains("min(100vw + 182px, 592px)"), "a line more");
+        assert!(snippet(EmbedFormat::Frame, &with_goal).contains("min(100vw + 182px, 592px)"), "a line more");
         assert!(
-            snippet(Form::Picture, &usual).contains("](three.svg)](https://x/#/simulate?scenario=healthy-3&")
+            snippet(EmbedFormat::Picture, &defaults)
+                .contains("](three.svg)](https://x/#/simulate?scenario=healthy-3&")
         );
-        let both = snippet(Form::Picture, &Wish { theme: Some(Theme::Around), ..usual });
+        let both_themes =
+            snippet(EmbedFormat::Picture, &EmbedOptions { theme: Some(EmbedTheme::Around), ..defaults });
         assert!(
-            both.contains("srcset=\"three-dark.svg\"") && both.contains("<img src=\"three.svg\""),
-            "{both}"
+            both_themes.contains("srcset=\"three-dark.svg\"")
+                && both_themes.contains("<img src=\"three.svg\""),
+            "{both_themes}"
         );
     }
 
     #[test]
-    fn a_snippet_has_no_way_out_of_its_attributes_or_brackets() {
+    fn titles_cannot_escape_their_attributes_or_brackets() {
         let mut scenario = catalog::find("healthy-3").unwrap();
         scenario.title = "\"><script>](x)".into();
-        let snippets = Snippets::new(SITE, &Shared::new(scenario), "a=1&b=2", "x.svg");
+        let snippets = EmbedSnippets::new(SITE, &Permalink::new(scenario), "a=1&b=2", "x.svg");
         assert!(snippets.frame.contains("src=\"https://x/embed.html?a=1&amp;b=2\""), "{}", snippets.frame);
         assert!(snippets.frame.contains("title=\"&quot;&gt;&lt;script&gt;](x)\""), "{}", snippets.frame);
         assert!(snippets.element.contains(">&quot;&gt;&lt;script&gt;](x)</a>"), "{}", snippets.element);
         assert!(snippets.picture.starts_with("[![\"\\>\\<script\\>\\](x)](x.svg)]("), "{}", snippets.picture);
-        for form in [Form::Frame, Form::Element, Form::Block, Form::Picture] {
-            let snippet = form.snippet(SITE, &runs()[0], &wish(), "x").unwrap();
-            assert!(form == Form::Block || !snippet.contains("<script>"), "{snippet}");
+        for format in [EmbedFormat::Frame, EmbedFormat::Element, EmbedFormat::Block, EmbedFormat::Picture] {
+            let snippet = format.snippet(SITE, &sample_permalinks()[0], &custom_options(), "x").unwrap();
+            assert!(format == EmbedFormat::Block || !snippet.contains("<script>"), "{snippet}");
             assert!(
-                form != Form::Block || snippet.lines().filter(|line| line.starts_with("````")).count() == 2,
+                format != EmbedFormat::Block
+                    || snippet.lines().filter(|line| line.starts_with("````")).count() == 2,
                 "{snippet}"
             );
         }

@@ -1,50 +1,52 @@
-//! A figure as one HTML file with its program inside. It works from a disk, as an attachment, and without a network.
+//! A figure as a single HTML file with the WASM module embedded. It works from disk, as an attachment, and
+//! offline.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
-use super::embed::first_tag;
-use crate::draw::svg::escaped;
+use super::embed::opening_tag;
+use crate::draw::svg::escape_xml;
 
-/// What a figure runs on, as the site serves it.
+/// The files that a figure needs to run, as the site serves them.
 #[derive(Debug, Clone, Copy)]
-pub struct Program<'a> {
-    /// `ringside.js`.
+pub struct FigureAssets<'a> {
+    /// The source of `ringside.js`.
     pub element: &'a str,
-    /// The script that [`program_files`] names first.
+    /// The source of the JavaScript glue code, the first file that `asset_file_names` returns.
     pub glue: &'a str,
-    /// The file that it names second, compressed by gzip.
+    /// The gzipped WASM module, the second file that `asset_file_names` returns.
     pub packed: &'a [u8],
 }
 
-/// The names of the script and the program that `ringside.js` loads.
-pub fn program_files(element: &str) -> [&str; 2] {
-    [".js", "_bg.wasm"].map(|end| {
-        let mut texts = element.split('"');
-        texts.find(|text| text.ends_with(end)).unwrap_or_default().trim_start_matches("./")
+/// The file names of the glue script and the WASM module that `ringside.js` loads.
+pub fn asset_file_names(element: &str) -> [&str; 2] {
+    [".js", "_bg.wasm"].map(|suffix| {
+        let mut literals = element.split('"');
+        literals.find(|literal| literal.ends_with(suffix)).unwrap_or_default().trim_start_matches("./")
     })
 }
 
-impl Program<'_> {
-    /// A script that holds the program. The element, which comes after it, then fetches nothing.
-    pub fn inside(&self) -> String {
+impl FigureAssets<'_> {
+    /// A script that embeds the glue code and the WASM module. The element's script comes after it, and so
+    /// has nothing to fetch.
+    pub fn inline_script(&self) -> String {
         format!(
             "const bytes = Uint8Array.from(atob(\"{}\"), (letter) => letter.charCodeAt(0));\n\
              const program = new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream(\"gzip\")));\n\
              const glue = new Blob([{}], {{ type: \"text/javascript\" }});\n\
              globalThis.ringsideInside = {{ glue: URL.createObjectURL(glue), program: program.arrayBuffer() }};\n",
             BASE64_STANDARD.encode(self.packed),
-            // No text of it may end the script.
+            // Escape `<`, so that the glue code can't close the script element.
             serde_json::json!(self.glue).to_string().replace('<', "\\u003c"),
         )
     }
 }
 
-/// The file. `attributes` are those of the element.
-pub fn one_file<'a>(
+/// Renders the HTML file. `attributes` are set on the figure's element.
+pub fn standalone_html<'a>(
     title: &str,
     attributes: impl IntoIterator<Item = (&'a str, &'a str)>,
-    program: Program<'_>,
+    assets: FigureAssets<'_>,
 ) -> String {
     format!(
         "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>{}</title>\
@@ -52,10 +54,10 @@ pub fn one_file<'a>(
          <style>body {{ margin: 0 }} ringside-figure {{ height: 100vh }} ringside-figure > svg {{ width: 100%; height: 80% }}</style></head>\n\
          <body>{}</ringside-figure>\n<script type=\"module\">\n\
          {}</script>\n<script type=\"module\">\n{}</script></body></html>\n",
-        escaped(title),
-        first_tag(attributes),
-        program.inside(),
-        program.element
+        escape_xml(title),
+        opening_tag(attributes),
+        assets.inline_script(),
+        assets.element
     )
 }
 
@@ -64,9 +66,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_text_of_others_ends_a_script_or_an_attribute() {
-        let program = Program { element: "customElements", glue: "'</script>'", packed: &[1, 2] };
-        let file = one_file("<b>", [("hint", "\"><script>")], program);
+    fn untrusted_text_cannot_close_a_script_or_an_attribute() {
+        let assets = FigureAssets { element: "customElements", glue: "'</script>'", packed: &[1, 2] };
+        let file = standalone_html("<b>", [("hint", "\"><script>")], assets);
         assert!(
             file.contains("<title>&lt;b&gt;</title>") && file.contains(" hint=\"&quot;&gt;&lt;script&gt;\"")
         );
@@ -74,8 +76,8 @@ mod tests {
     }
 
     #[test]
-    fn the_element_names_its_program_whatever_else_it_names() {
+    fn asset_names_are_found_among_other_strings() {
         let element = r#"x = "a.png"; new URL("./figure-1_bg.wasm", here); new URL("./figure-1.js", here)"#;
-        assert_eq!(program_files(element), ["figure-1.js", "figure-1_bg.wasm"]);
+        assert_eq!(asset_file_names(element), ["figure-1.js", "figure-1_bg.wasm"]);
     }
 }

@@ -5,61 +5,61 @@ use proptest::prelude::*;
 use super::*;
 use crate::sim::experiment::{catalog, swarm};
 
-fn built_in() -> Shared {
+fn built_in_permalink() -> Permalink {
     let scenario = Scenario { seed: 7, ..catalog::find("final-sleep").unwrap() };
-    Shared {
+    Permalink {
         at: Instant::START + Duration::from_millis(42_180),
         picture: "mesh".into(),
         observer: Some("loki-2".into()),
         fingerprint: Some(0x0123_4567_89ab_cdef),
-        ..Shared::new(scenario)
+        ..Permalink::new(scenario)
     }
 }
 
 #[test]
-fn a_built_in_scenario_is_a_link_that_people_can_read() {
-    let shared = built_in();
-    let link = shared.to_link().unwrap();
+fn a_built_in_scenario_gives_a_readable_link() {
+    let permalink = built_in_permalink();
+    let link = permalink.to_link().unwrap();
     assert_eq!(link, "scenario=final-sleep&seed=7&t=42.18s&view=mesh&observer=loki-2&fp=0123456789abcdef");
-    assert_eq!(Shared::from_link(&link), Ok(Some(shared)));
-    let short = Shared::from_link("scenario=final-sleep").unwrap().unwrap();
-    assert_eq!(short, Shared::new(catalog::find("final-sleep").unwrap()));
+    assert_eq!(Permalink::from_link(&link), Ok(Some(permalink)));
+    let short = Permalink::from_link("scenario=final-sleep").unwrap().unwrap();
+    assert_eq!(short, Permalink::new(catalog::find("final-sleep").unwrap()));
 }
 
 #[test]
-fn a_changed_scenario_travels_in_the_link() {
-    let mut shared = built_in();
-    shared.scenario.options.memberlist.cluster_label = "prod \u{b5}&=".into();
-    shared.second = Some("a&b=c#d %".into());
-    shared.selected = Some("\u{fc}".into());
-    shared.at = Instant::from_nanos(1_500);
-    let link = shared.to_link().unwrap();
+fn a_modified_scenario_is_embedded_in_the_link() {
+    let mut permalink = built_in_permalink();
+    permalink.scenario.options.memberlist.cluster_label = "prod \u{b5}&=".into();
+    permalink.second = Some("a&b=c#d %".into());
+    permalink.selected = Some("\u{fc}".into());
+    permalink.at = Instant::from_nanos(1_500);
+    let link = permalink.to_link().unwrap();
     assert!(link.starts_with("s=") && link.contains("&t=1.5us&"), "{link}");
     assert!(link.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'"' && byte != b'#'), "{link}");
     assert!(link.len() < 1_500, "{}", link.len());
-    assert_eq!(Shared::from_link(&link), Ok(Some(shared)));
+    assert_eq!(Permalink::from_link(&link), Ok(Some(permalink)));
 }
 
 #[test]
-fn a_link_without_a_scenario_is_none_and_strangers_names_are_passed_over() {
-    assert_eq!(Shared::from_link(""), Ok(None));
-    assert_eq!(Shared::from_link("utm_source=%zz&t=never&&"), Ok(None));
+fn a_link_without_a_scenario_is_none_and_unknown_parameters_are_ignored() {
+    assert_eq!(Permalink::from_link(""), Ok(None));
+    assert_eq!(Permalink::from_link("utm_source=%zz&t=never&&"), Ok(None));
     let link = "scenario=final-sleep&utm_source=%zz&seed=3&seed=9";
-    assert_eq!(Shared::from_link(link).unwrap().unwrap().scenario.seed, 9);
+    assert_eq!(Permalink::from_link(link).unwrap().unwrap().scenario.seed, 9);
 }
 
 #[test]
 fn a_link_may_leave_the_instant_to_the_simulator() {
-    let link = built_in().to_link().unwrap();
-    assert!(Shared::names_instant(&link));
-    let story = Shared::without_instant(&link);
-    assert_eq!(story, "scenario=final-sleep&seed=7&view=mesh&observer=loki-2&fp=0123456789abcdef");
-    assert!(!Shared::names_instant(&story));
+    let link = built_in_permalink().to_link().unwrap();
+    assert!(Permalink::has_instant(&link));
+    let without_instant = Permalink::without_instant(&link);
+    assert_eq!(without_instant, "scenario=final-sleep&seed=7&view=mesh&observer=loki-2&fp=0123456789abcdef");
+    assert!(!Permalink::has_instant(&without_instant));
 }
 
 #[test]
-fn what_is_wrong_with_a_link_is_told() {
-    let error = |link: &str| Shared::from_link(link).unwrap_err().to_string();
+fn invalid_links_give_specific_errors() {
+    let error = |link: &str| Permalink::from_link(link).unwrap_err().to_string();
     assert!(error("scenario=nope").starts_with("there is no scenario \"nope\"; there are healthy-3, "));
     assert_eq!(
         error("scenario=final-sleep&t=soon"),
@@ -79,39 +79,50 @@ fn what_is_wrong_with_a_link_is_told() {
     assert!(error(&format!("s={}", pack("[]"))).starts_with("scenario: "));
     let deep = "[".repeat(100_000);
     assert!(error(&format!("s={}", pack(&deep))).contains("invalid type"));
-    assert!(Shared::from_file(&deep).unwrap_err().to_string().contains("recursion limit"));
+    assert!(Permalink::from_file(&deep).unwrap_err().to_string().contains("recursion limit"));
 }
 
 #[test]
-fn a_link_opens_with_the_marks_of_the_sentence_around_it() {
-    let mut own = built_in();
-    own.scenario.options.replication_factor = 1;
-    let unproven =
-        |shared: Shared| Shared { fingerprint: None, observer: None, picture: String::new(), ..shared };
-    for shared in [built_in(), own, unproven(built_in())] {
-        let link = shared.to_link().unwrap();
-        for mark in [".", ")", "),", ">.", "%22", "%E2%80%9D", "**"] {
-            assert_eq!(Shared::from_link(&format!("{link}{mark}")), Ok(Some(shared.clone())), "{mark}");
+fn trailing_punctuation_after_a_link_is_ignored() {
+    let mut modified = built_in_permalink();
+    modified.scenario.options.replication_factor = 1;
+    let ending_with_instant = |permalink: Permalink| Permalink {
+        fingerprint: None,
+        observer: None,
+        picture: String::new(),
+        ..permalink
+    };
+    for permalink in [built_in_permalink(), modified, ending_with_instant(built_in_permalink())] {
+        let link = permalink.to_link().unwrap();
+        for punctuation in [".", ")", "),", ">.", "%22", "%E2%80%9D", "**"] {
+            assert_eq!(
+                Permalink::from_link(&format!("{link}{punctuation}")),
+                Ok(Some(permalink.clone())),
+                "{punctuation}"
+            );
         }
     }
 }
 
 #[test]
-fn a_damaged_link_is_called_that_and_an_old_one_still_opens() {
-    // Older links have no checksum behind the deflated text.
-    let old = |text: &str| {
+fn damaged_links_are_reported_and_links_without_a_checksum_still_open() {
+    // Older links have no checksum after the deflated text.
+    let pack_without_checksum = |text: &str| {
         use base64::Engine as _;
         let packed = base64::prelude::BASE64_URL_SAFE_NO_PAD.decode(pack(text)).unwrap();
         base64::prelude::BASE64_URL_SAFE_NO_PAD.encode(&packed[..packed.len() - 4])
     };
     let scenario = Scenario { seed: 7, ..catalog::find("second-ghost").unwrap() };
     let text = scenario.to_json();
-    assert_eq!(Shared::from_link(&format!("s={}", old(&text))), Ok(Some(Shared::new(scenario))));
+    assert_eq!(
+        Permalink::from_link(&format!("s={}", pack_without_checksum(&text))),
+        Ok(Some(Permalink::new(scenario)))
+    );
     for damaged in [
-        format!("s={}", old(&text.replacen("\"kill\"", "\"killcu0s\"", 1))),
+        format!("s={}", pack_without_checksum(&text.replacen("\"kill\"", "\"killcu0s\"", 1))),
         "scenario=final-sleep&fp=0123456789abcde".to_owned(),
     ] {
-        let error = Shared::from_link(&damaged).unwrap_err().to_string();
+        let error = Permalink::from_link(&damaged).unwrap_err().to_string();
         assert!(error.contains("damaged") && error.ends_with("copy the whole link again"), "{error}");
         assert!(!error.contains("killcu0s"), "{error}");
     }
@@ -119,26 +130,26 @@ fn a_damaged_link_is_called_that_and_an_old_one_still_opens() {
 
 #[test]
 fn a_scenario_too_long_for_a_link_fits_a_file() {
-    let mut shared = built_in();
-    let rank = |number: u64| number.wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    shared.scenario.watch = (0..800).map(|number| format!("{:x}", rank(number))).collect();
-    let error = shared.to_link().unwrap_err();
-    assert!(error.length > LONGEST_LINK && error.to_string().contains("save a file"), "{error}");
-    assert_eq!(Shared::from_file(&shared.to_file()), Ok(shared));
+    let mut permalink = built_in_permalink();
+    let scramble = |number: u64| number.wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    permalink.scenario.watch = (0..800).map(|number| format!("{:x}", scramble(number))).collect();
+    let error = permalink.to_link().unwrap_err();
+    assert!(error.length > MAX_LINK_BYTES && error.to_string().contains("save a file"), "{error}");
+    assert_eq!(Permalink::from_file(&permalink.to_file()), Ok(permalink));
 }
 
 #[test]
 fn a_file_holds_everything_and_a_bare_scenario_also_opens() {
-    let shared = Shared { second: Some("beliefs".into()), ..built_in() };
-    let text = shared.to_file();
+    let permalink = Permalink { second: Some("beliefs".into()), ..built_in_permalink() };
+    let text = permalink.to_file();
     assert!(text.contains("\n  \"at\": \"42.18s\","), "{text}");
-    assert_eq!(Shared::from_file(&text), Ok(shared.clone()));
-    assert_eq!(Shared::from_file(&shared.scenario.to_json()), Ok(Shared::new(shared.scenario)));
+    assert_eq!(Permalink::from_file(&text), Ok(permalink.clone()));
+    assert_eq!(Permalink::from_file(&permalink.scenario.to_json()), Ok(Permalink::new(permalink.scenario)));
 }
 
 #[test]
-fn what_is_wrong_with_a_file_is_told() {
-    let error = |text: &str| Shared::from_file(text).unwrap_err().to_string();
+fn invalid_files_give_specific_errors() {
+    let error = |text: &str| Permalink::from_file(text).unwrap_err().to_string();
     assert!(error("{").starts_with("file: EOF while parsing"), "{}", error("{"));
     assert!(error("[]").starts_with("scenario: "));
     assert!(error(r#"{"ringside": 2}"#).starts_with("the file has version 2, but this page reads version 1"));
@@ -152,18 +163,18 @@ fn what_is_wrong_with_a_file_is_told() {
 proptest! {
     #[test]
     fn no_text_makes_a_link_or_a_file_panic(text in "\\PC{0,200}", tail in "[-_A-Za-z0-9%&=+]{0,200}") {
-        let _ = Shared::from_link(&text);
-        let _ = Shared::from_link(&format!("s={tail}"));
-        let _ = Shared::from_link(&format!("scenario=final-sleep&{tail}"));
-        let _ = Shared::from_file(&text);
-        let _ = Shared::from_file(&format!("{{\"ringside\": 1, {text}"));
+        let _ = Permalink::from_link(&text);
+        let _ = Permalink::from_link(&format!("s={tail}"));
+        let _ = Permalink::from_link(&format!("scenario=final-sleep&{tail}"));
+        let _ = Permalink::from_file(&text);
+        let _ = Permalink::from_file(&format!("{{\"ringside\": 1, {text}"));
     }
 
     #[test]
     fn no_bytes_unpack_to_a_panic(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
         use base64::Engine as _;
         let packed = base64::prelude::BASE64_URL_SAFE_NO_PAD.encode(bytes);
-        let _ = Shared::from_link(&format!("s={packed}"));
+        let _ = Permalink::from_link(&format!("s={packed}"));
     }
 
     #[test]
@@ -174,7 +185,7 @@ proptest! {
         picture in "\\PC{0,20}",
         fingerprint in any::<Option<u64>>(),
     ) {
-        let shared = Shared {
+        let permalink = Permalink {
             at: Instant::from_nanos(nanos >> 1),
             picture,
             second: names[0].clone(),
@@ -183,9 +194,9 @@ proptest! {
             follow: names[3].clone(),
             stream: names[4].clone(),
             fingerprint,
-            ..Shared::new(swarm::scenario(seed))
+            ..Permalink::new(swarm::scenario(seed))
         };
-        prop_assert_eq!(Shared::from_file(&shared.to_file()), Ok(shared.clone()));
-        prop_assert_eq!(Shared::from_link(&shared.to_link().unwrap()), Ok(Some(shared)));
+        prop_assert_eq!(Permalink::from_file(&permalink.to_file()), Ok(permalink.clone()));
+        prop_assert_eq!(Permalink::from_link(&permalink.to_link().unwrap()), Ok(Some(permalink)));
     }
 }

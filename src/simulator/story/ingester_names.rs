@@ -1,60 +1,63 @@
-//! Ingesters as sentences name them.
+//! Formats the names of ingesters and zones for use in sentences.
 
 use litemap::LiteMap;
 
-use crate::base::text::{ascii_capital, list, plural};
+use crate::base::text::{capitalize_ascii, format_list, plural};
 use crate::sim::{Pod, Simulation};
 
-/// More names than that are a number.
-pub(crate) const MOST_NAMES: usize = 4;
+/// Longer lists of names are replaced by a count.
+pub(crate) const MAX_NAMES: usize = 4;
 
-/// `ingester-4 and ingester-5`; all ingesters of a zone have its name: `all 3 ingesters in zone-b`.
-pub(crate) fn named(some: &[&str], simulation: &Simulation) -> String {
+/// Lists ingesters: `ingester-4 and ingester-5`. A complete zone is named instead of its ingesters:
+/// `all 3 ingesters in zone-b`.
+pub(crate) fn list_ingesters(names: &[&str], simulation: &Simulation) -> String {
     let mut zones = LiteMap::<&str, Vec<&str>>::new();
-    let is_there = |pod: &&Pod| pod.is_ingester() && !simulation.is_scaled_away(pod);
-    for pod in simulation.pods.iter().filter(is_there) {
+    let is_present = |pod: &&Pod| pod.is_ingester() && !simulation.is_scaled_down(pod);
+    for pod in simulation.pods.iter().filter(is_present) {
         zones.entry(&pod.zone).or_default().push(&pod.name);
     }
-    let count = zones.len();
-    let is_whole = |(zone, all): &(&str, Vec<&str>)| {
-        !zone.is_empty() && all.len() > 1 && all.iter().all(|name| some.contains(name))
+    let zone_count = zones.len();
+    let is_complete = |(zone, members): &(&str, Vec<&str>)| {
+        !zone.is_empty() && members.len() > 1 && members.iter().all(|name| names.contains(name))
     };
-    let mut whole = Vec::from_iter(zones.into_iter().filter(is_whole));
-    // Of a cluster of which all is meant, the zones say nothing.
-    if whole.len() == count {
-        whole.clear();
+    let mut complete_zones = Vec::from_iter(zones.into_iter().filter(is_complete));
+    // If every ingester is listed, naming the zones adds nothing.
+    if complete_zones.len() == zone_count {
+        complete_zones.clear();
     }
-    let is_in_none = |name: &&&str| whole.iter().all(|(_, all)| !all.contains(*name));
-    let rest = Vec::from_iter(some.iter().filter(is_in_none).map(|name| (*name).to_owned()));
+    let is_ungrouped = |name: &&&str| complete_zones.iter().all(|(_, members)| !members.contains(*name));
+    let rest = Vec::from_iter(names.iter().filter(is_ungrouped).map(|name| (*name).to_owned()));
     let mut parts = Vec::from_iter(
-        whole.iter().map(|(zone, all)| format!("all {} {}", ingesters(all.len()), in_zone(zone))),
+        complete_zones
+            .iter()
+            .map(|(zone, members)| format!("all {} {}", count_ingesters(members.len()), in_zone(zone))),
     );
     match rest.len() {
-        0..=MOST_NAMES => parts.extend(rest),
-        count => parts.push(ingesters(count)),
+        0..=MAX_NAMES => parts.extend(rest),
+        count => parts.push(count_ingesters(count)),
     }
-    list(&parts)
+    format_list(&parts)
 }
 
-/// `3 ingesters`
-pub(crate) fn ingesters(count: usize) -> String {
+/// For example, `3 ingesters`.
+pub(crate) fn count_ingesters(count: usize) -> String {
     plural(count as u64, "ingester")
 }
 
-/// `in zone-b`, `in zone rack-1`
+/// For example, `in zone-b` or `in zone rack-1`.
 pub(crate) fn in_zone(name: &str) -> String {
-    format!("in {}", zone(name))
+    format!("in {}", zone_label(name))
 }
 
-/// `zone-b`, `zone rack-1`
-pub(crate) fn zone(name: &str) -> String {
+/// For example, `zone-b` or `zone rack-1`.
+pub(crate) fn zone_label(name: &str) -> String {
     if name.contains("zone") { name.to_owned() } else { format!("zone {name}") }
 }
 
-/// The beginning of a sentence. Names of pods stay as they are.
-pub(crate) fn begin(text: &str) -> String {
-    let is_word = ["the ", "a ", "every ", "all "].iter().any(|start| text.starts_with(start));
-    if is_word { ascii_capital(text) } else { text.to_owned() }
+/// Capitalizes the start of a sentence, unless it is a pod's name.
+pub(crate) fn sentence_case(text: &str) -> String {
+    let starts_with_word = ["the ", "a ", "every ", "all "].iter().any(|prefix| text.starts_with(prefix));
+    if starts_with_word { capitalize_ascii(text) } else { text.to_owned() }
 }
 
 #[cfg(test)]
@@ -62,17 +65,17 @@ mod tests {
     use super::*;
     use crate::sim::experiment::catalog;
 
-    fn said(scenario: &str, numbers: &[u32]) -> String {
-        let simulation = Simulation::of(&catalog::find(scenario).unwrap()).unwrap();
+    fn listed(scenario: &str, numbers: &[u32]) -> String {
+        let simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
         let names = Vec::from_iter(numbers.iter().map(|number| format!("ingester-{number}")));
-        named(&Vec::from_iter(names.iter().map(String::as_str)), &simulation)
+        list_ingesters(&Vec::from_iter(names.iter().map(String::as_str)), &simulation)
     }
 
     #[test]
     fn a_whole_zone_is_named_as_such() {
-        assert_eq!(said("zone-outage", &[1, 4, 7]), "all 3 ingesters in zone-b");
-        assert_eq!(said("zone-outage", &[1, 2, 4, 7]), "all 3 ingesters in zone-b and ingester-2");
-        assert_eq!(said("zone-outage", &[1, 4]), "ingester-1 and ingester-4");
-        assert_eq!(said("six-ingesters", &[0, 1, 2, 3, 4]), "5 ingesters");
+        assert_eq!(listed("zone-outage", &[1, 4, 7]), "all 3 ingesters in zone-b");
+        assert_eq!(listed("zone-outage", &[1, 2, 4, 7]), "all 3 ingesters in zone-b and ingester-2");
+        assert_eq!(listed("zone-outage", &[1, 4]), "ingester-1 and ingester-4");
+        assert_eq!(listed("six-ingesters", &[0, 1, 2, 3, 4]), "5 ingesters");
     }
 }

@@ -1,4 +1,4 @@
-//! A scenario as a story: what happens in it, and at which moment it is opened.
+//! Presents a scenario as a story: its main events, the stream to trace, and the time at which it opens.
 
 pub(super) mod ingester_names;
 pub(super) mod phrases;
@@ -8,27 +8,26 @@ use std::time::Duration;
 use crate::base::time::Instant;
 use crate::sim::{Command, Scenario, Span, TimedCommand};
 
-/// What is expected or done before this is about the start of the pods.
-const STARTING: Span = Span::secs(20);
-/// A cluster in which nothing happens is opened when it has run for so long.
-const SETTLED: Duration = Duration::from_secs(60);
-/// How long a reader sees the cluster before something happens to it.
-const BEFORE: Duration = Duration::from_secs(5);
+/// Expectations and commands before this time are about the pods' startup.
+const STARTUP_PERIOD: Span = Span::secs(20);
+/// A scenario without events opens this long after its start.
+const SETTLE_TIME: Duration = Duration::from_secs(60);
+/// How long before its first event a scenario opens.
+const LEAD_TIME: Duration = Duration::from_secs(5);
 
-/// The stream that is drawn if no other is asked for. Its place in the hash space is on the right, where there is room for its
-/// labels.
-pub const STREAM: &str = "{app=\"blog\"}";
-/// Scenarios that are about streams whose pushes fail, each with one of them.
-const STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
+/// This stream hashes to the right side of the diagram, where there is space for its labels.
+pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";
+/// Scenarios in which only some streams fail, each with one of its failing streams.
+const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
 
-/// The stream that a scenario is told with.
+/// The labels of the stream to trace in a scenario.
 pub fn stream_of(scenario: &str) -> &'static str {
-    let own = STREAMS.iter().find(|(name, _)| *name == scenario);
-    own.map_or(STREAM, |(_, stream)| stream)
+    let entry = FAILING_STREAMS.iter().find(|(name, _)| *name == scenario);
+    entry.map_or(DEFAULT_STREAM, |(_, stream)| stream)
 }
 
-/// Whether a command is an event of the story. What clients do all the time is not, nor what only matters at a pod's next
-/// start.
+/// Whether a command is an event of the story. Client requests aren't, nor are commands that only take effect
+/// at a pod's next start.
 pub fn is_event(command: &Command) -> bool {
     !matches!(
         command,
@@ -42,23 +41,24 @@ pub fn is_event(command: &Command) -> bool {
     )
 }
 
-/// All events, in the order in which they were given.
+/// The events among `steps` with their times, in list order.
 pub fn events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command)> {
     let events = steps.iter().filter(|step| is_event(&step.command));
     events.map(|step| (Instant::START + step.at.0, &step.command))
 }
 
-/// Where the simulator opens a scenario if no instant is named: shortly before the first event, with the cluster running.
-/// A story about the start begins there.
+/// The default time at which the simulator opens a scenario: shortly before the first event, with the cluster
+/// running. A scenario about startup opens at its start.
 pub fn opens_at(scenario: &Scenario) -> Instant {
-    let starting = Instant::START + STARTING.0;
-    let is_about_start = scenario.expect.iter().any(|expected| expected.at.is_some_and(|at| at < STARTING));
+    let startup_end = Instant::START + STARTUP_PERIOD.0;
+    let is_about_start =
+        scenario.expect.iter().any(|expected| expected.at.is_some_and(|at| at < STARTUP_PERIOD));
     match events(&scenario.steps).map(|(at, _)| at).min() {
         _ if is_about_start => Instant::START,
-        Some(first) if first < starting => Instant::START,
-        Some(first) => first.before(BEFORE),
-        // Clients come when a cluster has started.
-        None if scenario.steps.iter().any(|step| step.at >= STARTING) => Instant::START + SETTLED,
+        Some(first) if first < startup_end => Instant::START,
+        Some(first) => first.saturating_sub(LEAD_TIME),
+        // The only commands are client requests, which begin once the cluster has started.
+        None if scenario.steps.iter().any(|step| step.at >= STARTUP_PERIOD) => Instant::START + SETTLE_TIME,
         None => Instant::START,
     }
 }
@@ -66,14 +66,14 @@ pub fn opens_at(scenario: &Scenario) -> Instant {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::figure::{Figure, Opening};
-    use crate::loki::service::Service;
+    use crate::figure::{Figure, FigureOptions};
+    use crate::loki::service::Availability;
     use crate::sim::Simulation;
     use crate::sim::experiment::catalog;
-    use crate::simulator::run::health_history::Watch;
+    use crate::simulator::run::health_history::HealthProbe;
 
-    /// In seconds, for all built-in scenarios.
-    const OPENS: &[(&str, u64)] = &[
+    /// The expected opening time of each built-in scenario, in seconds.
+    const OPENING_TIMES: &[(&str, u64)] = &[
         ("healthy-3", 60),
         ("six-ingesters", 60),
         ("healthy-30-3-zones", 60),
@@ -122,33 +122,40 @@ mod tests {
 
     #[test]
     fn every_scenario_opens_at_its_start_or_shortly_before_its_first_event() {
-        let opens = catalog::all().map(|scenario| (scenario.name.clone(), opens_at(&scenario)));
+        let actual = catalog::all().map(|scenario| (scenario.name.clone(), opens_at(&scenario)));
         let expected =
-            OPENS.iter().map(|(name, at)| ((*name).to_owned(), Instant::START + Span::secs(*at).0));
-        assert_eq!(Vec::from_iter(opens), Vec::from_iter(expected));
+            OPENING_TIMES.iter().map(|(name, at)| ((*name).to_owned(), Instant::START + Span::secs(*at).0));
+        assert_eq!(Vec::from_iter(actual), Vec::from_iter(expected));
     }
 
     #[test]
     fn a_cluster_that_is_opened_running_serves_its_clients() {
         for scenario in catalog::all().filter(|scenario| opens_at(scenario) > Instant::START) {
-            let mut simulation = Simulation::of(&scenario).unwrap();
+            let mut simulation = Simulation::from_scenario(&scenario).unwrap();
             simulation.run_until(opens_at(&scenario));
-            let condition = Watch::default().look(&simulation);
-            assert!(condition.is_served() && condition.missing == 0, "{}: {condition:?}", scenario.name);
+            let condition = HealthProbe::default().measure(&simulation);
+            assert!(
+                condition.all_requests_work() && condition.missing == 0,
+                "{}: {condition:?}",
+                scenario.name
+            );
         }
     }
 
     #[test]
     fn a_scenario_about_streams_that_fail_shows_one_of_them() {
-        for (name, stream) in STREAMS {
-            let opening = Opening::read(|wanted| match wanted {
+        for (name, stream) in FAILING_STREAMS {
+            let opening = FigureOptions::from_attributes(|key| match key {
                 "scenario" => Some((*name).to_owned()),
                 "t" => Some("1m".to_owned()),
                 _ => None,
             });
             let mut figure = Figure::new(opening.unwrap()).unwrap();
             figure.finish();
-            assert!(figure.services().all(|side| side.push.service == Service::Fails), "{name}: {stream}");
+            assert!(
+                figure.services().all(|side| side.push.service == Availability::Fails),
+                "{name}: {stream}"
+            );
         }
     }
 }

@@ -1,11 +1,11 @@
-//! Commands as things that happen, or that happened, and whom they concern.
+//! Describes commands as clauses in the present or past tense, and finds the pods that a command affects.
 
 use std::time::Duration;
 
 use crate::base::text::plain_plural;
 use crate::sim::{Command, Simulation, Span, StoreKind};
 
-/// What the store of the rings is called.
+/// The display name of the store that holds the rings.
 pub(crate) fn store_name(simulation: &Simulation) -> &'static str {
     match simulation.world.options.store {
         StoreKind::Consul => "Consul",
@@ -14,13 +14,13 @@ pub(crate) fn store_name(simulation: &Simulation) -> &'static str {
     }
 }
 
-/// The same as [`clause`], with the words of the journal where there are no others.
-pub(crate) fn in_words(command: &Command, is_past: bool, store: &str) -> String {
-    clause(command, is_past, store).unwrap_or_else(|| command.describe())
+/// Like `command_clause`, but falls back to the journal's description of the command.
+pub(crate) fn describe_command(command: &Command, is_past: bool, store: &str) -> String {
+    command_clause(command, is_past, store).unwrap_or_else(|| command.describe())
 }
 
-/// The pods that a command is about, by number.
-pub(crate) fn concerned(command: &Command, simulation: &Simulation) -> Vec<u32> {
+/// The indices of the pods that a command affects.
+pub(crate) fn affected_pods(command: &Command, simulation: &Simulation) -> Vec<u32> {
     let names = match command {
         Command::Kill { pod, .. }
         | Command::Terminate { pod }
@@ -38,34 +38,38 @@ pub(crate) fn concerned(command: &Command, simulation: &Simulation) -> Vec<u32> 
         | Command::Mend { from, to } => vec![from, to],
         _ => Vec::new(),
     };
-    names.into_iter().filter_map(|name| simulation.selected(name).ok()).flatten().collect()
+    names.into_iter().filter_map(|name| simulation.select_pods(name).ok()).flatten().collect()
 }
 
-/// `ingester-4 is killed`, `ingester-4 was killed`. `store` is what the store of the rings is called. `None` for
-/// commands that only the journal has words for.
-pub(crate) fn clause(command: &Command, is_past: bool, store: &str) -> Option<String> {
-    let verb = |now: &'static str, past: &'static str| if is_past { past } else { now };
+/// For example, `ingester-4 is killed` or `ingester-4 was killed`. `store` is the display name of the rings'
+/// store. `None` for commands that only have a journal description.
+pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> Option<String> {
+    let verb = |present: &'static str, past: &'static str| if is_past { past } else { present };
     let (is, goes, comes) = (verb("is", "was"), verb("goes", "went"), verb("comes", "came"));
     Some(match command {
-        Command::Kill { pod, dark: false } => format!("{} {is} killed", who(pod)),
-        Command::Kill { pod, dark: true } => format!("{} {goes} down with its node", who(pod)),
-        Command::Terminate { pod } => format!("{} {is} shut down", who(pod)),
-        Command::Start { pod, .. } => format!("{} {} again", who(pod), verb("starts", "started")),
-        Command::Pause { pod } => format!("{} {is} paused", who(pod)),
-        Command::Resume { pod } => format!("{} {}", who(pod), verb("resumes", "resumed")),
+        Command::Kill { pod, dark: false } => format!("{} {is} killed", describe_target(pod)),
+        Command::Kill { pod, dark: true } => format!("{} {goes} down with its node", describe_target(pod)),
+        Command::Terminate { pod } => format!("{} {is} shut down", describe_target(pod)),
+        Command::Start { pod, .. } => format!("{} {} again", describe_target(pod), verb("starts", "started")),
+        Command::Pause { pod } => format!("{} {is} paused", describe_target(pod)),
+        Command::Resume { pod } => format!("{} {}", describe_target(pod), verb("resumes", "resumed")),
         Command::Clock { pod, step_ms } => {
-            let way = if *step_ms < 0 { "back" } else { "ahead" };
+            let direction = if *step_ms < 0 { "back" } else { "ahead" };
             let step = Duration::from_millis(step_ms.unsigned_abs());
-            let step = if step < Duration::from_secs(1) { Span(step).to_string() } else { span(step) };
-            format!("the clock of {pod} {} {way} by {step}", verb("jumps", "jumped"))
+            let step = if step < Duration::from_secs(1) { Span(step).to_string() } else { format_span(step) };
+            format!("the clock of {pod} {} {direction} by {step}", verb("jumps", "jumped"))
         }
         Command::Partition { .. } => format!("the network {is} cut"),
-        Command::Cut { from, to } => format!("the traffic from {} to {} {is} cut", who(from), who(to)),
-        Command::Mend { from, to } => format!("the link from {} to {} {is} repaired", who(from), who(to)),
+        Command::Cut { from, to } => {
+            format!("the traffic from {} to {} {is} cut", describe_target(from), describe_target(to))
+        }
+        Command::Mend { from, to } => {
+            format!("the link from {} to {} {is} repaired", describe_target(from), describe_target(to))
+        }
         Command::BlockPort { pod, blocked } => {
             format!(
                 "the memberlist port of {} {is} {}",
-                who(pod),
+                describe_target(pod),
                 if *blocked { "blocked" } else { "opened" }
             )
         }
@@ -75,7 +79,11 @@ pub(crate) fn clause(command: &Command, is_past: bool, store: &str) -> Option<St
         Command::Dns { down: true } => format!("DNS {goes} down"),
         Command::Dns { down: false } => format!("DNS {comes} back"),
         Command::Bind { pod, .. } => {
-            format!("{} {} another bind address for its next start", who(pod), verb("gets", "got"))
+            format!(
+                "{} {} another bind address for its next start",
+                describe_target(pod),
+                verb("gets", "got")
+            )
         }
         Command::Rollout { group } => format!("a rolling restart of {group} {}", verb("begins", "began")),
         Command::OperatorRollout { .. } => {
@@ -89,8 +97,8 @@ pub(crate) fn clause(command: &Command, is_past: bool, store: &str) -> Option<St
     })
 }
 
-/// A length of time as people say it: `47 s`, `3 min`.
-pub(crate) fn span(time: Duration) -> String {
+/// Formats a duration in a single unit: `47 s`, `3 min`.
+pub(crate) fn format_span(time: Duration) -> String {
     match (time + Duration::from_millis(500)).as_secs() {
         seconds @ 0..120 => format!("{seconds} s"),
         seconds @ 120..7_200 => format!("{} min", seconds / 60),
@@ -99,8 +107,8 @@ pub(crate) fn span(time: Duration) -> String {
     }
 }
 
-/// A pod, or all pods of a zone or group, as commands name them.
-fn who(pod: &str) -> String {
+/// Describes a command's target: one pod, or all pods of a zone or group.
+fn describe_target(pod: &str) -> String {
     match pod.split_once(':') {
         Some(("zone", zone)) => format!("every pod in {zone}"),
         Some((_, group)) => format!("every {group} pod"),

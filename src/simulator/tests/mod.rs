@@ -1,4 +1,4 @@
-//! Runs, their branches, and their history.
+//! Tests of runs, their branches and their history.
 
 mod random_walk;
 mod requests;
@@ -8,299 +8,310 @@ use std::time::Duration;
 
 use super::actions::script;
 use super::view::inspect;
-use super::view::snapshot::{Observer, SnapshotRequest};
-use super::{Laboratory, Until, look_at_ring};
+use super::view::snapshot::{SnapshotObserver, SnapshotRequest};
+use super::{Simulator, StopCondition, observe_ring};
 use crate::base::time::Instant;
 use crate::draw::snapshot::{Phase, ProcessState, Snapshot};
-use crate::dskit::memberlist::State;
-use crate::dskit::ring::ShownState;
+use crate::dskit::memberlist::MemberState;
+use crate::dskit::ring::DisplayedState;
 use crate::sim::experiment::catalog;
 use crate::sim::{Command, Scenario};
 
-fn healthy() -> Laboratory {
-    Laboratory::new(catalog::find("healthy-3").unwrap()).unwrap()
+fn healthy() -> Simulator {
+    Simulator::new(catalog::find("healthy-3").unwrap()).unwrap()
 }
 
-fn second(second: u64) -> Instant {
-    Instant::START + Duration::from_secs(second)
+fn at_second(at_second: u64) -> Instant {
+    Instant::START + Duration::from_secs(at_second)
 }
 
-/// Finishes pending work at once.
-pub(crate) fn finish(lab: &mut Laboratory) {
-    while lab.is_busy() {
-        lab.frame(Duration::ZERO, || true);
+/// Finishes pending work without a limit per frame.
+pub(crate) fn finish(simulator: &mut Simulator) {
+    while simulator.is_busy() {
+        simulator.frame(Duration::ZERO, || true);
     }
 }
 
-/// Goes to an instant at once.
-pub(crate) fn go_to(lab: &mut Laboratory, to: Instant) {
-    lab.seek(to);
-    finish(lab);
+/// Seeks to an instant and finishes the work that takes.
+pub(crate) fn go_to(simulator: &mut Simulator, to: Instant) {
+    simulator.seek(to);
+    finish(simulator);
 }
 
-/// Finishes pending work, one slice in each frame.
-fn rest(lab: &mut Laboratory) {
-    while lab.is_busy() {
-        lab.frame(Duration::from_millis(16), || false);
+/// Finishes pending work, one slice per frame.
+fn finish_in_slices(simulator: &mut Simulator) {
+    while simulator.is_busy() {
+        simulator.frame(Duration::from_millis(16), || false);
     }
 }
 
-fn go(lab: &mut Laboratory, to: u64) {
-    lab.seek(second(to));
-    rest(lab);
-    assert_eq!(lab.now(), second(to));
+fn go_to_second(simulator: &mut Simulator, to: u64) {
+    simulator.seek(at_second(to));
+    finish_in_slices(simulator);
+    assert_eq!(simulator.now(), at_second(to));
 }
 
-fn kill(lab: &mut Laboratory, pod: &str) {
-    lab.act(vec![Command::Kill { pod: pod.into(), dark: false }]).unwrap();
-    rest(lab);
+fn kill(simulator: &mut Simulator, pod: &str) {
+    simulator.apply_commands(vec![Command::Kill { pod: pod.into(), dark: false }]).unwrap();
+    finish_in_slices(simulator);
 }
 
-fn seen(lab: &Laboratory, observer: Option<u32>) -> Snapshot {
+fn snapshot_of(simulator: &Simulator, observer: Option<u32>) -> Snapshot {
     let mut snapshot = Snapshot::default();
-    let wanted = SnapshotRequest { observer, beliefs: true, messages: Duration::from_secs(1) };
-    Observer::default().observe(lab.simulation(), wanted, &mut snapshot);
+    let request = SnapshotRequest { observer, beliefs: true, messages: Duration::from_secs(1) };
+    SnapshotObserver::default().observe(simulator.simulation(), request, &mut snapshot);
     snapshot
 }
 
 #[test]
-fn what_is_done_while_time_stands_still_shows_at_once() {
-    let mut lab = healthy();
-    go(&mut lab, 40);
-    lab.act(vec![Command::Pause { pod: "loki-1".into() }]).unwrap();
-    rest(&mut lab);
-    assert!(lab.simulation().pods[1].paused);
-    lab.undo();
-    rest(&mut lab);
-    assert!(!lab.simulation().pods[1].paused);
-    go(&mut lab, 10);
-    kill(&mut lab, "loki-2");
-    assert!(!lab.simulation().pods[2].is_up());
-    assert_eq!(lab.branches().len(), 2, "others have been further: their run stays");
+fn commands_take_effect_immediately_while_paused() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 40);
+    simulator.apply_commands(vec![Command::Pause { pod: "loki-1".into() }]).unwrap();
+    finish_in_slices(&mut simulator);
+    assert!(simulator.simulation().pods[1].paused);
+    simulator.undo();
+    finish_in_slices(&mut simulator);
+    assert!(!simulator.simulation().pods[1].paused);
+    go_to_second(&mut simulator, 10);
+    kill(&mut simulator, "loki-2");
+    assert!(!simulator.simulation().pods[2].is_up());
+    assert_eq!(simulator.branches().len(), 2, "others have been further: their run stays");
 }
 
 #[test]
-fn going_back_and_forth_sees_the_same_run_and_takes_nothing_down_twice() {
-    let (mut straight, mut about) = (healthy(), healthy());
-    go(&mut straight, 90);
+fn seeking_back_and_forth_gives_the_same_run_and_records_nothing_twice() {
+    let (mut straight, mut zigzag) = (healthy(), healthy());
+    go_to_second(&mut straight, 90);
     for to in [50, 20, 70, 5, 90, 31, 90] {
-        go(&mut about, to);
+        go_to_second(&mut zigzag, to);
     }
     for _ in 0..7 {
-        about.step();
-        about.step_back();
+        zigzag.step();
+        zigzag.step_back();
     }
-    rest(&mut about);
-    assert_eq!(about.now(), straight.now());
-    assert_eq!(about.simulation().fingerprint(), straight.simulation().fingerprint());
-    let (a, b) = (about.current().record(), straight.current().record());
+    finish_in_slices(&mut zigzag);
+    assert_eq!(zigzag.now(), straight.now());
+    assert_eq!(zigzag.simulation().fingerprint(), straight.simulation().fingerprint());
+    let (a, b) = (zigzag.current().record(), straight.current().record());
     assert_eq!(a.history.lanes, b.history.lanes);
     assert_eq!(a.history.milestones, b.history.milestones);
     assert_eq!(a.series.samples(), b.series.samples());
 }
 
 #[test]
-fn what_later_pods_did_is_known_after_going_back_to_before_they_came() {
-    let mut lab = Laboratory::new(catalog::find("scale-3-to-6").unwrap()).unwrap();
-    go(&mut lab, 120);
-    let lanes = lab.current().record().history.lanes.clone();
+fn rewinding_keeps_the_lanes_of_pods_created_later() {
+    let mut simulator = Simulator::new(catalog::find("scale-3-to-6").unwrap()).unwrap();
+    go_to_second(&mut simulator, 120);
+    let lanes = simulator.current().record().history.lanes.clone();
     assert_eq!(lanes.len(), 6);
     for to in [0, 5, 120] {
-        go(&mut lab, to);
+        go_to_second(&mut simulator, to);
     }
-    assert_eq!(lab.current().record().history.lanes, lanes);
+    assert_eq!(simulator.current().record().history.lanes, lanes);
 }
 
 #[test]
 fn a_search_that_finds_nothing_leaves_the_run_where_it_was() {
-    let alone =
+    let json =
         r#"{"name": "alone", "until": "5m", "options": {"groups": [{"count": 1}], "replication_factor": 1}}"#;
-    let mut lab = Laboratory::new(Scenario::parse(alone).unwrap()).unwrap();
-    go(&mut lab, 90);
-    go(&mut lab, 80);
-    let seen = |lab: &Laboratory| {
-        (lab.now(), lab.simulation().fingerprint(), lab.current().record().history.explored)
+    let mut simulator = Simulator::new(Scenario::parse(json).unwrap()).unwrap();
+    go_to_second(&mut simulator, 90);
+    go_to_second(&mut simulator, 80);
+    let state = |simulator: &Simulator| {
+        (simulator.now(), simulator.simulation().fingerprint(), simulator.current().record().history.explored)
     };
-    let before = seen(&lab);
-    lab.run_until(Until::NextMilestone);
+    let before = state(&simulator);
+    simulator.run_until(StopCondition::NextMilestone);
     let mut found = None;
-    while lab.is_busy() {
-        found = lab.frame(Duration::from_millis(16), || true).found;
+    while simulator.is_busy() {
+        found = simulator.frame(Duration::from_millis(16), || true).found;
     }
-    let said = found.unwrap().unwrap_err();
-    assert!(said.starts_with("Nothing more will happen"), "{said}");
-    assert_eq!(seen(&lab), before);
+    let message = found.unwrap().unwrap_err();
+    assert!(message.starts_with("Nothing more will happen"), "{message}");
+    assert_eq!(state(&simulator), before);
 
-    go(&mut lab, 90);
-    lab.run_until(Until::FirstFailedPush);
-    lab.frame(Duration::from_millis(16), || false);
-    let at = lab.now();
-    lab.act(vec![Command::Query { via: "loki-0".into() }]).unwrap();
-    rest(&mut lab);
-    assert_eq!((lab.current().steps().len(), lab.now()), (1, at), "earlier commands stay");
+    go_to_second(&mut simulator, 90);
+    simulator.run_until(StopCondition::FirstFailedPush);
+    simulator.frame(Duration::from_millis(16), || false);
+    let at = simulator.now();
+    simulator.apply_commands(vec![Command::Query { via: "loki-0".into() }]).unwrap();
+    finish_in_slices(&mut simulator);
+    assert_eq!((simulator.current().steps().len(), simulator.now()), (1, at), "earlier commands stay");
 }
 
 #[test]
-fn a_run_that_is_left_goes_on_as_it_was_and_the_other_forgets_what_came() {
-    let mut lab = healthy();
-    go(&mut lab, 100);
-    let end = lab.simulation().fingerprint();
-    go(&mut lab, 60);
-    kill(&mut lab, "loki-1");
-    assert_eq!(lab.current_index(), 1);
-    let (left, at) = lab.current().left.clone().unwrap();
-    assert_eq!((&*left, at), ("run 1", second(60)));
-    let record = lab.current().record();
-    assert!(record.history.explored < second(61));
-    assert!(record.history.milestones.iter().all(|milestone| milestone.at < second(61)));
-    assert_eq!(record.history.lanes[1].at(lab.now()), Phase::Down);
+fn branching_keeps_the_old_run_and_truncates_the_new_one() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 100);
+    let final_fingerprint = simulator.simulation().fingerprint();
+    go_to_second(&mut simulator, 60);
+    kill(&mut simulator, "loki-1");
+    assert_eq!(simulator.current_index(), 1);
+    let (parent, at) = simulator.current().left.clone().unwrap();
+    assert_eq!((&*parent, at), ("run 1", at_second(60)));
+    let record = simulator.current().record();
+    assert!(record.history.explored < at_second(61));
+    assert!(record.history.milestones.iter().all(|milestone| milestone.at < at_second(61)));
+    assert_eq!(record.history.lanes[1].phase_at(simulator.now()), Phase::Down);
 
-    go(&mut lab, 100);
-    assert_ne!(lab.simulation().fingerprint(), end);
-    lab.compare(Some(0));
-    rest(&mut lab);
-    lab.frame(Duration::ZERO, || true);
-    let beside = lab.compared().unwrap();
-    assert_eq!((beside.now(), beside.simulation().fingerprint()), (second(100), end));
-    lab.select(0);
-    rest(&mut lab);
-    assert_eq!(lab.simulation().fingerprint(), end);
-    assert_eq!(lab.compared_index(), Some(1), "the two change places");
-    lab.discard(1);
-    assert_eq!((lab.branches().len(), lab.compared_index()), (1, None));
+    go_to_second(&mut simulator, 100);
+    assert_ne!(simulator.simulation().fingerprint(), final_fingerprint);
+    simulator.compare(Some(0));
+    finish_in_slices(&mut simulator);
+    simulator.frame(Duration::ZERO, || true);
+    let compared = simulator.compared().unwrap();
+    assert_eq!((compared.now(), compared.simulation().fingerprint()), (at_second(100), final_fingerprint));
+    simulator.select(0);
+    finish_in_slices(&mut simulator);
+    assert_eq!(simulator.simulation().fingerprint(), final_fingerprint);
+    assert_eq!(simulator.compared_index(), Some(1), "the two change places");
+    simulator.discard(1);
+    assert_eq!((simulator.branches().len(), simulator.compared_index()), (1, None));
 }
 
 #[test]
 fn another_note_changes_nothing_about_the_run() {
-    let mut lab = healthy();
-    go(&mut lab, 30);
-    kill(&mut lab, "loki-1");
-    go(&mut lab, 60);
-    go(&mut lab, 40);
-    let mut steps = lab.current().steps().to_vec();
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 30);
+    kill(&mut simulator, "loki-1");
+    go_to_second(&mut simulator, 60);
+    go_to_second(&mut simulator, 40);
+    let mut steps = simulator.current().steps().to_vec();
     steps[0].note = "the node is drained".into();
-    lab.change(steps.clone()).unwrap();
-    assert_eq!((lab.branches().len(), lab.now(), lab.current().steps()), (1, second(40), &*steps));
-    assert_eq!(lab.current().record().history.explored, second(60));
+    simulator.replace_steps(steps.clone()).unwrap();
+    assert_eq!(
+        (simulator.branches().len(), simulator.now(), simulator.current().steps()),
+        (1, at_second(40), &*steps)
+    );
+    assert_eq!(simulator.current().record().history.explored, at_second(60));
     steps.clear();
-    lab.change(steps).unwrap();
-    assert_eq!(lab.branches().len(), 2, "a command makes a difference");
+    simulator.replace_steps(steps).unwrap();
+    assert_eq!(simulator.branches().len(), 2, "a command makes a difference");
 }
 
 #[test]
-fn the_end_is_that_of_the_scenario_and_beyond_it_where_the_reader_has_been() {
-    let mut lab = healthy();
-    let end = lab.current().until().0.as_secs();
-    let to_end = |lab: &mut Laboratory| {
-        lab.seek_end();
-        rest(lab);
-        lab.now()
+fn seek_end_goes_to_the_scenario_end_then_to_the_furthest_explored_time() {
+    let mut simulator = healthy();
+    let end = simulator.current().until().0.as_secs();
+    let to_end = |simulator: &mut Simulator| {
+        simulator.seek_end();
+        finish_in_slices(simulator);
+        simulator.now()
     };
-    go(&mut lab, 50);
-    assert_eq!(to_end(&mut lab), second(end));
-    assert_eq!(to_end(&mut lab), second(end), "there is nothing further");
-    go(&mut lab, end + 20);
-    go(&mut lab, 50);
-    // Also in a run that undo brought back.
-    lab.open(catalog::find("six-ingesters").unwrap()).unwrap();
-    lab.undo();
-    assert_eq!([to_end(&mut lab), to_end(&mut lab)], [second(end), second(end + 20)]);
+    go_to_second(&mut simulator, 50);
+    assert_eq!(to_end(&mut simulator), at_second(end));
+    assert_eq!(to_end(&mut simulator), at_second(end), "there is nothing further");
+    go_to_second(&mut simulator, end + 20);
+    go_to_second(&mut simulator, 50);
+    // This also holds for a run that undo has restored.
+    simulator.open(catalog::find("six-ingesters").unwrap()).unwrap();
+    simulator.undo();
+    assert_eq!([to_end(&mut simulator), to_end(&mut simulator)], [at_second(end), at_second(end + 20)]);
 }
 
 #[test]
 fn undoing_goes_back_run_by_run_and_a_deleted_one_comes_back_first() {
-    let mut lab = healthy();
-    go(&mut lab, 30);
-    lab.fork();
-    lab.fork();
-    assert_eq!(lab.current_index(), 2);
-    lab.discard(0);
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 30);
+    simulator.fork();
+    simulator.fork();
+    assert_eq!(simulator.current_index(), 2);
+    simulator.discard(0);
     for (name, runs) in [("run 3", 3), ("run 2", 2), ("run 1", 1)] {
-        lab.undo();
-        rest(&mut lab);
-        assert_eq!((&*lab.current().name, lab.branches().len()), (name, runs));
+        simulator.undo();
+        finish_in_slices(&mut simulator);
+        assert_eq!((&*simulator.current().name, simulator.branches().len()), (name, runs));
     }
-    assert!(!lab.can_undo());
+    assert!(!simulator.can_undo());
 }
 
 #[test]
 fn a_command_that_is_refused_changes_nothing() {
-    let mut lab = healthy();
-    go(&mut lab, 30);
-    let before = (lab.simulation().fingerprint(), lab.current().steps().len());
-    let error = lab.act(vec![Command::Kill { pod: "loki-9".into(), dark: false }]).unwrap_err();
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 30);
+    let before = (simulator.simulation().fingerprint(), simulator.current().steps().len());
+    let error =
+        simulator.apply_commands(vec![Command::Kill { pod: "loki-9".into(), dark: false }]).unwrap_err();
     assert!(error.to_string().contains("loki-9"), "{error}");
-    assert_eq!((lab.simulation().fingerprint(), lab.current().steps().len()), before);
-    assert_eq!((lab.branches().len(), lab.can_undo()), (1, false));
+    assert_eq!((simulator.simulation().fingerprint(), simulator.current().steps().len()), before);
+    assert_eq!((simulator.branches().len(), simulator.can_undo()), (1, false));
 }
 
 #[test]
-fn a_killed_node_is_known_in_truth_at_once_and_to_others_when_they_hear_of_it() {
-    let mut lab = healthy();
-    go(&mut lab, 60);
-    assert_eq!(seen(&lab, None).beliefs.agreement(), (3, 3));
-    kill(&mut lab, "loki-1");
-    let now = seen(&lab, None);
-    assert_eq!(now.nodes[1].process, ProcessState::Down);
-    assert_eq!(now.beliefs.truth()[1].member, Some(State::Dead));
-    assert_eq!(now.beliefs.row(0).unwrap()[1].member, Some(State::Alive));
-    assert!(now.beliefs.row(1).is_none(), "a process that is down has no beliefs");
+fn a_kill_shows_in_the_true_state_at_once_and_to_observers_later() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 60);
+    assert_eq!(snapshot_of(&simulator, None).beliefs.agreement(), (3, 3));
+    kill(&mut simulator, "loki-1");
+    let after_kill = snapshot_of(&simulator, None);
+    assert_eq!(after_kill.nodes[1].process, ProcessState::Down);
+    assert_eq!(after_kill.beliefs.truth()[1].member, Some(MemberState::Dead));
+    assert_eq!(after_kill.beliefs.row(0).unwrap()[1].member, Some(MemberState::Alive));
+    assert!(after_kill.beliefs.row(1).is_none(), "a process that is down has no beliefs");
 
-    lab.run_until(Until::Unhealthy { id: "loki-1".into() });
-    rest(&mut lab);
-    assert!(lab.now() > second(110) && lab.now() < second(130), "{:?}", lab.now());
-    let later = seen(&lab, Some(0));
-    assert_eq!(later.beliefs.row(0).unwrap()[1].ring, Some(ShownState::Unhealthy));
-    assert_eq!(later.nodes[1].instance, Some(ShownState::Unhealthy));
-    assert_eq!(later.nodes[0].instance, Some(ShownState::ACTIVE));
+    simulator.run_until(StopCondition::Unhealthy { id: "loki-1".into() });
+    finish_in_slices(&mut simulator);
+    assert!(simulator.now() > at_second(110) && simulator.now() < at_second(130), "{:?}", simulator.now());
+    let later = snapshot_of(&simulator, Some(0));
+    assert_eq!(later.beliefs.row(0).unwrap()[1].ring, Some(DisplayedState::Unhealthy));
+    assert_eq!(later.nodes[1].instance, Some(DisplayedState::Unhealthy));
+    assert_eq!(later.nodes[0].instance, Some(DisplayedState::ACTIVE));
 }
 
 #[test]
-fn only_what_takes_something_from_a_cluster_is_a_fault_on_the_timeline() {
-    let mut lab = healthy();
-    go(&mut lab, 40);
-    kill(&mut lab, "loki-1");
-    lab.act(vec![Command::Start { pod: "loki-1".into(), rename: None, address: None }]).unwrap();
-    lab.act(vec![Command::Query { via: "loki-0".into() }]).unwrap();
-    go(&mut lab, 50);
-    let milestones = &lab.current().record().history.milestones;
+fn only_harmful_commands_are_faults_on_the_timeline() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 40);
+    kill(&mut simulator, "loki-1");
+    simulator
+        .apply_commands(vec![Command::Start { pod: "loki-1".into(), rename: None, address: None }])
+        .unwrap();
+    simulator.apply_commands(vec![Command::Query { via: "loki-0".into() }]).unwrap();
+    go_to_second(&mut simulator, 50);
+    let milestones = &simulator.current().record().history.milestones;
     let faults = milestones.iter().filter(|milestone| milestone.is_fault).map(|milestone| &*milestone.text);
     assert_eq!(Vec::from_iter(faults), ["loki-1 was killed"]);
 }
 
 #[test]
-fn a_death_is_told_once_and_that_of_a_process_that_was_replaced_as_such() {
-    let mut lab = healthy();
-    go(&mut lab, 40);
-    kill(&mut lab, "loki-1");
-    go(&mut lab, 41);
-    lab.act(vec![Command::Start { pod: "loki-1".into(), rename: None, address: None }]).unwrap();
-    go(&mut lab, 90);
-    let milestones = &lab.current().record().history.milestones;
-    let told = Vec::from_iter(milestones.iter().map(|one| &*one.text).filter(|text| text.contains("dead")));
-    assert_eq!(told.len(), 1, "{told:?}");
-    assert!(told[0].ends_with("declares the old loki-1 dead"), "{told:?}");
+fn a_replaced_process_is_declared_dead_once_as_the_old_one() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 40);
+    kill(&mut simulator, "loki-1");
+    go_to_second(&mut simulator, 41);
+    simulator
+        .apply_commands(vec![Command::Start { pod: "loki-1".into(), rename: None, address: None }])
+        .unwrap();
+    go_to_second(&mut simulator, 90);
+    let milestones = &simulator.current().record().history.milestones;
+    let deaths = Vec::from_iter(
+        milestones.iter().map(|milestone| &*milestone.text).filter(|text| text.contains("dead")),
+    );
+    assert_eq!(deaths.len(), 1, "{deaths:?}");
+    assert!(deaths[0].ends_with("declares the old loki-1 dead"), "{deaths:?}");
 }
 
 #[test]
 fn the_next_milestone_is_always_one_of_the_timeline() {
-    let mut lab = healthy();
-    go(&mut lab, 40);
-    kill(&mut lab, "loki-1");
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 40);
+    kill(&mut simulator, "loki-1");
     let mut stops = Vec::new();
-    // The second time everything is known already.
+    // The second pass goes through history that is already recorded.
     for _ in 0..2 {
-        go(&mut lab, 0);
-        while lab.now() < second(90) {
-            lab.run_until(Until::NextMilestone);
+        go_to_second(&mut simulator, 0);
+        while simulator.now() < at_second(90) {
+            simulator.run_until(StopCondition::NextMilestone);
             let mut found = None;
-            while lab.is_busy() {
-                found = lab.frame(Duration::from_millis(16), || false).found;
+            while simulator.is_busy() {
+                found = simulator.frame(Duration::from_millis(16), || false).found;
             }
             let Some(Ok(found)) = found else { break };
-            assert_eq!(found.at, lab.now());
-            let milestones = &lab.current().record().history.milestones;
-            let is_milestone = milestones.iter().any(|one| one.at == found.at && *one.text == *found.why);
+            assert_eq!(found.at, simulator.now());
+            let milestones = &simulator.current().record().history.milestones;
+            let is_milestone =
+                milestones.iter().any(|milestone| milestone.at == found.at && *milestone.text == *found.why);
             assert!(is_milestone, "{found:?}");
             stops.push(found.at);
         }
@@ -311,44 +322,46 @@ fn the_next_milestone_is_always_one_of_the_timeline() {
 }
 
 #[test]
-fn an_observer_beyond_a_cut_sees_another_ring_than_the_truth() {
-    let mut lab = healthy();
-    go(&mut lab, 60);
+fn a_partitioned_observer_sees_a_ring_that_differs_from_the_true_one() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 60);
     let parts = vec![vec!["loki-0".into()], vec!["loki-1".into(), "loki-2".into()]];
-    lab.act(vec![Command::Partition { parts }]).unwrap();
-    go(&mut lab, 150);
-    let alone = seen(&lab, Some(0));
-    let ill = |snapshot: &Snapshot| {
-        let is_ill = |node: &&crate::draw::snapshot::Node| node.instance == Some(ShownState::Unhealthy);
-        snapshot.nodes.iter().filter(is_ill).count()
+    simulator.apply_commands(vec![Command::Partition { parts }]).unwrap();
+    go_to_second(&mut simulator, 150);
+    let isolated_view = snapshot_of(&simulator, Some(0));
+    let count_unhealthy = |snapshot: &Snapshot| {
+        let is_unhealthy =
+            |node: &&crate::draw::snapshot::Node| node.instance == Some(DisplayedState::Unhealthy);
+        snapshot.nodes.iter().filter(is_unhealthy).count()
     };
-    assert_eq!((ill(&alone), ill(&seen(&lab, None))), (2, 0));
-    assert_eq!(alone.beliefs.agreement().0, 0, "every process misses another one");
+    assert_eq!((count_unhealthy(&isolated_view), count_unhealthy(&snapshot_of(&simulator, None))), (2, 0));
+    assert_eq!(isolated_view.beliefs.agreement().0, 0, "every process misses another one");
 }
 
 #[test]
 fn heartbeats_leave_the_topology_of_a_ring_alone() {
-    let mut lab = healthy();
-    go(&mut lab, 60);
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 60);
     let mut ring = None;
-    look_at_ring(lab.simulation(), None, &mut ring);
+    observe_ring(simulator.simulation(), None, &mut ring);
     let topology = Arc::clone(ring.as_ref().unwrap().topology());
-    let stamp = |ring: &Option<crate::dskit::ring::Ring>| ring.as_ref().unwrap().instance(0).timestamp;
-    let before = stamp(&ring);
-    go(&mut lab, 75);
-    look_at_ring(lab.simulation(), None, &mut ring);
-    assert!(stamp(&ring) > before);
+    let first_timestamp =
+        |ring: &Option<crate::dskit::ring::Ring>| ring.as_ref().unwrap().instance(0).timestamp;
+    let before = first_timestamp(&ring);
+    go_to_second(&mut simulator, 75);
+    observe_ring(simulator.simulation(), None, &mut ring);
+    assert!(first_timestamp(&ring) > before);
     assert!(Arc::ptr_eq(&topology, ring.as_ref().unwrap().topology()));
-    go(&mut lab, 0);
-    look_at_ring(lab.simulation(), None, &mut ring);
+    go_to_second(&mut simulator, 0);
+    observe_ring(simulator.simulation(), None, &mut ring);
     assert!(ring.is_none(), "nothing has been written yet");
 }
 
 #[test]
-fn messages_on_the_picture_are_those_of_the_last_moments() {
-    let mut lab = healthy();
-    go(&mut lab, 60);
-    let snapshot = seen(&lab, None);
+fn a_snapshot_has_only_recent_messages() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 60);
+    let snapshot = snapshot_of(&simulator, None);
     assert!(!snapshot.messages.is_empty());
     for message in &snapshot.messages {
         assert!(message.sent <= snapshot.now, "{message:?}");
@@ -360,144 +373,151 @@ fn messages_on_the_picture_are_those_of_the_last_moments() {
 #[test]
 fn a_frame_may_stop_anywhere_and_the_run_is_the_same() {
     let scenario = Scenario { seed: 9, ..catalog::find("second-ghost").unwrap() };
-    let mut lab = Laboratory::new(scenario.clone()).unwrap();
-    lab.seek(second(150));
-    let mut turn = 0;
-    while lab.is_busy() {
-        turn += 1;
-        let mut slices = turn % 4;
-        lab.frame(Duration::from_millis(16), || {
+    let mut simulator = Simulator::new(scenario.clone()).unwrap();
+    simulator.seek(at_second(150));
+    let mut frame_count = 0;
+    while simulator.is_busy() {
+        frame_count += 1;
+        let mut slices = frame_count % 4;
+        simulator.frame(Duration::from_millis(16), || {
             slices -= 1;
             slices > 0
         });
     }
-    let mut whole = Laboratory::new(scenario).unwrap();
-    whole.seek(second(150));
-    whole.frame(Duration::ZERO, || true);
-    assert_eq!(lab.simulation().fingerprint(), whole.simulation().fingerprint());
+    let mut uninterrupted = Simulator::new(scenario).unwrap();
+    uninterrupted.seek(at_second(150));
+    uninterrupted.frame(Duration::ZERO, || true);
+    assert_eq!(simulator.simulation().fingerprint(), uninterrupted.simulation().fingerprint());
 }
 
 /// A run in which every push is as much work as thousands of packets.
-fn heavy() -> Laboratory {
+fn heavy() -> Simulator {
     let json = r#"{"name": "heavy", "until": "5m", "options": {"workload": {"pushes_per_second": 10,
         "streams_per_push": 600, "lines_per_stream": 3, "shards": 3}}}"#;
-    Laboratory::new(Scenario::parse(json).unwrap()).unwrap()
+    Simulator::new(Scenario::parse(json).unwrap()).unwrap()
 }
 
 #[test]
-fn a_frame_ends_after_so_much_work_however_far_the_way_is_and_the_way_can_be_left() {
-    const MOST: u64 = 50_000;
+fn a_long_seek_does_bounded_work_per_frame_and_can_be_cancelled() {
+    const MAX_WORK_PER_FRAME: u64 = 50_000;
 
-    let mut lab = heavy();
-    lab.seek(second(3_600));
+    let mut simulator = heavy();
+    simulator.seek(at_second(3_600));
     for _ in 0..100 {
-        let before = lab.simulation().work();
-        assert!(lab.frame(Duration::ZERO, || false).changed);
+        let before = simulator.simulation().work();
+        assert!(simulator.frame(Duration::ZERO, || false).changed);
         assert!(
-            lab.simulation().work() - before < MOST,
+            simulator.simulation().work() - before < MAX_WORK_PER_FRAME,
             "{} at {:?}",
-            lab.simulation().work() - before,
-            lab.now()
+            simulator.simulation().work() - before,
+            simulator.now()
         );
     }
-    let (to, done) = lab.seeks().unwrap();
-    assert_eq!(to, second(3_600));
-    assert!(done < 10, "{done}");
-    lab.stop();
-    assert!(!lab.is_busy() && lab.seeks().is_none() && lab.now() > second(1));
+    let (target, progress) = simulator.seek_progress().unwrap();
+    assert_eq!(target, at_second(3_600));
+    assert!(progress < 10, "{progress}");
+    simulator.stop();
+    assert!(!simulator.is_busy() && simulator.seek_progress().is_none() && simulator.now() > at_second(1));
 }
 
 #[test]
-fn a_step_back_that_takes_long_is_brought_there_by_frames() {
-    let mut lab = heavy();
-    go(&mut lab, 29);
-    let steps = lab.simulation().steps();
-    lab.step_back();
-    assert!(lab.is_busy(), "from the beginning it is a long way");
-    lab.step_back();
-    rest(&mut lab);
-    assert_eq!(lab.simulation().steps(), steps - 2);
+fn a_slow_step_back_is_spread_over_frames() {
+    let mut simulator = heavy();
+    go_to_second(&mut simulator, 29);
+    let steps = simulator.simulation().steps();
+    simulator.step_back();
+    assert!(simulator.is_busy(), "from the beginning it is a long way");
+    simulator.step_back();
+    finish_in_slices(&mut simulator);
+    assert_eq!(simulator.simulation().steps(), steps - 2);
 }
 
-/// Changes a run at its end, and one that has been further, then undoes the change.
+/// Checks that undo reverts `act`, both at the end of a run and in a run that was rewound.
 #[track_caller]
-fn is_undone(what: &str, act: impl Fn(&mut Laboratory)) {
-    for further in [40, 45] {
-        let mut lab = healthy();
-        go(&mut lab, further);
-        go(&mut lab, 40);
-        let seen = |lab: &Laboratory| {
-            let steps = lab.current().steps().to_vec();
+fn assert_undoable(label: &str, act: impl Fn(&mut Simulator)) {
+    for explored_secs in [40, 45] {
+        let mut simulator = healthy();
+        go_to_second(&mut simulator, explored_secs);
+        go_to_second(&mut simulator, 40);
+        let state = |simulator: &Simulator| {
+            let steps = simulator.current().steps().to_vec();
             (
-                lab.now(),
-                lab.simulation().fingerprint(),
-                lab.current().scenario().name,
+                simulator.now(),
+                simulator.simulation().fingerprint(),
+                simulator.current().scenario().name,
                 steps,
-                lab.branches().len(),
+                simulator.branches().len(),
             )
         };
-        let before = seen(&lab);
-        act(&mut lab);
-        rest(&mut lab);
-        assert!(lab.can_undo(), "{what}");
-        lab.undo();
-        rest(&mut lab);
-        assert!(seen(&lab) == before, "{what} is still there after {further} s");
+        let before = state(&simulator);
+        act(&mut simulator);
+        finish_in_slices(&mut simulator);
+        assert!(simulator.can_undo(), "{label}");
+        simulator.undo();
+        finish_in_slices(&mut simulator);
+        assert!(state(&simulator) == before, "{label} is still there after {explored_secs} s");
     }
 }
 
 #[test]
-fn whatever_is_done_can_be_undone() {
-    let mut lab = healthy();
-    go(&mut lab, 40);
-    for (what, command) in script::templates(lab.simulation()) {
-        is_undone(what, |lab| lab.act(vec![command.clone()]).unwrap());
+fn every_action_can_be_undone() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 40);
+    for (label, command) in script::templates(simulator.simulation()) {
+        assert_undoable(label, |simulator| simulator.apply_commands(vec![command.clone()]).unwrap());
     }
-    is_undone("a branch", Laboratory::fork);
-    is_undone("another seed", |lab| {
-        let scenario = Scenario { seed: 9, ..lab.current().scenario() };
-        lab.restart(scenario).unwrap();
+    assert_undoable("a branch", Simulator::fork);
+    assert_undoable("another seed", |simulator| {
+        let scenario = Scenario { seed: 9, ..simulator.current().scenario() };
+        simulator.restart(scenario).unwrap();
     });
-    is_undone("another scenario", |lab| lab.open(catalog::find("six-ingesters").unwrap()).unwrap());
+    assert_undoable("another scenario", |simulator| {
+        simulator.open(catalog::find("six-ingesters").unwrap()).unwrap()
+    });
 }
 
 #[test]
 fn a_run_that_was_deleted_comes_back() {
-    let mut lab = healthy();
-    go(&mut lab, 30);
-    kill(&mut lab, "loki-1");
-    lab.fork();
-    let end = lab.branches()[0].scenario();
-    lab.discard(0);
-    lab.undo();
-    assert!(lab.branches().iter().any(|branch| &*branch.name == "run 1" && branch.scenario() == end));
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 30);
+    kill(&mut simulator, "loki-1");
+    simulator.fork();
+    let deleted_scenario = simulator.branches()[0].scenario();
+    simulator.discard(0);
+    simulator.undo();
+    assert!(
+        simulator
+            .branches()
+            .iter()
+            .any(|branch| &*branch.name == "run 1" && branch.scenario() == deleted_scenario)
+    );
 }
 
 #[test]
-fn two_runs_part_at_the_first_command_that_one_of_them_lacks() {
-    let mut lab = healthy();
-    go(&mut lab, 60);
-    go(&mut lab, 40);
-    kill(&mut lab, "loki-1");
-    assert_eq!(lab.parts_at(), None, "nothing is compared");
-    lab.compare(Some(0));
-    let parts_at = lab.parts_at().unwrap();
-    assert!(parts_at >= second(40) && parts_at < second(41), "{parts_at:?}");
-    lab.compare(None);
-    let scenario = Scenario { seed: 9, ..lab.current().scenario() };
-    lab.restart(scenario).unwrap();
-    lab.compare(Some(0));
-    assert_eq!(lab.parts_at(), Some(Instant::START), "another seed is another run from the start");
+fn two_runs_diverge_at_the_first_command_that_one_of_them_lacks() {
+    let mut simulator = healthy();
+    go_to_second(&mut simulator, 60);
+    go_to_second(&mut simulator, 40);
+    kill(&mut simulator, "loki-1");
+    assert_eq!(simulator.diverges_at(), None, "nothing is compared");
+    simulator.compare(Some(0));
+    let diverges_at = simulator.diverges_at().unwrap();
+    assert!(diverges_at >= at_second(40) && diverges_at < at_second(41), "{diverges_at:?}");
+    simulator.compare(None);
+    let scenario = Scenario { seed: 9, ..simulator.current().scenario() };
+    simulator.restart(scenario).unwrap();
+    simulator.compare(Some(0));
+    assert_eq!(simulator.diverges_at(), Some(Instant::START), "another seed is another run from the start");
 }
 
 #[test]
-fn a_run_that_begins_settled_has_a_past_but_no_news() {
-    let lab = Laboratory::new(catalog::find("one-heartbeat-100").unwrap()).unwrap();
-    let record = lab.current().record();
+fn a_settled_run_starts_with_uptime_but_no_milestones_or_log() {
+    let simulator = Simulator::new(catalog::find("one-heartbeat-100").unwrap()).unwrap();
+    let record = simulator.current().record();
     assert_eq!(record.history.lanes.len(), 100);
-    assert!(record.history.lanes.iter().all(|lane| lane.at(Instant::START) == Phase::Active));
+    assert!(record.history.lanes.iter().all(|lane| lane.phase_at(Instant::START) == Phase::Active));
     assert!(record.history.milestones.is_empty() && record.log.is_empty());
-    let facts = inspect::node(lab.simulation(), 7, None);
+    let facts = inspect::node(simulator.simulation(), 7, None);
     let text = format!("{facts:?}");
     assert!(text.contains("runs for 10m") && text.contains("before the run"), "{text}");
 }

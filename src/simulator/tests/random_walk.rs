@@ -1,62 +1,65 @@
-//! Acts like a reader, in random order, and computes everything that the page then shows: pictures, chips, inspector,
-//! menus, summaries. Like the page, a walk keeps its pictures and choices from one moment to the next.
+//! Random walks: performs user actions in random order, and computes everything that the web UI then shows
+//! (diagrams, status badges, inspector, menus, summaries). Like the UI, a walk keeps its diagrams and
+//! selections between steps.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
-use super::rest;
+use super::finish_in_slices;
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
 use crate::cluster::endpoints::ring;
-use crate::draw::beliefs::{self, BeliefPicture};
+use crate::draw::beliefs::{self, BeliefMatrix};
 use crate::draw::geometry::{Point, Size};
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::Snapshot;
-use crate::draw::timeline::{self, TimeWindow, TimelinePicture};
-use crate::draw::{Hover, Interaction, nodes_text};
+use crate::draw::timeline::{self, TimeWindow, TimelineDiagram};
+use crate::draw::{Hover, Interaction, summarize_nodes};
 use crate::dskit::ring::{Ring, RingConfig};
-use crate::figure::{Figure, Opening, Question};
+use crate::figure::{Figure, FigureOptions, FigureProbe};
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
 use crate::sim::{Command, Pod, Scenario};
-use crate::simulator::actions::menu::{Target, menu_for, usual, why_not};
-use crate::simulator::actions::partition::apart;
+use crate::simulator::actions::menu::{MenuTarget, common_disabled_reason, menu_for, primary_actions};
+use crate::simulator::actions::partition::partition_command;
 use crate::simulator::narration::ending::ending;
 use crate::simulator::setup::from_ring::scenario_from_ring;
 use crate::simulator::setup::settings;
-use crate::simulator::share::Shared;
-use crate::simulator::view::cluster_picture::{ClusterPicture, flight};
+use crate::simulator::share::Permalink;
+use crate::simulator::view::cluster_picture::{ClusterDiagram, min_flight_time};
 use crate::simulator::view::inspect;
-use crate::simulator::view::islands::parts;
-use crate::simulator::view::ring_view::{Traced, answering};
-use crate::simulator::view::snapshot::{Observer, SnapshotRequest};
-use crate::simulator::{AllPushes, LabError, Laboratory, Speed, look_at_ring, verdicts};
+use crate::simulator::view::islands::find_islands;
+use crate::simulator::view::ring_view::{StreamSelection, responding_instances};
+use crate::simulator::view::snapshot::{SnapshotObserver, SnapshotRequest};
+use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, observe_ring, verdicts};
 
 const SIZE: Size = Size { width: 720.0, height: 480.0 };
-/// The latest instant that a walk goes to, in seconds.
-const FAR: usize = 130;
+/// The latest time that a walk seeks to.
+const MAX_SEEK_SECS: usize = 130;
 
-/// Takes one walk from the start of every scenario, or as many as `RINGSIDE_WALKS` says. A failure lists what was done.
-fn walk(take: impl Fn(Scenario, &mut Prng, &mut Vec<String>)) {
-    let walks = std::env::var("RINGSIDE_WALKS").map_or(1, |walks| walks.parse().unwrap());
-    // A walk through a thousand ingesters would take longer than all others.
+/// Runs one walk from the start of every scenario, or `RINGSIDE_WALKS` of them. A failure lists the actions
+/// taken.
+fn run_walks(run_walk: impl Fn(Scenario, &mut Prng, &mut Vec<String>)) {
+    let walk_count = std::env::var("RINGSIDE_WALKS").map_or(1, |walk_count| walk_count.parse().unwrap());
+    // A walk through a thousand ingesters would take longer than all the others together.
     let is_small = |scenario: &Scenario| scenario.options.groups.iter().all(|group| group.count <= 100);
-    for scenario in catalog::all().filter(is_small).chain(of_dead_rings()) {
-        for seed in 0..walks {
-            let mut done = vec![format!("open {}", scenario.title)];
+    for scenario in catalog::all().filter(is_small).chain(dead_ring_scenarios()) {
+        for seed in 0..walk_count {
+            let mut actions = vec![format!("open {}", scenario.title)];
             let mut prng = Prng::stream(seed, &scenario.name, 0);
-            let walked = catch_unwind(AssertUnwindSafe(|| take(scenario.clone(), &mut prng, &mut done)));
-            assert!(walked.is_ok(), "the walk with seed {seed} fails after: {}", done.join("; "));
+            let result =
+                catch_unwind(AssertUnwindSafe(|| run_walk(scenario.clone(), &mut prng, &mut actions)));
+            assert!(result.is_ok(), "the walk with seed {seed} fails after: {}", actions.join("; "));
         }
     }
 }
 
-/// Clusters like those that the page makes of a real ring whose ingesters are all dead.
-fn of_dead_rings() -> impl Iterator<Item = Scenario> {
+/// Scenarios like those that the web UI builds from a real ring whose ingesters are all dead.
+fn dead_ring_scenarios() -> impl Iterator<Item = Scenario> {
     [("ingester", 3), ("write", 4), ("loki", 3), ("ingester", 12)].into_iter().map(|(name, count)| {
-        let shard = |one: u32| {
-            let tokens = Vec::from_iter((0..8).map(|token| token * 500_000_000 + one * 7_000_001));
-            format!(r#"{{"id":"{name}-{one}","state":"ACTIVE","timestamp":10,"tokens":{tokens:?}}}"#)
+        let shard = |index: u32| {
+            let tokens = Vec::from_iter((0..8).map(|token| token * 500_000_000 + index * 7_000_001));
+            format!(r#"{{"id":"{name}-{index}","state":"ACTIVE","timestamp":10,"tokens":{tokens:?}}}"#)
         };
         let shards = Vec::from_iter((0..count).map(shard)).join(",");
         let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
@@ -65,37 +68,37 @@ fn of_dead_rings() -> impl Iterator<Item = Scenario> {
     })
 }
 
-/// The simulator's page without its browser.
-struct Page {
-    lab: Laboratory,
-    watcher: Observer,
+/// The state of the simulator's web UI, without a browser.
+struct HeadlessUi {
+    simulator: Simulator,
+    snapshot_observer: SnapshotObserver,
     snapshot: Snapshot,
-    cluster: ClusterPicture,
-    /// The run that is compared.
-    beside: ClusterPicture,
-    beliefs: BeliefPicture,
-    strip: TimelinePicture,
+    cluster: ClusterDiagram,
+    /// The diagram of the run that the current one is compared with.
+    compared: ClusterDiagram,
+    beliefs: BeliefMatrix,
+    timeline: TimelineDiagram,
     ring: Option<Ring>,
-    sides: Vec<(Option<Ring>, AllPushes)>,
+    sides: Vec<(Option<Ring>, PushOutcomeCache)>,
     observer: Option<u32>,
     selected: Option<u32>,
     scene: Scene,
 }
 
-fn traced() -> Traced {
-    Traced { tenant: "fake".into(), labels: Labels::parse(r#"{app="checkout"}"#).unwrap() }
+fn traced_stream() -> StreamSelection {
+    StreamSelection { tenant: "fake".into(), labels: Labels::parse(r#"{app="checkout"}"#).unwrap() }
 }
 
-impl Page {
+impl HeadlessUi {
     fn open(scenario: Scenario) -> Self {
         Self {
-            lab: Laboratory::new(scenario).unwrap(),
-            watcher: Observer::default(),
+            simulator: Simulator::new(scenario).unwrap(),
+            snapshot_observer: SnapshotObserver::default(),
             snapshot: Snapshot::default(),
-            cluster: ClusterPicture::new(traced()),
-            beside: ClusterPicture::new(traced()),
-            beliefs: BeliefPicture::new(),
-            strip: TimelinePicture::new(),
+            cluster: ClusterDiagram::new(traced_stream()),
+            compared: ClusterDiagram::new(traced_stream()),
+            beliefs: BeliefMatrix::new(),
+            timeline: TimelineDiagram::new(),
             ring: None,
             sides: Vec::new(),
             observer: None,
@@ -104,135 +107,156 @@ impl Page {
         }
     }
 
-    fn names(&self, is_wanted: impl Fn(&Pod) -> bool) -> Vec<String> {
-        let pods = self.lab.simulation().pods.iter().filter(|pod| is_wanted(pod));
+    fn pod_names(&self, is_wanted: impl Fn(&Pod) -> bool) -> Vec<String> {
+        let pods = self.simulator.simulation().pods.iter().filter(|pod| is_wanted(pod));
         pods.map(|pod| pod.name.to_string()).collect()
     }
 
-    /// Does something random, and returns a description.
-    fn act(&mut self, prng: &mut Prng) -> String {
-        let (all, up) = (self.names(|_| true), self.names(Pod::is_up));
+    /// Performs a random action and returns its description.
+    fn random_action(&mut self, prng: &mut Prng) -> String {
+        let (all_pods, running_pods) = (self.pod_names(|_| true), self.pod_names(Pod::is_up));
         let kill = |pod: &String| Command::Kill { pod: pod.clone(), dark: false };
-        let any = |prng: &mut Prng, names: &[String]| names.get(prng.index(names.len().max(1))).cloned();
-        let groups = self.lab.simulation().world.options.groups.clone();
-        let chosen = prng.index(20);
-        let (what, done) = match chosen {
-            0 => ("kill all".to_owned(), self.lab.act(up.iter().map(kill).collect())),
+        let pick = |prng: &mut Prng, names: &[String]| names.get(prng.index(names.len().max(1))).cloned();
+        let groups = self.simulator.simulation().world.options.groups.clone();
+        let choice = prng.index(20);
+        let (description, result) = match choice {
+            0 => (
+                "kill all".to_owned(),
+                self.simulator.apply_commands(running_pods.iter().map(kill).collect()),
+            ),
             1 | 2 => {
-                let ingesters =
-                    up.iter().filter(|name| !name.contains("distributor") && !name.contains("querier"));
-                ("kill all ingesters".to_owned(), self.lab.act(ingesters.map(kill).collect()))
+                let ingesters = running_pods
+                    .iter()
+                    .filter(|name| !name.contains("distributor") && !name.contains("querier"));
+                (
+                    "kill all ingesters".to_owned(),
+                    self.simulator.apply_commands(ingesters.map(kill).collect()),
+                )
             }
             3 | 4 => {
                 let (group, count) =
                     (groups[prng.index(groups.len())].name.clone(), [0, 0, 1, 4][prng.index(4)]);
-                (format!("scale {group} to {count}"), self.lab.act(vec![Command::Scale { group, count }]))
+                (
+                    format!("scale {group} to {count}"),
+                    self.simulator.apply_commands(vec![Command::Scale { group, count }]),
+                )
             }
             5 | 6 => {
-                self.lab.seek(Instant::START);
+                self.simulator.seek(Instant::START);
                 ("to the start".to_owned(), Ok(()))
             }
             7..=9 => {
-                let to = prng.index(FAR);
-                self.lab.seek(super::second(to as u64));
+                let to = prng.index(MAX_SEEK_SECS);
+                self.simulator.seek(super::at_second(to as u64));
                 (format!("to {to} s"), Ok(()))
             }
             10 => {
-                self.lab.fork();
+                self.simulator.fork();
                 ("branch".to_owned(), Ok(()))
             }
             11 => {
-                let run = prng.index(self.lab.branches().len());
-                self.lab.select(run);
+                let run = prng.index(self.simulator.branches().len());
+                self.simulator.select(run);
                 (format!("choose run {run}"), Ok(()))
             }
             12 => {
-                let run = prng.index(self.lab.branches().len());
-                self.lab.compare(Some(run));
+                let run = prng.index(self.simulator.branches().len());
+                self.simulator.compare(Some(run));
                 (format!("compare with run {run}"), Ok(()))
             }
             13 | 14 => {
-                self.lab.undo();
+                self.simulator.undo();
                 ("undo".to_owned(), Ok(()))
             }
             15 => {
-                let copies = ["1", "3", "5"][prng.index(3)];
-                let scenario = settings::set(&self.lab.current().scenario(), "replication_factor", copies);
-                let changed =
-                    scenario.map_err(LabError::from).and_then(|scenario| self.lab.restart(scenario));
-                (format!("replication factor {copies}"), changed)
+                let factor = ["1", "3", "5"][prng.index(3)];
+                let scenario =
+                    settings::set(&self.simulator.current().scenario(), "replication_factor", factor);
+                let changed = scenario
+                    .map_err(SimulatorError::from)
+                    .and_then(|scenario| self.simulator.restart(scenario));
+                (format!("replication factor {factor}"), changed)
             }
             16 => {
                 let name = Vec::from_iter(catalog::names())[prng.index(catalog::names().count())];
-                (format!("open {name}"), self.lab.open(catalog::find(name).unwrap()))
+                (format!("open {name}"), self.simulator.open(catalog::find(name).unwrap()))
             }
             17 => {
-                let cut = apart(self.lab.simulation(), &[prng.index(all.len()) as u32]);
-                (cut.describe(), self.lab.act(vec![cut]))
+                let cut =
+                    partition_command(self.simulator.simulation(), &[prng.index(all_pods.len()) as u32]);
+                (cut.describe(), self.simulator.apply_commands(vec![cut]))
             }
             18 => {
-                let pod = any(prng, &all).unwrap_or_default();
+                let pod = pick(prng, &all_pods).unwrap_or_default();
                 let start = Command::Start { pod, rename: None, address: None };
-                (start.describe(), self.lab.act(vec![start]))
+                (start.describe(), self.simulator.apply_commands(vec![start]))
             }
             _ => {
-                let name = any(prng, &all);
-                self.lab.follow(name.as_deref());
+                let name = pick(prng, &all_pods);
+                self.simulator.follow(name.as_deref());
                 (format!("follow {name:?}"), Ok(()))
             }
         };
         // A refused command changes nothing.
-        let refused = done.err().map(|error| format!(" (refused: {error})")).unwrap_or_default();
+        let refused = result.err().map(|error| format!(" (refused: {error})")).unwrap_or_default();
         if prng.index(4) == 0 {
-            self.observer = Some(prng.index(all.len()) as u32).filter(|_| prng.index(3) > 0);
+            self.observer = Some(prng.index(all_pods.len()) as u32).filter(|_| prng.index(3) > 0);
         }
         if prng.index(2) == 0 {
-            self.selected = Some(prng.index(all.len()) as u32);
+            self.selected = Some(prng.index(all_pods.len()) as u32);
         }
-        what + &refused
+        description + &refused
     }
 
-    /// Asks for all that the page shows, with choices that may be from another run.
-    fn look(&mut self) {
-        rest(&mut self.lab);
-        self.lab.frame(Duration::ZERO, || true);
-        let (observer, lab) = (self.observer, &self.lab);
-        let (simulation, record) = (lab.simulation(), lab.current().record());
-        let flight = flight(Speed::REAL);
-        let wanted = SnapshotRequest { observer, messages: flight, beliefs: true };
-        self.watcher.observe(simulation, wanted, &mut self.snapshot);
-        let wall = look_at_ring(simulation, observer, &mut self.ring);
+    /// Computes everything that the UI shows. The selections may be left over from another run.
+    fn render(&mut self) {
+        finish_in_slices(&mut self.simulator);
+        self.simulator.frame(Duration::ZERO, || true);
+        let (observer, simulator) = (self.observer, &self.simulator);
+        let (simulation, record) = (simulator.simulation(), simulator.current().record());
+        let flight = min_flight_time(Speed::REAL);
+        let request = SnapshotRequest { observer, messages: flight, beliefs: true };
+        self.snapshot_observer.observe(simulation, request, &mut self.snapshot);
+        let wall = observe_ring(simulation, observer, &mut self.ring);
 
-        let look = Interaction {
+        let interaction = Interaction {
             node: self.selected,
             hover: self.selected.map(Hover::Node),
-            drag: self.selected.map(|node| (node, SIZE.middle())),
+            drag: self.selected.map(|node| (node, SIZE.center())),
             cut: Some((Point::new(10.0, 200.0), Point::new(700.0, 220.0))),
             ..Interaction::default()
         };
-        let runs = [Some(lab.current()), lab.compared()];
-        for (picture, run) in [&mut self.cluster, &mut self.beside].into_iter().zip(runs) {
+        let runs = [Some(simulator.current()), simulator.compared()];
+        for (picture, run) in [&mut self.cluster, &mut self.compared].into_iter().zip(runs) {
             let Some(run) = run else { continue };
             picture.observe(run.simulation(), observer, flight);
-            // Between two frames the reader points at the last picture.
-            let _ = (picture.hit(SIZE.middle(), 300.0), picture.cut(SIZE.middle(), Point::new(710.0, 20.0)));
-            picture.paint(&look, SIZE, &mut self.scene);
-            let _ = (picture.hit(SIZE.middle(), 300.0), picture.facts(), picture.services().count());
+            // Between two frames, the pointer is hit-tested against the previous painting.
+            let _ = (picture.hit(SIZE.center(), 300.0), picture.cut(SIZE.center(), Point::new(710.0, 20.0)));
+            picture.paint(&interaction, SIZE, &mut self.scene);
+            let _ = (picture.hit(SIZE.center(), 300.0), picture.facts(), picture.services().count());
         }
-        self.beliefs.paint(&self.snapshot, &look, SIZE, &mut self.scene);
+        self.beliefs.paint(&self.snapshot, &interaction, SIZE, &mut self.scene);
         let window = TimeWindow { from: Instant::START, to: record.history.explored };
-        self.strip.paint(&record.history, &self.snapshot, window, &look, SIZE, &mut self.scene);
+        self.timeline.paint(&record.history, &self.snapshot, window, &interaction, SIZE, &mut self.scene);
 
         let sides = match observer {
             Some(_) => vec![observer],
-            None => parts(simulation).into_iter().map(|part| part.observer).collect(),
+            None => find_islands(simulation).into_iter().map(|part| part.observer).collect(),
         };
         self.sides.resize_with(sides.len(), Default::default);
-        for (side, (ring, all)) in sides.into_iter().zip(&mut self.sides) {
-            let wall = look_at_ring(simulation, side, ring);
-            let answers = ring.as_ref().map(|ring| answering(simulation, side, ring)).unwrap_or_default();
-            let Traced { tenant, labels } = traced();
-            verdicts(ring.as_ref(), wall, &tenant, &labels, |instance| answers[instance as usize], all);
+        for (side, (ring, push_cache)) in sides.into_iter().zip(&mut self.sides) {
+            let wall = observe_ring(simulation, side, ring);
+            let responding =
+                ring.as_ref().map(|ring| responding_instances(simulation, side, ring)).unwrap_or_default();
+            let StreamSelection { tenant, labels } = traced_stream();
+            verdicts(
+                ring.as_ref(),
+                wall,
+                &tenant,
+                &labels,
+                |instance| responding[instance as usize],
+                push_cache,
+            );
         }
 
         let node = self.selected.unwrap_or_default();
@@ -241,75 +265,76 @@ impl Page {
             inspect::link(simulation, node, 0),
             inspect::zone(simulation, node as u16),
             inspect::cluster(simulation, record.series.samples()),
-            vec![inspect::brief(simulation, node, self.ring.as_ref().map(|ring| (ring, wall)))],
+            vec![inspect::summary(simulation, node, self.ring.as_ref().map(|ring| (ring, wall)))],
         ];
         assert!(sections.iter().all(|section| section.iter().all(|part| !part.title.is_empty())));
         for target in [
-            Target::Node(node),
-            Target::Link { from: node, to: 0 },
-            Target::Zone(node as u16),
-            Target::Network,
-            Target::Dns,
-            Target::Store,
+            MenuTarget::Node(node),
+            MenuTarget::Link { from: node, to: 0 },
+            MenuTarget::Zone(node as u16),
+            MenuTarget::Network,
+            MenuTarget::Dns,
+            MenuTarget::Store,
         ] {
             let items = menu_for(target, observer, simulation);
-            let _ = (usual(&items), why_not(&items));
+            let _ = (primary_actions(&items), common_disabled_reason(&items));
         }
-        let words = [
-            nodes_text(&self.snapshot),
+        let summaries = [
+            summarize_nodes(&self.snapshot),
             beliefs::summary(&self.snapshot),
             timeline::summary(&record.history, &self.snapshot),
         ];
-        assert!(words.iter().all(|words| !words.is_empty()));
-        let _ = (beliefs::disagreements(&self.snapshot, 8), ending(lab.current()));
+        assert!(summaries.iter().all(|summary| !summary.is_empty()));
+        let _ = (beliefs::disagreements(&self.snapshot, 8), ending(simulator.current()));
     }
 }
 
 #[test]
-fn whatever_is_done_in_whichever_order_there_is_a_picture_of_it() {
-    walk(|scenario, prng, done| {
-        let mut page = Page::open(scenario);
-        page.look();
+fn the_ui_renders_after_any_sequence_of_actions() {
+    run_walks(|scenario, prng, actions| {
+        let mut ui = HeadlessUi::open(scenario);
+        ui.render();
         for _ in 0..12 {
-            let what = page.act(prng);
-            done.push(what);
-            page.look();
+            let description = ui.random_action(prng);
+            actions.push(description);
+            ui.render();
         }
     });
 }
 
 #[test]
-fn a_figure_always_has_a_picture_and_something_to_say() {
-    walk(|scenario, prng, done| {
-        let opening = Opening::of(Shared::new(scenario), |_| None).unwrap();
+fn a_figure_always_renders_and_has_a_caption() {
+    run_walks(|scenario, prng, actions| {
+        let opening = FigureOptions::from_permalink(Permalink::new(scenario), |_| None).unwrap();
         let mut figure = Figure::new(opening).unwrap();
         let mut scene = Scene::default();
         for _ in 0..12 {
-            let names = Vec::from_iter(figure.view().ingesters.iter().map(|one| one.name.to_string()));
-            let any = names.get(prng.index(names.len().max(1))).cloned().unwrap_or_default();
-            let chosen = prng.index(10);
-            done.push(format!("{chosen} with {any}"));
-            match chosen {
-                0..=2 => names.iter().for_each(|name| figure.toggle(name).unwrap_or_default()),
+            let names =
+                Vec::from_iter(figure.view().ingesters.iter().map(|ingester| ingester.name.to_string()));
+            let target = names.get(prng.index(names.len().max(1))).cloned().unwrap_or_default();
+            let choice = prng.index(10);
+            actions.push(format!("{choice} with {target}"));
+            match choice {
+                0..=2 => names.iter().for_each(|name| figure.kill_or_start(name).unwrap_or_default()),
                 3 => figure.seek(Instant::START),
-                4 | 5 => figure.seek(super::second(prng.index(FAR) as u64)),
-                6 => figure.cut_in_two().unwrap_or_default(),
-                7 => figure.follow(&any),
-                8 => figure.freeze(&any).unwrap_or_default(),
+                4 | 5 => figure.seek(super::at_second(prng.index(MAX_SEEK_SECS) as u64)),
+                6 => figure.toggle_partition().unwrap_or_default(),
+                7 => figure.follow(&target),
+                8 => figure.toggle_freeze(&target).unwrap_or_default(),
                 _ => figure.replay().unwrap(),
             }
             figure.look.node = Some(prng.index(9) as u32);
             figure.finish();
-            figure.play(true);
+            figure.set_playing(true);
             figure.frame(Duration::from_millis(100), || true);
-            let _ = figure.hit(SIZE.middle(), 300.0);
+            let _ = figure.hit(SIZE.center(), 300.0);
             figure.paint(SIZE, &mut scene);
-            assert!(!figure.sentence().is_empty());
+            assert!(!figure.narration().is_empty());
             for question in ["pushes", "queries", "rings", "copies", "key"] {
-                let question: Question = question.parse().unwrap();
-                figure.ask(&question);
+                let question: FigureProbe = question.parse().unwrap();
+                figure.evaluate(&question);
             }
-            let _ = (figure.facts(), figure.verdicts(), figure.victim(), figure.selected().cloned());
+            let _ = (figure.facts(), figure.badges(), figure.victim(), figure.selected().cloned());
         }
     });
 }

@@ -1,4 +1,4 @@
-//! What the verdicts say of requests is what requests meet.
+//! Checks the predicted outcome of pushes and queries against simulated requests.
 
 use std::time::Duration;
 
@@ -6,22 +6,22 @@ use serde_json::json;
 
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
-use crate::loki::service::{self, Service};
+use crate::loki::service::{self, Availability};
 use crate::loki::{Labels, with_service_name};
 use crate::sim::{Command, Process, Scenario, Simulation};
-use crate::simulator::view::ring_view::answering;
+use crate::simulator::view::ring_view::responding_instances;
 use crate::simulator::view::snapshot::all_agree;
-use crate::simulator::{AllPushes, look_at_ring, verdicts};
+use crate::simulator::{PushOutcomeCache, observe_ring, verdicts};
 
-const SEEDS: u64 = 20;
-/// Seconds from one command to the next.
-const EVERY: u64 = 20;
-const COMMANDS: u64 = 12;
-/// A request to a frozen process is given up after 5 seconds, which has to be before the next command.
-const LATEST: u64 = 14;
+const SEED_COUNT: u64 = 20;
+const COMMAND_INTERVAL_SECS: u64 = 20;
+const COMMAND_COUNT: u64 = 12;
+/// The latest probe after a command. A request to a frozen process times out after 5 seconds, which has to
+/// happen before the next command.
+const LAST_PROBE_SECS: u64 = 14;
 
 /// A cluster whose pods are killed, stopped, frozen and started at random.
-fn cluster(seed: u64) -> Scenario {
+fn random_scenario(seed: u64) -> Scenario {
     let mut prng = Prng::stream(seed, "requests", 0);
     let mut one_of = |values: &[u64]| values[prng.index(values.len())];
     let ingesters = one_of(&[3, 4, 6]);
@@ -36,66 +36,73 @@ fn cluster(seed: u64) -> Scenario {
         "ingester": { "wal_replay": format!("{}s", one_of(&[0, 25, 90])), "flush_on_shutdown": one_of(&[0, 1]) == 1 },
         "deployment": { "restart_backoff": "0s" },
     });
-    let step = |number: u64| {
+    let step = |index: u64| {
         let pod = json!({ "pod": format!("loki-{}", one_of(&[0, 1, 2, ingesters - 1])) });
         let command =
             ["kill", "terminate", "start", "start", "pause", "resume"][one_of(&[0, 1, 2, 3, 4, 5]) as usize];
-        json!({ "at": format!("{}s", 5 + number * EVERY), "do": { command: pod } })
+        json!({ "at": format!("{}s", 5 + index * COMMAND_INTERVAL_SECS), "do": { command: pod } })
     };
-    let steps = Vec::from_iter((0..COMMANDS).map(step));
-    let until = format!("{}s", (COMMANDS + 1) * EVERY);
+    let steps = Vec::from_iter((0..COMMAND_COUNT).map(step));
+    let until = format!("{}s", (COMMAND_COUNT + 1) * COMMAND_INTERVAL_SECS);
     Scenario::from_value(&json!({ "name": "requests", "until": until, "options": options, "steps": steps }))
         .unwrap()
 }
 
-/// Whether a push of the stream and a query fail that go to a pod now.
-fn fail(simulation: &Simulation, via: &str, labels: &str) -> [bool; 2] {
-    let mut asked = simulation.clone();
-    let before = asked.world.ledger.tally;
-    asked.apply(Command::Push { via: via.into(), labels: labels.into(), lines: 1 }).unwrap();
-    asked.apply(Command::Query { via: via.into() }).unwrap();
-    asked.run_until(asked.now() + Duration::from_millis(5_500));
-    let after = asked.world.ledger.tally;
+/// Sends a push of the stream and a query to the pod `via`, in a copy of the simulation. Returns whether they
+/// failed, as `[push, query]`.
+fn probe_failures(simulation: &Simulation, via: &str, labels: &str) -> [bool; 2] {
+    let mut copy = simulation.clone();
+    let before = copy.world.ledger.tally;
+    copy.apply(Command::Push { via: via.into(), labels: labels.into(), lines: 1 }).unwrap();
+    copy.apply(Command::Query { via: via.into() }).unwrap();
+    copy.run_until(copy.now() + Duration::from_millis(5_500));
+    let after = copy.world.ledger.tally;
     let failed = [after.pushes_failed - before.pushes_failed, after.queries_failed - before.queries_failed];
-    let worked = [after.pushes_ok - before.pushes_ok, after.queries_ok - before.queries_ok];
-    assert_eq!([failed[0] + worked[0], failed[1] + worked[1]], [1, 1], "each is decided");
+    let succeeded = [after.pushes_ok - before.pushes_ok, after.queries_ok - before.queries_ok];
+    assert_eq!([failed[0] + succeeded[0], failed[1] + succeeded[1]], [1, 1], "each is decided");
     failed.map(|failed| failed == 1)
 }
 
 #[test]
-fn the_verdicts_say_what_requests_meet() {
+fn verdicts_predict_the_outcome_of_requests() {
     const LABELS: [&str; 3] = [r#"{app="a"}"#, r#"{app="b"}"#, r#"{app="c"}"#];
 
-    // Of pushes and of queries, how many worked and how many failed.
-    let mut met = [[0; 2]; 2];
-    for seed in 0..SEEDS {
-        let mut simulation = Simulation::of(&cluster(seed)).unwrap();
-        for (number, after) in (0..COMMANDS).flat_map(|number| [2, 8, LATEST].map(|after| (number, after))) {
-            simulation.run_until(Instant::START + Duration::from_secs(5 + number * EVERY + after));
-            let takes = |process: &Process| process.distributes() && process.queries();
-            let via =
-                simulation.pods.iter().find(|pod| !pod.paused && pod.process.as_deref().is_some_and(takes));
-            // While the news of a shutdown spreads, requests still go to the process that stops.
+    // Indexed by `[push, query]`, then by `[succeeded, failed]`.
+    let mut outcome_counts = [[0; 2]; 2];
+    for seed in 0..SEED_COUNT {
+        let mut simulation = Simulation::from_scenario(&random_scenario(seed)).unwrap();
+        for (index, delay) in
+            (0..COMMAND_COUNT).flat_map(|index| [2, 8, LAST_PROBE_SECS].map(|delay| (index, delay)))
+        {
+            simulation
+                .run_until(Instant::START + Duration::from_secs(5 + index * COMMAND_INTERVAL_SECS + delay));
+            let handles_requests = |process: &Process| process.accepts_pushes() && process.accepts_queries();
+            let via = simulation
+                .pods
+                .iter()
+                .find(|pod| !pod.paused && pod.process.as_deref().is_some_and(handles_requests));
+            // While a shutdown is still being gossiped, requests go to the process that is stopping.
             let Some(via) = via.filter(|_| all_agree(&simulation)) else { continue };
             let mut ring = None;
-            let now = look_at_ring(&simulation, Some(via.index), &mut ring);
+            let now = observe_ring(&simulation, Some(via.index), &mut ring);
             let ring = ring.unwrap();
-            let answering = answering(&simulation, Some(via.index), &ring);
-            let answers = |one: u32| answering[one as usize];
+            let responding = responding_instances(&simulation, Some(via.index), &ring);
+            let responds = |instance: u32| responding[instance as usize];
             for labels in LABELS {
                 let stream = with_service_name(&Labels::parse(labels).unwrap());
-                let said = verdicts(Some(&ring), now, "fake", &stream, answers, &mut AllPushes::default());
-                let push = service::push(&ring, said.trace.unwrap().key, now, answers).service;
-                let said = [push == Service::Fails, said.read.service == Service::Fails];
-                let failed = fail(&simulation, &via.name, labels);
+                let verdict =
+                    verdicts(Some(&ring), now, "fake", &stream, responds, &mut PushOutcomeCache::default());
+                let push = service::push_outlook(&ring, verdict.trace.unwrap().key, now, responds).service;
+                let predicted = [push == Availability::Fails, verdict.read.service == Availability::Fails];
+                let failed = probe_failures(&simulation, &via.name, labels);
                 assert_eq!(
-                    said, failed,
-                    "seed {seed}, {after} s after command {number}, via {}: {labels}",
+                    predicted, failed,
+                    "seed {seed}, {delay} s after command {index}, via {}: {labels}",
                     via.name
                 );
-                (0..2).for_each(|kind| met[kind][usize::from(failed[kind])] += 1);
+                (0..2).for_each(|kind| outcome_counts[kind][usize::from(failed[kind])] += 1);
             }
         }
     }
-    assert!(met.as_flattened().iter().all(|count| *count > 50), "{met:?}");
+    assert!(outcome_counts.as_flattened().iter().all(|count| *count > 50), "{outcome_counts:?}");
 }

@@ -1,17 +1,18 @@
-//! Charts of a run as plain numbers with scales. They count the whole cluster, which no node's `/metrics` can do.
+//! Charts of a run, as plain numbers with scales. They cover the whole cluster, which no single node's
+//! `/metrics` can do.
 
 use std::time::Duration;
 
 use super::series::{Sample, Series};
 use crate::base::text;
 use crate::base::time::Instant;
-use crate::draw::palette::{Role, role_of};
+use crate::draw::palette::{Role, message_role};
 use crate::draw::timeline::TimeWindow;
 use crate::sim::MessageKind;
 
-/// The subject of a chart.
+/// What a chart shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Subject {
+pub enum ChartSubject {
     /// How many processes have a correct ring.
     Agreement,
     /// Messages sent, by kind.
@@ -26,18 +27,18 @@ pub enum Subject {
     Ownership,
 }
 
-/// Meaning and style of a line. It is identified by its marker as well as its colour.
+/// The name and style of a line. A line is identified by its marker as well as its colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Trace {
+pub struct LineStyle {
     pub name: &'static str,
     pub role: Role,
     /// The marker on the line.
-    pub sign: Sign,
+    pub sign: Marker,
 }
 
-/// Markers on lines.
+/// The shape of the markers on a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Sign {
+pub enum Marker {
     Disc,
     Ring,
     Triangle,
@@ -50,35 +51,33 @@ pub enum Sign {
 
 /// A chart, ready for drawing.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Chart {
-    /// Its subject.
-    pub subject: Subject,
+pub struct TimeChart {
+    pub subject: ChartSubject,
     /// The time range shown, since the start of the run.
     pub window: TimeWindow,
-    /// Marks of the value scale, from 0. The last is the highest value shown.
+    /// The ticks of the value axis, starting at 0. The last one is the top of the axis.
     pub scale: Vec<f64>,
     /// The lines of this run, then those of the compared run.
-    pub lines: Vec<Line>,
+    pub lines: Vec<ChartLine>,
 }
 
 /// A line of a chart.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Line {
-    pub trace: Trace,
-    /// Whether it belongs to the compared run.
+pub struct ChartLine {
+    pub trace: LineStyle,
+    /// Whether the line belongs to the compared run.
     pub is_other: bool,
-    /// Seconds since the start, and values.
+    /// Pairs of seconds since the start and value.
     pub points: Vec<(f64, f64)>,
 }
 
-/// Minimum time range of a chart.
-const SHORTEST: Duration = Duration::from_secs(30);
-/// Memberlist's traffic is averaged over this time.
-const BEATS: Duration = Duration::from_secs(10);
-/// Approximate number of marks on the value scale.
-const MARKS: f64 = 4.0;
+const MIN_WINDOW: Duration = Duration::from_secs(30);
+/// Memberlist's traffic is averaged over this period.
+const TRAFFIC_AVERAGE_WINDOW: Duration = Duration::from_secs(10);
+/// The approximate number of ticks on the value axis.
+const TARGET_TICK_COUNT: f64 = 4.0;
 
-impl Subject {
+impl ChartSubject {
     /// All charts in display order.
     pub const ALL: [Self; 6] =
         [Self::Agreement, Self::Messages, Self::Bytes, Self::Pushes, Self::Queries, Self::Ownership];
@@ -95,8 +94,8 @@ impl Subject {
         }
     }
 
-    /// An explanation in a sentence.
-    pub const fn meaning(self) -> &'static str {
+    /// A sentence that explains the chart.
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Agreement => {
                 "Processes that have a copy of the ring, and how many of those copies show every instance in its \
@@ -113,7 +112,7 @@ impl Subject {
         }
     }
 
-    /// A name for files and elements.
+    /// An identifier for file names and HTML elements.
     pub const fn key(self) -> &'static str {
         match self {
             Self::Agreement => "agreement",
@@ -125,36 +124,40 @@ impl Subject {
         }
     }
 
-    pub fn traces(self) -> Vec<Trace> {
-        let trace = |name, role, sign| Trace { name, role, sign };
+    pub fn line_styles(self) -> Vec<LineStyle> {
+        let style = |name, role, marker| LineStyle { name, role, sign: marker };
         match self {
             Self::Agreement => vec![
-                trace("correct", Role::Accent, Sign::Disc),
-                trace("have the ring", Role::InkSoft, Sign::Square),
+                style("correct", Role::Accent, Marker::Disc),
+                style("have the ring", Role::InkSoft, Marker::Square),
             ],
-            Self::Messages | Self::Bytes => {
-                Vec::from_iter(MessageKind::ALL.map(|kind| trace(kind.name(), role_of(kind), sign_of(kind))))
-            }
+            Self::Messages | Self::Bytes => Vec::from_iter(
+                MessageKind::ALL.map(|kind| style(kind.name(), message_role(kind), marker_for(kind))),
+            ),
             Self::Pushes | Self::Queries => {
-                vec![trace("succeeded", Role::Good, Sign::Disc), trace("failed", Role::Bad, Sign::Cross)]
+                vec![style("succeeded", Role::Good, Marker::Disc), style("failed", Role::Bad, Marker::Cross)]
             }
             Self::Ownership => vec![
-                trace("largest", Role::Owner { hue: 1 }, Sign::Triangle),
-                trace("smallest", Role::Owner { hue: 0 }, Sign::Disc),
+                style("largest", Role::Owner { hue: 1 }, Marker::Triangle),
+                style("smallest", Role::Owner { hue: 0 }, Marker::Disc),
             ],
         }
     }
 
     /// The value of a line at a sample. Rates are per second since the previous sample; memberlist's traffic comes in
     /// bursts and is averaged over a longer time.
-    fn value(self, series: &Series, place: usize, line: usize) -> f64 {
+    fn value(self, series: &Series, index: usize, line: usize) -> f64 {
         let samples = series.samples();
-        let Some(sample) = samples.get(place) else { return 0.0 };
-        let beats = matches!(self, Self::Messages | Self::Bytes);
+        let Some(sample) = samples.get(index) else { return 0.0 };
+        let is_averaged = matches!(self, Self::Messages | Self::Bytes);
         let rate = |count: &dyn Fn(&Sample) -> u64| {
-            let since = sample.at_nanos.saturating_sub(if beats { BEATS.as_nanos() as u64 } else { 0 });
-            let first = samples[..place].partition_point(|sample| sample.at_nanos < since);
-            let before = samples.get(first.min(place.saturating_sub(1))).unwrap_or(sample);
+            let since = sample.at_nanos.saturating_sub(if is_averaged {
+                TRAFFIC_AVERAGE_WINDOW.as_nanos() as u64
+            } else {
+                0
+            });
+            let first = samples[..index].partition_point(|sample| sample.at_nanos < since);
+            let before = samples.get(first.min(index.saturating_sub(1))).unwrap_or(sample);
             let seconds = sample.at_nanos.saturating_sub(before.at_nanos) as f64 / 1e9;
             count(sample).saturating_sub(count(before)) as f64 / seconds.max(1e-9)
         };
@@ -174,67 +177,72 @@ impl Subject {
 
     /// The values of all lines at an instant; `None` if the run has not reached it.
     pub fn values_at(self, series: &Series, at: Instant) -> Option<Vec<f64>> {
-        let later = series.samples().partition_point(|sample| sample.at_nanos <= at.nanos());
-        let place = later.checked_sub(1)?;
-        let end = series.samples().last()?.at_nanos.saturating_add(series.spacing().as_nanos() as u64);
+        let next_index = series.samples().partition_point(|sample| sample.at_nanos <= at.nanos());
+        let index = next_index.checked_sub(1)?;
+        let end = series.samples().last()?.at_nanos.saturating_add(series.interval().as_nanos() as u64);
         (at.nanos() <= end)
-            .then(|| (0..self.traces().len()).map(|line| self.value(series, place, line)).collect())
+            .then(|| (0..self.line_styles().len()).map(|line| self.value(series, index, line)).collect())
     }
 
-    /// A value with its unit.
-    pub fn describe(self, value: f64) -> String {
+    /// Formats a value with its unit.
+    pub fn format_value(self, value: f64) -> String {
         match self {
             Self::Agreement => format!("{value:.0}"),
-            Self::Messages | Self::Pushes | Self::Queries => format!("{}/s", short(value)),
-            Self::Bytes => format!("{}/s", text::bytes(value as usize)),
-            Self::Ownership => text::percent(value),
+            Self::Messages | Self::Pushes | Self::Queries => format!("{}/s", format_number(value)),
+            Self::Bytes => format!("{}/s", text::format_bytes(value as usize)),
+            Self::Ownership => text::format_percent(value),
         }
     }
 
-    /// A value on the scale, without its unit.
-    pub fn mark(self, value: f64) -> String {
+    /// Formats a tick of the value axis, without `/s`.
+    pub fn format_tick(self, value: f64) -> String {
         match self {
-            Self::Bytes => text::bytes(value as usize),
+            Self::Bytes => text::format_bytes(value as usize),
             Self::Ownership => format!("{value:.0}\u{202f}%"),
-            _ => short(value),
+            _ => format_number(value),
         }
     }
 }
 
-impl Chart {
-    /// The chart of a run up to an instant, and of another run for comparison. Has no more points than are visible at
-    /// this width.
+impl TimeChart {
+    /// Charts a run up to `until`, optionally with a second run for comparison. Drops points that wouldn't be
+    /// visible at a width of `columns` pixels.
     pub fn new(
-        subject: Subject,
+        subject: ChartSubject,
         main: &Series,
         other: Option<&Series>,
         until: Instant,
         columns: usize,
     ) -> Self {
-        let traces = subject.traces();
+        let styles = subject.line_styles();
         let window = Self::window(until);
         let mut lines = Vec::new();
         for (series, is_other) in [(Some(main), false), (other, true)] {
             let Some(series) = series else { continue };
-            let rows = Vec::from_iter((0..series.samples().len()).map(|place| {
-                let at = series.samples()[place].at_nanos as f64 / 1e9;
-                (at, Vec::from_iter((0..traces.len()).map(|line| subject.value(series, place, line))))
+            let rows = Vec::from_iter((0..series.samples().len()).map(|index| {
+                let at = series.samples()[index].at_nanos as f64 / 1e9;
+                (at, Vec::from_iter((0..styles.len()).map(|line| subject.value(series, index, line))))
             }));
-            let kept = telling(&rows, columns);
-            lines.extend(traces.iter().enumerate().map(|(line, &trace)| Line {
-                trace,
+            let visible = downsample(&rows, columns);
+            lines.extend(styles.iter().enumerate().map(|(line, &style)| ChartLine {
+                trace: style,
                 is_other,
-                points: kept.iter().map(|&place| (rows[place].0, rows[place].1[line])).collect(),
+                points: visible.iter().map(|&index| (rows[index].0, rows[index].1[line])).collect(),
             }));
         }
         let highest =
-            lines.iter().flat_map(|line| &line.points).fold(0.0, |most: f64, point| most.max(point.1));
-        Self { subject, window, scale: scale(highest, matches!(subject, Subject::Agreement)), lines }
+            lines.iter().flat_map(|line| &line.points).fold(0.0, |max: f64, point| max.max(point.1));
+        Self {
+            subject,
+            window,
+            scale: value_ticks(highest, matches!(subject, ChartSubject::Agreement)),
+            lines,
+        }
     }
 
-    /// The time range to show when this much of a run has been seen.
+    /// The time range to show for a run that has been simulated up to `until`.
     pub fn window(until: Instant) -> TimeWindow {
-        TimeWindow::new(Instant::START, until.since(Instant::START).max(SHORTEST))
+        TimeWindow::new(Instant::START, until.since(Instant::START).max(MIN_WINDOW))
     }
 
     /// The highest value that is shown.
@@ -242,16 +250,16 @@ impl Chart {
         self.scale.last().copied().unwrap_or(1.0)
     }
 
-    /// The marks of the time scale, at most `most`.
-    pub fn times(&self, most: f64) -> Vec<(f64, String)> {
-        let ticks = self.window.ticks(most).into_iter();
+    /// At most `max_count` ticks for the time axis, as seconds and labels.
+    pub fn time_ticks(&self, max_count: f64) -> Vec<(f64, String)> {
+        let ticks = self.window.ticks(max_count).into_iter();
         ticks.map(|(at, text)| (at.nanos() as f64 / 1e9, text)).collect()
     }
 
     /// Highlights disagreement: the outline of the area between correct processes and all that have a ring.
     pub fn disagreement(&self) -> Vec<(f64, f64)> {
         match (self.subject, self.lines.as_slice()) {
-            (Subject::Agreement, [agreeing, all, ..]) => {
+            (ChartSubject::Agreement, [agreeing, all, ..]) => {
                 all.points.iter().chain(agreeing.points.iter().rev()).copied().collect()
             }
             _ => Vec::new(),
@@ -259,9 +267,9 @@ impl Chart {
     }
 }
 
-impl Sign {
-    /// The same shape in text.
-    pub const fn text(self) -> &'static str {
+impl Marker {
+    /// The marker as a Unicode character.
+    pub const fn symbol(self) -> &'static str {
         match self {
             Self::Disc => "\u{25cf}",
             Self::Ring => "\u{25cb}",
@@ -275,54 +283,55 @@ impl Sign {
     }
 }
 
-/// The marker of a kind of message.
-pub const fn sign_of(kind: MessageKind) -> Sign {
+pub const fn marker_for(kind: MessageKind) -> Marker {
     match kind {
-        MessageKind::Ping => Sign::Disc,
-        MessageKind::Ack => Sign::Ring,
-        MessageKind::IndirectPing => Sign::Triangle,
-        MessageKind::Nack => Sign::Plus,
-        MessageKind::Gossip => Sign::Diamond,
-        MessageKind::PushPull => Sign::Bars,
+        MessageKind::Ping => Marker::Disc,
+        MessageKind::Ack => Marker::Ring,
+        MessageKind::IndirectPing => Marker::Triangle,
+        MessageKind::Nack => Marker::Plus,
+        MessageKind::Gossip => Marker::Diamond,
+        MessageKind::PushPull => Marker::Bars,
     }
 }
 
-/// The samples that a chart needs: the minimum and maximum of each line per column of pixels, and the last one.
-fn telling(rows: &[(f64, Vec<f64>)], columns: usize) -> Vec<usize> {
+/// The indices of the samples that a chart needs: each line's minimum and maximum in each column of pixels,
+/// and the last sample.
+fn downsample(rows: &[(f64, Vec<f64>)], columns: usize) -> Vec<usize> {
     let columns = columns.max(1);
     if rows.len() <= columns * 2 {
         return (0..rows.len()).collect();
     }
-    let mut kept = Vec::new();
+    let mut indices = Vec::new();
     for (chunk, first) in
         rows.chunks(rows.len().div_ceil(columns)).zip((0..).step_by(rows.len().div_ceil(columns)))
     {
-        let from = kept.len();
+        let from = indices.len();
         for line in 0..chunk[0].1.len() {
             let by_value = |a: &(usize, &(f64, Vec<f64>)), b: &(usize, &(f64, Vec<f64>))| {
                 a.1.1[line].total_cmp(&b.1.1[line])
             };
             let numbered = || chunk.iter().enumerate();
-            kept.extend(numbered().min_by(by_value).map(|(place, _)| first + place));
-            kept.extend(numbered().max_by(by_value).map(|(place, _)| first + place));
+            indices.extend(numbered().min_by(by_value).map(|(index, _)| first + index));
+            indices.extend(numbered().max_by(by_value).map(|(index, _)| first + index));
         }
-        kept[from..].sort_unstable();
+        indices[from..].sort_unstable();
     }
-    kept.push(rows.len() - 1);
-    kept.dedup();
-    kept
+    indices.push(rows.len() - 1);
+    indices.dedup();
+    indices
 }
 
-/// Round marks from 0 to at least `highest`.
-fn scale(highest: f64, whole: bool) -> Vec<f64> {
-    let least = (highest / MARKS).max(if whole { 0.3 } else { 0.05 });
-    let fits = |step: f64| step >= least && (!whole || step.fract() == 0.0);
-    let step = round_number(if whole { 1.0 } else { 0.1 }, [1.0, 2.0, 2.5, 5.0], fits);
-    let marks = (highest / step).ceil().max(1.0) as u32;
-    (0..=marks).map(|mark| f64::from(mark) * step).collect()
+/// Round ticks from 0 to at least `highest`.
+fn value_ticks(highest: f64, integers_only: bool) -> Vec<f64> {
+    let min_step = (highest / TARGET_TICK_COUNT).max(if integers_only { 0.3 } else { 0.05 });
+    let fits = |step: f64| step >= min_step && (!integers_only || step.fract() == 0.0);
+    let step = round_number(if integers_only { 1.0 } else { 0.1 }, [1.0, 2.0, 2.5, 5.0], fits);
+    let tick_count = (highest / step).ceil().max(1.0) as u32;
+    (0..=tick_count).map(|tick| f64::from(tick) * step).collect()
 }
 
-/// The first round number that fits: one of `steps` times a power of ten, from `decade` up.
+/// The smallest round number that satisfies `fits`. A round number is one of `steps` times a power of ten,
+/// starting at `decade`.
 pub(crate) fn round_number(mut decade: f64, steps: [f64; 4], fits: impl Fn(f64) -> bool) -> f64 {
     loop {
         if let Some(round) = steps.iter().map(|step| step * decade).find(|round| fits(*round)) {
@@ -332,10 +341,10 @@ pub(crate) fn round_number(mut decade: f64, steps: [f64; 4], fits: impl Fn(f64) 
     }
 }
 
-/// A number with a sensible number of digits.
-fn short(value: f64) -> String {
+/// Formats a number with at most one decimal.
+fn format_number(value: f64) -> String {
     match value {
-        10_000.0.. => text::count(value.round() as u64),
+        10_000.0.. => text::format_count(value.round() as u64),
         100.0.. => format!("{value:.0}"),
         _ if (value - value.round()).abs() < 1e-9 => format!("{value:.0}"),
         _ => format!("{value:.1}"),
@@ -350,7 +359,8 @@ mod tests {
         Instant::from_nanos(seconds * 1_000_000_000)
     }
 
-    /// Ten pings and one failed push each second, a burst of 500 gossip in second `burst`.
+    /// A series with ten pings and one failed push per second, and a burst of 500 gossip messages in second
+    /// `burst`.
     fn series(seconds: u64, burst: u64) -> Series {
         let mut series = Series::new();
         for second in 0..=seconds {
@@ -373,41 +383,45 @@ mod tests {
     #[test]
     fn counts_become_rates_of_the_time_between_two_samples() {
         let series = series(60, 20);
-        let messages = |second: u64| Subject::Messages.values_at(&series, at(second)).unwrap();
+        let messages = |second: u64| ChartSubject::Messages.values_at(&series, at(second)).unwrap();
         assert_eq!(messages(20), [10.0, 0.0, 0.0, 0.0, 50.0, 0.0], "a mean of ten seconds");
         assert_eq!([messages(19)[4], messages(29)[4], messages(30)[4]], [0.0, 50.0, 0.0]);
         assert_eq!(messages(3)[0], 10.0, "or of as much as there is");
-        assert_eq!(Subject::Pushes.values_at(&series, at(42)).unwrap(), [0.0, 1.0]);
-        assert_eq!(Subject::Bytes.describe(700_000.0), format!("{}/s", text::bytes(700_000)));
-        assert_eq!(Subject::Messages.values_at(&series, at(0)).unwrap()[0], 0.0, "nothing was before");
+        assert_eq!(ChartSubject::Pushes.values_at(&series, at(42)).unwrap(), [0.0, 1.0]);
+        assert_eq!(ChartSubject::Bytes.format_value(700_000.0), format!("{}/s", text::format_bytes(700_000)));
+        assert_eq!(ChartSubject::Messages.values_at(&series, at(0)).unwrap()[0], 0.0, "nothing was before");
     }
 
     #[test]
     fn there_is_no_value_where_the_run_has_not_been() {
         let series = series(60, 20);
-        assert_eq!(Subject::Agreement.values_at(&series, at(61)).unwrap(), [5.0, 5.0], "it is not due yet");
-        assert_eq!(Subject::Agreement.values_at(&series, at(62)), None);
-        assert_eq!(Subject::Agreement.values_at(&Series::new(), at(0)), None);
+        assert_eq!(
+            ChartSubject::Agreement.values_at(&series, at(61)).unwrap(),
+            [5.0, 5.0],
+            "it is not due yet"
+        );
+        assert_eq!(ChartSubject::Agreement.values_at(&series, at(62)), None);
+        assert_eq!(ChartSubject::Agreement.values_at(&Series::new(), at(0)), None);
     }
 
     #[test]
     fn a_thinned_chart_still_shows_a_burst_of_one_second() {
         let series = series(3_600, 1_234);
-        let chart = Chart::new(Subject::Messages, &series, None, at(3_600), 200);
+        let chart = TimeChart::new(ChartSubject::Messages, &series, None, at(3_600), 200);
         let gossip = &chart.lines[4];
         assert!(gossip.points.len() <= 200 * 12 + 1, "{}", gossip.points.len());
         assert!(gossip.points.iter().any(|point| point.1 == 50.0));
         assert!(gossip.points.is_sorted_by(|a, b| a.0 < b.0));
         assert_eq!(gossip.points.last().unwrap().0, 3_600.0);
         assert_eq!(chart.top(), 60.0);
-        let agreement = Chart::new(Subject::Agreement, &series, None, at(3_600), 200);
+        let agreement = TimeChart::new(ChartSubject::Agreement, &series, None, at(3_600), 200);
         assert!(agreement.disagreement().contains(&(1_234.0, 2.0)));
     }
 
     #[test]
-    fn the_run_beside_has_its_lines_after_the_first_ones_on_one_scale() {
+    fn lines_of_the_compared_run_come_last_and_share_the_scale() {
         let (main, other) = (series(30, 9), series(90, 40));
-        let chart = Chart::new(Subject::Pushes, &main, Some(&other), at(90), 500);
+        let chart = TimeChart::new(ChartSubject::Pushes, &main, Some(&other), at(90), 500);
         let kinds = Vec::from_iter(chart.lines.iter().map(|line| (line.trace.name, line.is_other)));
         assert_eq!(kinds, [("succeeded", false), ("failed", false), ("succeeded", true), ("failed", true)]);
         assert_eq!((chart.lines[1].points.len(), chart.lines[3].points.len()), (31, 91));
@@ -415,26 +429,26 @@ mod tests {
     }
 
     #[test]
-    fn scales_have_round_marks_that_reach_the_highest_value() {
-        assert_eq!(scale(0.0, true), [0.0, 1.0]);
-        assert_eq!(scale(3.0, true), [0.0, 1.0, 2.0, 3.0]);
-        assert_eq!(scale(300.0, true), [0.0, 100.0, 200.0, 300.0]);
-        assert_eq!(scale(104.5, false), [0.0, 50.0, 100.0, 150.0]);
+    fn scales_have_round_ticks_that_reach_the_highest_value() {
+        assert_eq!(value_ticks(0.0, true), [0.0, 1.0]);
+        assert_eq!(value_ticks(3.0, true), [0.0, 1.0, 2.0, 3.0]);
+        assert_eq!(value_ticks(300.0, true), [0.0, 100.0, 200.0, 300.0]);
+        assert_eq!(value_ticks(104.5, false), [0.0, 50.0, 100.0, 150.0]);
         for highest in [0.01, 0.7, 9.0, 17.0, 1e3, 54_321.0, 1e9] {
-            let marks = scale(highest, false);
+            let ticks = value_ticks(highest, false);
             assert!(
-                (2..=6).contains(&marks.len()) && *marks.last().unwrap() >= highest,
-                "{highest}: {marks:?}"
+                (2..=6).contains(&ticks.len()) && *ticks.last().unwrap() >= highest,
+                "{highest}: {ticks:?}"
             );
         }
     }
 
     #[test]
-    fn no_two_lines_of_a_chart_share_a_sign() {
-        for subject in Subject::ALL {
-            let traces = subject.traces();
-            for (place, trace) in traces.iter().enumerate() {
-                assert!(traces[..place].iter().all(|other| other.sign != trace.sign), "{subject:?}");
+    fn no_two_lines_of_a_chart_share_a_marker() {
+        for subject in ChartSubject::ALL {
+            let styles = subject.line_styles();
+            for (index, style) in styles.iter().enumerate() {
+                assert!(styles[..index].iter().all(|other| other.sign != style.sign), "{subject:?}");
             }
         }
     }

@@ -1,127 +1,136 @@
-//! How a followed heartbeat spreads, as the picture shows it.
+//! Animates how a followed heartbeat spreads through the cluster.
 //!
-//! A real message takes a thousandth of a second. The picture shows it for longer, and its receiver hears the heartbeat only
-//! when the message arrives in the picture. So the picture is late, always by the same time: whenever it shows 40 that have
-//! heard the heartbeat, those are the first 40.
+//! A real message takes about a millisecond. The diagram shows it for longer, and marks the receiver only
+//! when the animated message arrives. The diagram therefore lags by a constant time: when it shows 40
+//! ingesters that have the heartbeat, those are the first 40.
 
 use std::time::Duration;
 
-use crate::base::text::count;
+use crate::base::text::format_count;
 use crate::base::time::Instant;
-use crate::draw::ring::{Followed, RingView, Way};
+use crate::draw::ring::{FollowedHeartbeat, HeartbeatHop, RingView};
 use crate::dskit::lifecycle::RingKind;
-use crate::sim::{Heartbeat, News, Pod, Simulation};
+use crate::sim::{HeartbeatDelivery, Pod, Simulation, TracedHeartbeat};
 
-/// How long after its sending a heartbeat may still reach another ingester in slow motion.
-const LONGEST: Duration = Duration::from_secs(3);
+/// How long after a heartbeat is sent the slow motion waits for it to reach more ingesters.
+const MAX_SPREAD_TIME: Duration = Duration::from_secs(3);
 
-/// A message that brings the heartbeat to a pod, as the picture shows it.
+/// A message that brings the heartbeat to a pod, with the times of its animation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Told {
-    news: News,
-    leaves: Instant,
-    pub(crate) arrives: Instant,
-    /// How many messages it took, one after the other.
+pub(crate) struct Delivery {
+    news: HeartbeatDelivery,
+    departs_at: Instant,
+    pub(crate) arrives_at: Instant,
+    /// The number of messages in the chain from the heartbeat's origin.
     pub(crate) hops: u32,
 }
 
-/// All such messages so far, in the order in which they arrive. Each is seen on its way for `flight`, or for less if its
-/// sender had just heard the heartbeat itself.
-pub(crate) fn told(simulation: &Simulation, flight: Duration) -> Vec<Told> {
-    let Some((heartbeat, sent)) = sent(simulation) else { return Vec::new() };
+/// All deliveries so far, in order of arrival. Each is animated for `flight`, or for less if its sender had
+/// only just received the heartbeat.
+pub(crate) fn deliveries(simulation: &Simulation, flight: Duration) -> Vec<Delivery> {
+    let Some((heartbeat, sent_at)) = sent_heartbeat(simulation) else { return Vec::new() };
     let sender = simulation.pod(&heartbeat.id).map(|pod| pod.index);
-    let mut knows = vec![(sent, 0); simulation.pods.len()];
-    let all = simulation.world.news.iter().filter(|news| Some(news.to) != sender);
-    let show = |news: &News| {
-        let (since, hops) = knows[news.from as usize];
-        let arrives = news.heard + flight;
-        knows[news.to as usize] = (arrives, hops + 1);
-        Told { news: *news, leaves: news.heard.max(since), arrives, hops: hops + 1 }
+    let mut arrivals = vec![(sent_at, 0); simulation.pods.len()];
+    let received = simulation.world.news.iter().filter(|news| Some(news.to) != sender);
+    let to_delivery = |news: &HeartbeatDelivery| {
+        let (sender_received_at, hops) = arrivals[news.from as usize];
+        let arrives_at = news.heard + flight;
+        arrivals[news.to as usize] = (arrives_at, hops + 1);
+        Delivery { news: *news, departs_at: news.heard.max(sender_received_at), arrives_at, hops: hops + 1 }
     };
-    all.map(show).collect()
+    received.map(to_delivery).collect()
 }
 
-/// What a picture shows of the heartbeat that is followed: who has heard it, and the messages that bring it, each seen on its
-/// way for `flight` at least. `None` if its ingester isn't in the picture.
-pub(crate) fn followed(simulation: &Simulation, flight: Duration, view: &RingView) -> Option<Followed> {
+/// The followed heartbeat as the diagram shows it: which ingesters have it, and the messages that carry it,
+/// each visible for at least `flight`. `None` if its ingester isn't in the diagram.
+pub(crate) fn followed_view(
+    simulation: &Simulation,
+    flight: Duration,
+    view: &RingView,
+) -> Option<FollowedHeartbeat> {
     let heartbeat = simulation.world.followed.as_ref()?;
-    let of = view.ingesters.iter().position(|one| one.name == heartbeat.id)?;
+    let origin = view.ingesters.iter().position(|ingester| ingester.name == heartbeat.id)?;
     let now = simulation.now();
-    let mut heard = vec![false; view.ingesters.len()];
-    heard[of] = heartbeat.sent.is_some();
-    let mut since = heartbeat.sent.map(|_| Duration::ZERO);
-    let mut ways = Vec::new();
-    let told = told(simulation, flight);
-    let is_over = is_over(simulation) && told.last().is_none_or(|last| last.arrives <= now);
-    for Told { news, leaves, arrives, .. } in told {
-        let (from, to) = (view.place_of(news.from), view.place_of(news.to));
-        if let Some(to) = to.filter(|_| arrives <= now) {
-            heard[to as usize] = true;
-            since = heartbeat.sent.map(|sent| news.heard.since(sent));
+    let mut reached = vec![false; view.ingesters.len()];
+    reached[origin] = heartbeat.sent.is_some();
+    let mut elapsed = heartbeat.sent.map(|_| Duration::ZERO);
+    let mut messages = Vec::new();
+    let all_deliveries = deliveries(simulation, flight);
+    let is_over = is_over(simulation) && all_deliveries.last().is_none_or(|last| last.arrives_at <= now);
+    for Delivery { news, departs_at, arrives_at, .. } in all_deliveries {
+        let (from, to) = (view.ingester_index(news.from), view.ingester_index(news.to));
+        if let Some(to) = to.filter(|_| arrives_at <= now) {
+            reached[to as usize] = true;
+            elapsed = heartbeat.sent.map(|sent_at| news.heard.since(sent_at));
         }
-        if leaves <= now && (from.is_some() || to.is_some()) {
-            let takes = arrives.since(leaves).as_secs_f64().max(f64::MIN_POSITIVE);
-            let done = now.since(leaves).as_secs_f64() / takes;
-            ways.push(Way { message: news.id, from, to, done });
+        if departs_at <= now && (from.is_some() || to.is_some()) {
+            let flight_secs = arrives_at.since(departs_at).as_secs_f64().max(f64::MIN_POSITIVE);
+            let progress = now.since(departs_at).as_secs_f64() / flight_secs;
+            messages.push(HeartbeatHop { message: news.id, from, to, done: progress });
         }
     }
-    Some(Followed { of: of as u32, since, heard, is_over, ways })
+    Some(FollowedHeartbeat { of: origin as u32, since: elapsed, heard: reached, is_over, ways: messages })
 }
 
-/// The heartbeat that is followed, and when it was sent.
-fn sent(simulation: &Simulation) -> Option<(&Heartbeat, Instant)> {
+/// The followed heartbeat and when it was sent; `None` before it is sent.
+fn sent_heartbeat(simulation: &Simulation) -> Option<(&TracedHeartbeat, Instant)> {
     let heartbeat = simulation.world.followed.as_ref()?;
     Some((heartbeat, heartbeat.sent?))
 }
 
-/// Whether no other ingester will hear the heartbeat soon: it has reached all that it can, or it was sent long ago.
+/// Whether the heartbeat has stopped spreading: it has reached every ingester that it can, or was sent too
+/// long ago.
 pub(crate) fn is_over(simulation: &Simulation) -> bool {
-    let Some((heartbeat, sent)) = sent(simulation) else { return false };
+    let Some((heartbeat, sent_at)) = sent_heartbeat(simulation) else { return false };
     let Some(sender) = simulation.pod(&heartbeat.id) else { return true };
     let network = &simulation.world.network;
-    let can_hear = |pod: &&Pod| {
+    let can_receive = |pod: &&Pod| {
         let is_listening = pod.process.as_ref().is_some_and(|process| process.swim.is_some());
-        pod.is_ingester() && is_listening && !pod.paused && network.is_same_part(sender.index, pod.index)
+        pod.is_ingester() && is_listening && !pod.paused && network.in_same_partition(sender.index, pod.index)
     };
-    let has_heard = |pod: &Pod| pod.index == sender.index || simulation.world.has_heard(pod.index);
-    simulation.now() > sent + LONGEST || simulation.pods.iter().filter(can_hear).all(has_heard)
+    let has_received =
+        |pod: &Pod| pod.index == sender.index || simulation.world.has_received_traced(pod.index);
+    simulation.now() > sent_at + MAX_SPREAD_TIME
+        || simulation.pods.iter().filter(can_receive).all(has_received)
 }
 
-/// Whether an ingester has the heartbeat and it isn't known from which one: a jump in time skipped that.
-pub(crate) fn is_missed(simulation: &Simulation) -> bool {
+/// Whether an ingester has the heartbeat without a recorded delivery, because a jump in time skipped the
+/// message.
+pub(crate) fn has_missed_delivery(simulation: &Simulation) -> bool {
     let Some(heartbeat) = &simulation.world.followed else { return false };
     let mut others = simulation.pods.iter().filter(|pod| pod.name != heartbeat.id);
-    others.any(|pod| !simulation.world.has_heard(pod.index) && knows(pod, heartbeat))
+    others.any(|pod| !simulation.world.has_received_traced(pod.index) && has_heartbeat(pod, heartbeat))
 }
 
-/// What a picture shows of a followed heartbeat, in a sentence or two.
-pub(crate) fn sentence(view: &RingView) -> Option<String> {
+/// A caption of one or two sentences about the followed heartbeat.
+pub(crate) fn caption(view: &RingView) -> Option<String> {
     let followed = view.followed.as_ref()?;
     let name = &view.ingesters[followed.of as usize].name;
-    let (heard, all) = (followed.count(), followed.heard.len());
-    let [some, every, missing] = [heard, all, all - heard].map(|number| count(number as u64));
+    let (reached, total) = (followed.received_count(), followed.heard.len());
+    let [reached_text, total_text, missing_text] =
+        [reached, total, total - reached].map(|number| format_count(number as u64));
     // A line must not break between a number and its unit.
-    Some(match followed.took().map(|took| took.replace(' ', "\u{a0}")) {
+    Some(match followed.format_elapsed().map(|took| took.replace(' ', "\u{a0}")) {
         None => format!("{name} is about to send its heartbeat, as it does every few seconds."),
         Some(_) if !followed.is_over => {
             format!("Time is slowed down. Each ingester that hears of {name} tells a few others.")
         }
-        Some(_) if all == 1 => format!("{name} is alone, so no other ingester has to hear its heartbeat."),
-        Some(took) if heard == all => {
-            let all = if all == 2 { "Both".to_owned() } else { format!("All {every}") };
-            format!("{all} have heard it, {took} after {name} sent it.")
+        Some(_) if total == 1 => format!("{name} is alone, so no other ingester has to hear its heartbeat."),
+        Some(took) if reached == total => {
+            let subject = if total == 2 { "Both".to_owned() } else { format!("All {total_text}") };
+            format!("{subject} have heard it, {took} after {name} sent it.")
         }
         Some(took) => {
-            let others = if all - heard == 1 { "other one".to_owned() } else { format!("other {missing}") };
+            let others =
+                if total - reached == 1 { "other one".to_owned() } else { format!("other {missing_text}") };
             format!(
-                "{some} of {every} have heard it, {took} after {name} sent it. It hasn't reached the {others}."
+                "{reached_text} of {total_text} have heard it, {took} after {name} sent it. It hasn't reached the {others}."
             )
         }
     })
 }
 
-/// Whether a process knows of a heartbeat.
-fn knows(pod: &Pod, heartbeat: &Heartbeat) -> bool {
+fn has_heartbeat(pod: &Pod, heartbeat: &TracedHeartbeat) -> bool {
     let Some(process) = pod.process.as_deref() else { return false };
     let slot = process.slot(RingKind::Ingester).filter(|slot| slot.key == heartbeat.key);
     let value = slot.and_then(|slot| process.kv.store.get(slot.key));
@@ -139,31 +148,34 @@ mod tests {
     use crate::sim::experiment::catalog;
     use crate::sim::{Command, JournalEvent};
     use crate::simulator::tests::{finish, go_to};
-    use crate::simulator::view::cluster_picture::ClusterPicture;
-    use crate::simulator::view::ring_view::Traced;
-    use crate::simulator::{Laboratory, Speed};
+    use crate::simulator::view::cluster_picture::ClusterDiagram;
+    use crate::simulator::view::ring_view::StreamSelection;
+    use crate::simulator::{Simulator, Speed};
 
     const FRAME: Duration = Duration::from_millis(16);
 
-    /// So many ingesters that have run for a while.
-    fn running(count: usize) -> Laboratory {
+    /// A cluster of `count` ingesters, 45 s into its run.
+    fn running_cluster(count: usize) -> Simulator {
         let mut scenario = catalog::find("six-ingesters").unwrap();
         scenario.options.groups[0].count = count;
-        let mut lab = Laboratory::new(scenario).unwrap();
-        to(&mut lab, 45);
-        lab
+        let mut simulator = Simulator::new(scenario).unwrap();
+        seek_to_second(&mut simulator, 45);
+        simulator
     }
 
-    fn to(lab: &mut Laboratory, seconds: u64) {
-        go_to(lab, Instant::from_nanos(seconds * 1_000_000_000));
+    fn seek_to_second(simulator: &mut Simulator, seconds: u64) {
+        go_to(simulator, Instant::from_nanos(seconds * 1_000_000_000));
     }
 
-    fn picture() -> ClusterPicture {
-        ClusterPicture::new(Traced { tenant: "fake".into(), labels: Labels::parse("{app=\"api\"}").unwrap() })
+    fn new_picture() -> ClusterDiagram {
+        ClusterDiagram::new(StreamSelection {
+            tenant: "fake".into(),
+            labels: Labels::parse("{app=\"api\"}").unwrap(),
+        })
     }
 
-    /// How many ingesters the heartbeat had reached at an instant, told by the journal alone.
-    fn reached(simulation: &Simulation, at: Instant) -> usize {
+    /// How many ingesters the heartbeat had reached by `at`, according to the journal alone.
+    fn reached_count(simulation: &Simulation, at: Instant) -> usize {
         let mut reached = BTreeSet::new();
         for entry in simulation.world.journal.entries().filter(|entry| entry.at <= at) {
             if let JournalEvent::Packet { to, arrives: Some(arrives), followed: true, .. }
@@ -176,132 +188,142 @@ mod tests {
     }
 
     #[test]
-    fn as_many_have_heard_it_as_messages_have_arrived_whenever_a_reader_looks() {
+    fn the_reached_count_matches_the_arrived_messages_in_every_frame() {
         for count in [3, 6, 40] {
-            let (mut lab, mut picture) = (running(count), picture());
-            lab.follow_now("ingester-1", true);
-            let (mut before, mut frames) = (0, 0);
+            let (mut simulator, mut picture) = (running_cluster(count), new_picture());
+            simulator.follow_now("ingester-1", true);
+            let (mut previous_reached, mut frames) = (0, 0);
             loop {
-                lab.frame(FRAME, || true);
-                picture.observe(lab.simulation(), None, lab.flight());
+                simulator.frame(FRAME, || true);
+                picture.observe(simulator.simulation(), None, simulator.min_flight_time());
                 let followed = picture.view().followed.as_ref().unwrap();
-                let heard = followed.count();
-                let Some(since) = followed.since else {
-                    assert_eq!((heard, followed.ways.len()), (0, 0), "nothing moves before it is sent");
+                let reached = followed.received_count();
+                let Some(elapsed) = followed.since else {
+                    assert_eq!((reached, followed.ways.len()), (0, 0), "nothing moves before it is sent");
                     continue;
                 };
                 frames += 1;
                 let arrived = followed.ways.iter().filter(|way| way.done >= 1.0).count();
-                assert_eq!(heard, 1 + arrived, "{count} ingesters, after {since:?}");
-                let has_heard = |place: Option<u32>| followed.heard[place.unwrap() as usize];
-                assert!(followed.ways.iter().all(|way| has_heard(way.from)), "who tells it has heard it");
-                let sent = lab.simulation().world.followed.as_ref().unwrap().sent.unwrap();
-                if heard > 1 {
+                assert_eq!(reached, 1 + arrived, "{count} ingesters, after {elapsed:?}");
+                let has_received = |position: Option<u32>| followed.heard[position.unwrap() as usize];
+                assert!(followed.ways.iter().all(|way| has_received(way.from)), "who tells it has heard it");
+                let sent_at = simulator.simulation().world.followed.as_ref().unwrap().sent.unwrap();
+                if reached > 1 {
                     assert_eq!(
-                        heard,
-                        reached(lab.simulation(), sent + since),
-                        "{count} ingesters, at {since:?}"
+                        reached,
+                        reached_count(simulator.simulation(), sent_at + elapsed),
+                        "{count} ingesters, at {elapsed:?}"
                     );
                 }
-                assert!(heard >= before, "it is never forgotten");
-                before = heard;
+                assert!(reached >= previous_reached, "it is never forgotten");
+                previous_reached = reached;
                 if followed.is_over {
-                    assert_eq!(heard, count);
+                    assert_eq!(reached, count);
                     break;
                 }
             }
-            let seen = FRAME * frames;
+            let visible_for = FRAME * frames;
             let expected = if count == 3 { 1_000..3_000 } else { 3_800..4_200 };
-            assert!(expected.contains(&seen.as_millis()), "{count} ingesters are seen for {seen:?}");
+            assert!(
+                expected.contains(&visible_for.as_millis()),
+                "{count} ingesters are seen for {visible_for:?}"
+            );
         }
     }
 
     #[test]
-    fn afterwards_time_passes_as_before() {
-        let mut lab = running(6);
-        lab.clock.speed = Speed::at(1);
-        let play = |lab: &mut Laboratory, is_enough: fn(&Laboratory) -> bool| {
-            while !is_enough(lab) {
-                lab.frame(FRAME, || true);
+    fn the_playback_speed_is_restored_afterwards() {
+        let mut simulator = running_cluster(6);
+        simulator.clock.speed = Speed::from_index(1);
+        let play_until = |simulator: &mut Simulator, is_done: fn(&Simulator) -> bool| {
+            while !is_done(simulator) {
+                simulator.frame(FRAME, || true);
             }
         };
-        let is_slow = |lab: &Laboratory| lab.speed() < Speed::REAL;
-        let is_as_before = |lab: &Laboratory| lab.speed() == Speed::at(1);
+        let is_slow = |simulator: &Simulator| simulator.speed() < Speed::REAL;
+        let is_speed_restored = |simulator: &Simulator| simulator.speed() == Speed::from_index(1);
 
-        lab.follow_now("ingester-0", true);
-        assert!(lab.clock.playing && lab.is_following());
-        play(&mut lab, is_slow);
-        play(&mut lab, is_as_before);
-        assert!(!lab.clock.playing, "it stood still before");
-        assert!(is_over(lab.simulation()) && lab.is_following(), "who has heard it stays on show");
+        simulator.follow_now("ingester-0", true);
+        assert!(simulator.clock.playing && simulator.is_following());
+        play_until(&mut simulator, is_slow);
+        play_until(&mut simulator, is_speed_restored);
+        assert!(!simulator.clock.playing, "it stood still before");
+        assert!(
+            is_over(simulator.simulation()) && simulator.is_following(),
+            "who has heard it stays on show"
+        );
 
-        lab.follow_now("ingester-0", true);
-        play(&mut lab, is_slow);
-        lab.follow(None);
-        assert!(is_as_before(&lab) && !lab.clock.playing && !lab.is_following());
+        simulator.follow_now("ingester-0", true);
+        play_until(&mut simulator, is_slow);
+        simulator.follow(None);
+        assert!(is_speed_restored(&simulator) && !simulator.clock.playing && !simulator.is_following());
 
-        lab.clock.playing = true;
-        lab.follow_now("ingester-0", true);
-        play(&mut lab, is_slow);
-        lab.follow(None);
-        assert!(is_as_before(&lab) && lab.clock.playing);
+        simulator.clock.playing = true;
+        simulator.follow_now("ingester-0", true);
+        play_until(&mut simulator, is_slow);
+        simulator.follow(None);
+        assert!(is_speed_restored(&simulator) && simulator.clock.playing);
 
-        lab.follow_now("ingester-0", true);
-        play(&mut lab, is_slow);
-        lab.open(catalog::find("healthy-3").unwrap()).unwrap();
-        assert!(is_as_before(&lab) && !lab.is_following());
+        simulator.follow_now("ingester-0", true);
+        play_until(&mut simulator, is_slow);
+        simulator.open(catalog::find("healthy-3").unwrap()).unwrap();
+        assert!(is_speed_restored(&simulator) && !simulator.is_following());
     }
 
     #[test]
-    fn a_reader_may_choose_the_speed_and_go_back_to_see_it_again() {
-        let (mut lab, mut picture) = (running(6), picture());
-        let heard = |lab: &Laboratory, picture: &mut ClusterPicture| {
-            picture.observe(lab.simulation(), None, lab.flight());
-            picture.view().followed.as_ref().unwrap().count()
+    fn the_user_can_change_the_speed_and_rewind_to_watch_again() {
+        let (mut simulator, mut picture) = (running_cluster(6), new_picture());
+        let count_reached = |simulator: &Simulator, picture: &mut ClusterDiagram| {
+            picture.observe(simulator.simulation(), None, simulator.min_flight_time());
+            picture.view().followed.as_ref().unwrap().received_count()
         };
-        lab.follow_now("ingester-0", true);
-        while !is_over(lab.simulation()) {
-            lab.frame(FRAME, || true);
+        simulator.follow_now("ingester-0", true);
+        while !is_over(simulator.simulation()) {
+            simulator.frame(FRAME, || true);
         }
-        let sent = lab.simulation().world.followed.as_ref().unwrap().sent;
-        to(&mut lab, 55);
-        assert_eq!(heard(&lab, &mut picture), 6);
-        to(&mut lab, 45);
-        assert_eq!(heard(&lab, &mut picture), 0);
-        lab.clock.playing = true;
-        while !is_over(lab.simulation()) {
-            lab.frame(FRAME, || true);
+        let sent_at = simulator.simulation().world.followed.as_ref().unwrap().sent;
+        seek_to_second(&mut simulator, 55);
+        assert_eq!(count_reached(&simulator, &mut picture), 6);
+        seek_to_second(&mut simulator, 45);
+        assert_eq!(count_reached(&simulator, &mut picture), 0);
+        simulator.clock.playing = true;
+        while !is_over(simulator.simulation()) {
+            simulator.frame(FRAME, || true);
         }
-        assert_eq!(lab.simulation().world.followed.as_ref().unwrap().sent, sent, "it is the same one");
+        assert_eq!(
+            simulator.simulation().world.followed.as_ref().unwrap().sent,
+            sent_at,
+            "it is the same one"
+        );
 
-        lab.follow(Some("ingester-0"));
-        lab.choose_speed(Speed::at(2));
-        let before = lab.now();
-        lab.clock.playing = true;
-        lab.frame(FRAME, || true);
-        assert_eq!(lab.now().since(before), FRAME * 5);
+        simulator.follow(Some("ingester-0"));
+        simulator.choose_speed(Speed::from_index(2));
+        let before = simulator.now();
+        simulator.clock.playing = true;
+        simulator.frame(FRAME, || true);
+        assert_eq!(simulator.now().since(before), FRAME * 5);
     }
 
     #[test]
-    fn who_cannot_hear_it_is_not_waited_for() {
-        let (mut lab, mut picture) = (running(6), picture());
-        lab.act(vec![Command::Kill { pod: "ingester-4".into(), dark: false }]).unwrap();
-        lab.follow_now("ingester-0", false);
-        finish(&mut lab);
-        picture.observe(lab.simulation(), None, lab.flight());
-        let news = picture.news().unwrap();
-        assert!(news.starts_with("5 of 6 have heard it, "), "{news}");
-        assert!(news.ends_with(" after ingester-0 sent it. It hasn't reached the other one."), "{news}");
+    fn unreachable_ingesters_are_not_waited_for() {
+        let (mut simulator, mut picture) = (running_cluster(6), new_picture());
+        simulator.apply_commands(vec![Command::Kill { pod: "ingester-4".into(), dark: false }]).unwrap();
+        simulator.follow_now("ingester-0", false);
+        finish(&mut simulator);
+        picture.observe(simulator.simulation(), None, simulator.min_flight_time());
+        let text = picture.heartbeat_status().unwrap();
+        assert!(text.starts_with("5 of 6 have heard it, "), "{text}");
+        assert!(text.ends_with(" after ingester-0 sent it. It hasn't reached the other one."), "{text}");
     }
 
     #[test]
     fn an_ingester_that_has_not_started_is_followed_as_soon_as_it_runs() {
-        let mut lab = Laboratory::new(catalog::find("six-ingesters").unwrap()).unwrap();
-        lab.follow_now("ingester-2", true);
-        assert!(lab.is_following() && lab.simulation().world.followed.is_none());
-        while lab.simulation().world.followed.is_none() {
-            lab.frame(FRAME, || true);
+        let mut simulator = Simulator::new(catalog::find("six-ingesters").unwrap()).unwrap();
+        simulator.follow_now("ingester-2", true);
+        assert!(simulator.is_following() && simulator.simulation().world.followed.is_none());
+        while simulator.simulation().world.followed.is_none() {
+            simulator.frame(FRAME, || true);
         }
-        assert!(lab.now() < Instant::from_nanos(30_000_000_000), "{:?}", lab.now());
+        assert!(simulator.now() < Instant::from_nanos(30_000_000_000), "{:?}", simulator.now());
     }
 }

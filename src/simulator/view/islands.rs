@@ -1,82 +1,89 @@
-//! Finds the separate parts of a cluster: its network may be cut, or its processes never found each other. Then there
-//! is no one ring, and each part believes in its own.
+//! Finds the islands of a cluster: groups of processes that each have their own ring, because the network is
+//! partitioned or because they never found each other.
 
 use super::snapshot::RingCopy;
 use crate::base::sort;
 use crate::sim::{Pod, Simulation};
 
-/// Processes that believe in the same ring.
+/// A group of processes that share a ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Part {
-    /// One of them, whose view represents all; `None` if there is only one part, which shows the true state.
+pub struct Island {
+    /// The pod whose view represents the island; `None` if there is only one island, which then shows the
+    /// true state.
     pub observer: Option<u32>,
-    /// All of them, ascending.
+    /// The indices of the island's pods, in ascending order.
     pub pods: Vec<u32>,
 }
 
-/// The parts of a cluster, in the order of their first pods.
-pub fn parts(simulation: &Simulation) -> Vec<Part> {
+/// The islands of a cluster, ordered by their first pods.
+pub fn find_islands(simulation: &Simulation) -> Vec<Island> {
     let network = &simulation.world.network;
     let running = simulation.pods.iter().filter(|pod| pod.is_up() && !pod.foreign);
-    let mut parts = match network.is_partitioned() {
+    let mut islands = match network.is_partitioned() {
         true => {
-            let parts = linked(running.collect(), |one, other| network.is_same_part(one.index, other.index));
-            Vec::from_iter(parts.iter().map(|part| Vec::from_iter(part.iter().map(|pod| pod.index))))
+            let groups =
+                connected_groups(running.collect(), |a, b| network.in_same_partition(a.index, b.index));
+            Vec::from_iter(groups.iter().map(|group| Vec::from_iter(group.iter().map(|pod| pod.index))))
         }
         false => {
             let settings = &simulation.world.options.lifecycler;
-            let patience = (settings.heartbeat_timeout.0 + settings.heartbeat_period.0).as_secs() as i64;
-            rings(&Vec::from_iter(running.filter_map(|pod| Some((pod, copy(pod)?)))), patience)
+            let max_lag_secs = (settings.heartbeat_timeout.0 + settings.heartbeat_period.0).as_secs() as i64;
+            group_by_ring(
+                &Vec::from_iter(running.filter_map(|pod| Some((pod, ring_copy(pod)?)))),
+                max_lag_secs,
+            )
         }
     };
-    parts.iter_mut().for_each(|pods| pods.sort_unstable());
-    sort::by(&mut parts, Ord::cmp);
-    match parts.len() {
-        0 | 1 => vec![Part { observer: None, pods: parts.pop().unwrap_or_default() }],
-        _ => parts.into_iter().map(|pods| Part { observer: pods.first().copied(), pods }).collect(),
+    islands.iter_mut().for_each(|pods| pods.sort_unstable());
+    sort::by(&mut islands, Ord::cmp);
+    match islands.len() {
+        0 | 1 => vec![Island { observer: None, pods: islands.pop().unwrap_or_default() }],
+        _ => islands.into_iter().map(|pods| Island { observer: pods.first().copied(), pods }).collect(),
     }
 }
 
 /// A process's copy of the ring. A process whose copy is still empty is not in a ring yet.
-fn copy(pod: &Pod) -> Option<RingCopy<'_>> {
-    pod.process.as_deref().and_then(RingCopy::of).filter(|copy| !copy.is_empty())
+fn ring_copy(pod: &Pod) -> Option<RingCopy<'_>> {
+    pod.process.as_deref().and_then(RingCopy::from_process).filter(|copy| !copy.is_empty())
 }
 
-/// Groups running processes by the ring that they believe in. After a split, each side still lists the other, but no
-/// longer hears its heartbeats: an entry that is so many seconds behind holds nothing together.
-fn rings(running: &[(&Pod, RingCopy<'_>)], patience: i64) -> Vec<Vec<u32>> {
+/// Groups running processes by the ring that they share. After a split, each side still lists the other but
+/// gets none of its heartbeats, so an entry that lags by more than `max_lag_secs` doesn't link two processes.
+fn group_by_ring(running: &[(&Pod, RingCopy<'_>)], max_lag_secs: i64) -> Vec<Vec<u32>> {
     // When all ingesters are gone, distributors and queriers still have a ring, but no running process is in it.
-    let names_a_process = |copy: &RingCopy<'_>| running.iter().any(|(pod, _)| copy.has(&pod.name));
-    let (living, orphaned) = running.iter().partition::<Vec<_>, _>(|(_, copy)| names_a_process(copy));
+    let lists_running_process = |copy: &RingCopy<'_>| running.iter().any(|(pod, _)| copy.contains(&pod.name));
+    let (living, orphaned) = running.iter().partition::<Vec<_>, _>(|(_, copy)| lists_running_process(copy));
     let hears = |copy: &RingCopy<'_>, pod: &Pod, own: &RingCopy<'_>| {
-        let is_recent = |heard: i64| own.heartbeat(&pod.name).is_none_or(|sent| sent - heard <= patience);
+        let is_recent =
+            |received: i64| own.heartbeat(&pod.name).is_none_or(|sent| sent - received <= max_lag_secs);
         copy.heartbeat(&pod.name).is_some_and(is_recent)
     };
-    let mut parts =
-        linked(living, |(one, known), (other, copy)| hears(known, other, copy) || hears(copy, one, known));
-    for one in orphaned {
-        let knows_it = |known: &RingCopy<'_>| known.ids().into_iter().any(|id| one.1.has(id));
-        match parts.iter_mut().find(|part| part.iter().any(|(_, known)| knows_it(known))) {
-            Some(part) => part.push(one),
-            None => parts.push(vec![one]),
+    let mut groups = connected_groups(living, |(a, a_copy), (b, b_copy)| {
+        hears(a_copy, b, b_copy) || hears(b_copy, a, a_copy)
+    });
+    for orphan in orphaned {
+        let shares_an_id = |copy: &RingCopy<'_>| copy.ids().into_iter().any(|id| orphan.1.contains(id));
+        match groups.iter_mut().find(|group| group.iter().any(|(_, copy)| shares_an_id(copy))) {
+            Some(group) => group.push(orphan),
+            None => groups.push(vec![orphan]),
         }
     }
-    Vec::from_iter(parts.iter().map(|part| Vec::from_iter(part.iter().map(|(pod, _)| pod.index))))
+    Vec::from_iter(groups.iter().map(|group| Vec::from_iter(group.iter().map(|(pod, _)| pod.index))))
 }
 
 /// Groups the items that are linked, directly or through others.
-fn linked<T>(mut left: Vec<T>, is_linked: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
+fn connected_groups<T>(mut remaining: Vec<T>, is_linked: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
     let mut groups = Vec::new();
-    // Each round removes at least one from `left`, even if it isn't linked to itself.
-    while let Some(first) = left.pop() {
+    // Each round removes at least one item from `remaining`, even if that item isn't linked to itself.
+    while let Some(first) = remaining.pop() {
         let mut group = vec![first];
-        let mut place = 0;
-        while place < group.len() {
+        let mut index = 0;
+        while index < group.len() {
             let (found, others) =
-                left.into_iter().partition::<Vec<_>, _>(|one| is_linked(&group[place], one));
+                remaining.into_iter().partition::<Vec<_>, _>(|item| is_linked(&group[index], item));
             group.extend(found);
-            left = others;
-            place += 1;
+            remaining = others;
+            index += 1;
         }
         groups.push(group);
     }
@@ -90,57 +97,58 @@ mod tests {
     use crate::sim::Command;
     use crate::sim::experiment::catalog;
 
-    fn parts_of(scenario: &str, seconds: u64) -> Vec<Vec<u32>> {
-        let mut simulation = Simulation::of(&catalog::find(scenario).unwrap()).unwrap();
+    fn islands_at(scenario: &str, seconds: u64) -> Vec<Vec<u32>> {
+        let mut simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
         simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));
-        parts(&simulation).into_iter().map(|part| part.pods).collect()
+        find_islands(&simulation).into_iter().map(|island| island.pods).collect()
     }
 
     #[test]
-    fn processes_that_never_found_each_other_are_a_part_each_until_they_do() {
-        assert_eq!(parts_of("all-at-once-late-dns", 20), [[0], [1], [2]]);
-        assert_eq!(parts_of("all-at-once-late-dns", 180), [[0, 1, 2]]);
+    fn processes_are_separate_islands_until_they_find_each_other() {
+        assert_eq!(islands_at("all-at-once-late-dns", 20), [[0], [1], [2]]);
+        assert_eq!(islands_at("all-at-once-late-dns", 180), [[0, 1, 2]]);
         assert_eq!(
-            parts_of("port-7946-blocked", 150),
+            islands_at("port-7946-blocked", 150),
             [[0], [1], [2]],
             "the port is open again, but no pod tries to join"
         );
-        assert_eq!(parts_of("port-7946-blocked", 330), [[0, 1, 2]]);
+        assert_eq!(islands_at("port-7946-blocked", 330), [[0, 1, 2]]);
     }
 
     #[test]
     fn after_a_split_there_are_two_rings_until_a_process_joins_again() {
-        assert_eq!(parts_of("split-that-stays", 360), [[0, 1, 2], [3, 4, 5]]);
-        assert_eq!(parts_of("split-and-rejoin", 360), [[0, 1, 2, 3, 4, 5]]);
+        assert_eq!(islands_at("split-that-stays", 360), [[0, 1, 2], [3, 4, 5]]);
+        assert_eq!(islands_at("split-and-rejoin", 360), [[0, 1, 2, 3, 4, 5]]);
     }
 
     #[test]
-    fn processes_that_outlive_all_ingesters_are_one_part_with_their_ring() {
+    fn processes_that_outlive_all_ingesters_are_one_island() {
         for scenario in ["second-ghost", "healthy-30-3-zones"] {
-            let mut simulation = Simulation::of(&catalog::find(scenario).unwrap()).unwrap();
+            let mut simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
             simulation.run_until(Instant::from_nanos(50_000_000_000));
             let is_ingester = |name: &str| name.contains("ingester");
             let names = Vec::from_iter(simulation.pods.iter().map(|pod| pod.name.to_string()));
             for pod in names.iter().filter(|name| is_ingester(name)) {
                 simulation.apply(Command::Kill { pod: pod.clone(), dark: false }).unwrap();
             }
-            let left =
-                Vec::from_iter((0_u32..).zip(&names).filter(|(_, name)| !is_ingester(name)).map(|one| one.0));
-            assert!(!left.is_empty(), "{scenario} has other processes");
+            let survivors = Vec::from_iter(
+                (0_u32..).zip(&names).filter(|(_, name)| !is_ingester(name)).map(|pair| pair.0),
+            );
+            assert!(!survivors.is_empty(), "{scenario} has other processes");
             for seconds in [51, 61, 130] {
                 simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));
-                let part = Part { observer: None, pods: left.clone() };
-                assert_eq!(parts(&simulation), [part], "{scenario} after {seconds} s");
+                let island = Island { observer: None, pods: survivors.clone() };
+                assert_eq!(find_islands(&simulation), [island], "{scenario} after {seconds} s");
             }
         }
     }
 
     #[test]
-    fn a_healthy_cluster_a_dead_ingester_and_a_central_store_are_one_part() {
+    fn a_healthy_cluster_a_dead_ingester_and_a_central_store_are_one_island() {
         for (scenario, seconds) in
             [("healthy-30-3-zones", 60), ("second-ghost", 250), ("consul-outage", 60), ("scale-3-to-6", 91)]
         {
-            assert_eq!(parts_of(scenario, seconds).len(), 1, "{scenario}");
+            assert_eq!(islands_at(scenario, seconds).len(), 1, "{scenario}");
         }
     }
 }

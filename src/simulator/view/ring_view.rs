@@ -1,308 +1,332 @@
-//! The one picture's view of a simulated cluster: as it really is, or as one of its pods has it.
+//! Builds the ring diagram's `RingView` from a simulated cluster: either the true state, or the state as one
+//! pod sees it.
 
 use std::sync::Arc;
 
-use super::snapshot::{clock_of, process_state, refresh_ring, refresh_ring_from};
+use super::snapshot::{observer_time, process_state, refresh_ring, refresh_ring_from};
 use crate::base::sort;
-use crate::draw::ring::{Ingester, Link, Newcomer, Outsider, RingEntry, RingView, Stream, Trouble};
+use crate::draw::ring::{
+    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, RingEntry, RingView, TracedStream,
+};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::State;
+use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::{Desc, Ring};
-use crate::loki::service::{self, Outlook, Service};
+use crate::loki::service::{self, Availability, RequestOutlook};
 use crate::loki::{Labels, token_for, with_service_name};
-use crate::sim::{Heartbeat, Pod, Simulation, Target};
-use crate::simulator::health::reachability::{CutOff, Reach, unattended};
-use crate::simulator::health::verdicts::{AllPushes, Streams};
+use crate::sim::{Pod, Simulation, Target, TracedHeartbeat};
+use crate::simulator::health::reachability::{CutOffFinder, CutOffProcess, missing_entry_points};
+use crate::simulator::health::verdicts::{AffectedStreams, PushOutcomeCache};
 
-/// Fills views, and keeps what only changes with the cluster's members.
+/// Fills `RingView`s, and caches the data that only changes with the ring's membership.
 #[derive(Debug, Default)]
 pub struct RingObserver {
     ring: Option<Ring>,
-    /// Whose names stand around the ring, in order.
-    order: Vec<Arc<str>>,
-    /// The place of each instance of the ring.
-    places: Vec<u32>,
-    /// Every token with the place of its owner.
+    /// The ingesters' names in the order in which they appear around the diagram.
+    names: Vec<Arc<str>>,
+    /// For each ring instance, its position in `names`.
+    positions: Vec<u32>,
+    /// Every token with its owner's position.
     tokens: Arc<[(u32, u32)]>,
-    pushes: AllPushes,
-    reach: Reach,
+    pushes: PushOutcomeCache,
+    cut_off_finder: CutOffFinder,
 }
 
-/// The stream whose way is shown.
+/// The stream whose route through the ring is shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Traced {
-    /// Whose it is.
+pub struct StreamSelection {
     pub tenant: String,
-    /// Its labels, as they are pushed; Loki adds a `service_name`.
+    /// The labels as pushed; Loki adds a `service_name`.
     pub labels: Labels,
 }
 
-/// What users of the cluster meet, as far as the observer knows.
+/// Whether pushes and queries work, as far as the observer knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Services {
+pub struct ServiceStatus {
     /// Pushes of the traced stream.
-    pub push: Outlook,
+    pub push: RequestOutlook,
     /// The streams whose pushes fail.
-    pub failing: Streams,
+    pub failing: AffectedStreams,
     /// Queries of recent logs.
-    pub query: Outlook,
-    /// Processes where requests fail although they work at all others.
-    pub cut_off: Vec<CutOff>,
+    pub query: RequestOutlook,
+    /// Processes whose requests fail although they succeed elsewhere.
+    pub cut_off: Vec<CutOffProcess>,
 }
 
-impl Services {
-    /// Whether requests of some streams fail.
+impl ServiceStatus {
+    /// Whether queries fail, or pushes of at least some streams.
     pub fn fails(&self) -> bool {
-        self.failing != Streams::None || self.query.service == Service::Fails
+        self.failing != AffectedStreams::None || self.query.service == Availability::Fails
     }
 }
 
 impl RingObserver {
-    /// Replaces a view by what an observer sees, or by the true state without one. Nothing of the old view stays, as its
-    /// places may belong to other ingesters now. Returns `None` while there is no ring.
+    /// Overwrites `view` with what the observer sees, or with the true state if there is no observer. Nothing
+    /// of the old view is kept, because its positions may belong to other ingesters. Returns `None` while
+    /// there is no ring.
     pub fn observe(
         &mut self,
         simulation: &Simulation,
         observer: Option<u32>,
-        traced: &Traced,
-        into: &mut RingView,
-    ) -> Option<Services> {
+        traced: &StreamSelection,
+        view: &mut RingView,
+    ) -> Option<ServiceStatus> {
         let has_changed = refresh_ring(simulation, observer, &mut self.ring);
-        self.fill(simulation, observer, traced, has_changed, into)
+        self.fill(simulation, observer, traced, has_changed, view)
     }
 
-    /// The same where the newest entries are known already.
+    /// Like `observe`, for a caller that already has the newest ring entries.
     pub(crate) fn observe_from(
         &mut self,
         newest: &Desc,
         simulation: &Simulation,
         observer: Option<u32>,
-        traced: &Traced,
-        into: &mut RingView,
-    ) -> Option<Services> {
+        traced: &StreamSelection,
+        view: &mut RingView,
+    ) -> Option<ServiceStatus> {
         let has_changed = refresh_ring_from(newest, simulation, observer, &mut self.ring);
-        self.fill(simulation, observer, traced, has_changed, into)
+        self.fill(simulation, observer, traced, has_changed, view)
     }
 
     fn fill(
         &mut self,
         simulation: &Simulation,
         observer: Option<u32>,
-        traced: &Traced,
+        traced: &StreamSelection,
         has_changed: bool,
-        into: &mut RingView,
-    ) -> Option<Services> {
-        let now = clock_of(simulation, observer);
-        let order = ingesters(simulation, self.ring.as_ref());
-        let names = Vec::from_iter(order.iter().map(|(name, _)| Arc::clone(name)));
-        if has_changed || names != self.order {
-            self.order = names;
+        view: &mut RingView,
+    ) -> Option<ServiceStatus> {
+        let now = observer_time(simulation, observer);
+        let ordered = ordered_ingesters(simulation, self.ring.as_ref());
+        let names = Vec::from_iter(ordered.iter().map(|(name, _)| Arc::clone(name)));
+        if has_changed || names != self.names {
+            self.names = names;
             self.place_tokens();
         }
-        let mut places = vec![None; simulation.pods.len()];
-        let mut around = Vec::with_capacity(order.len());
-        let mut answering = Vec::with_capacity(order.len());
-        let own = colours(simulation);
-        // Entries that no pod has any more come last.
-        let mut further = own.iter().flatten().count() as u32..;
-        let mut colours = Vec::with_capacity(order.len());
-        for (place, (name, pod)) in order.into_iter().enumerate() {
+        let mut pod_positions = vec![None; simulation.pods.len()];
+        let mut view_ingesters = Vec::with_capacity(ordered.len());
+        let mut responding = Vec::with_capacity(ordered.len());
+        let pod_colours = colour_indices(simulation);
+        // Entries without a pod get the colours after those of the pods.
+        let mut spare_colours = pod_colours.iter().flatten().count() as u32..;
+        let mut colours = Vec::with_capacity(ordered.len());
+        for (position, (name, pod)) in ordered.into_iter().enumerate() {
             if let Some(pod) = pod {
-                places[pod.index as usize] = Some(place as u32);
+                pod_positions[pod.index as usize] = Some(position as u32);
             }
-            answering.push(pod.is_some_and(|pod| answers(simulation, observer, pod)));
-            colours.extend(pod.and_then(|pod| own[pod.index as usize]).or_else(|| further.next()));
+            responding.push(pod.is_some_and(|pod| responds_to(simulation, observer, pod)));
+            colours
+                .extend(pod.and_then(|pod| pod_colours[pod.index as usize]).or_else(|| spare_colours.next()));
             let zone = pod.map_or(0, |pod| pod.zone_number);
             let entry =
                 self.ring.as_ref().and_then(|ring| Some(RingEntry::new(ring, ring.index_of(&name)?, now)));
-            around.push(Ingester { process: process(simulation, observer, pod), name, zone, entry });
+            view_ingesters.push(IngesterView {
+                process: observed_state(simulation, observer, pod),
+                name,
+                zone,
+                entry,
+            });
         }
         let (stream, services) = match &self.ring {
             Some(ring) => {
-                let answers = |instance: u32| answering[self.places[instance as usize] as usize];
+                let instance_responds =
+                    |instance: u32| responding[self.positions[instance as usize] as usize];
                 let key = token_for(&traced.tenant, with_service_name(&traced.labels).to_string());
-                let mut push = service::push(ring, key, now, answers);
-                let copies = push.ingesters.iter().map(|(one, takes)| (self.places[*one as usize], *takes));
-                let stream = (!push.ingesters.is_empty()).then(|| Stream {
+                let mut push = service::push_outlook(ring, key, now, instance_responds);
+                let copies = push
+                    .ingesters
+                    .iter()
+                    .map(|(instance, accepts)| (self.positions[*instance as usize], *accepts));
+                let stream = (!push.ingesters.is_empty()).then(|| TracedStream {
                     labels: traced.labels.to_string().into(),
                     key,
                     copies: copies.collect(),
                 });
-                let mut failing = self.pushes.failing(ring, now, answers);
-                let mut query = service::query(ring, now, answers);
-                let [no_pushes, no_queries] = unattended(simulation);
-                if no_pushes {
-                    (push.service, failing) = (Service::Fails, Streams::All);
+                let mut failing = self.pushes.failing_streams(ring, now, instance_responds);
+                let mut query = service::query_outlook(ring, now, instance_responds);
+                let [no_distributor, no_querier] = missing_entry_points(simulation);
+                if no_distributor {
+                    (push.service, failing) = (Availability::Fails, AffectedStreams::All);
                 }
-                if no_queries {
-                    query.service = Service::Fails;
+                if no_querier {
+                    query.service = Availability::Fails;
                 }
-                // A part of a cluster is seen from inside.
+                // In a partition, the observer sees its side from within, so no process counts as cut off.
                 let cut_off = match simulation.world.network.is_partitioned() {
                     true => Vec::new(),
-                    false => self.reach.cut_off(simulation, ring, now, answers),
+                    false => self.cut_off_finder.find(simulation, ring, now, instance_responds),
                 };
-                (stream, Some(Services { push, failing, query, cut_off }))
+                (stream, Some(ServiceStatus { push, failing, query, cut_off }))
             }
             None => (None, None),
         };
-        *into = RingView {
-            ingesters: around,
+        *view = RingView {
+            ingesters: view_ingesters,
             zones: simulation.world.zones.clone(),
             tokens: Arc::clone(&self.tokens),
             colours,
-            newcomers: self.ring.as_ref().map_or_else(Vec::new, |ring| Newcomer::of(ring, &self.places, now)),
+            newcomers: self
+                .ring
+                .as_ref()
+                .map_or_else(Vec::new, |ring| Newcomer::find_all(ring, &self.positions, now)),
             stream,
             followed: None,
-            others: others(simulation),
-            links: links(simulation, &places),
-            outsiders: outsiders(simulation, &places),
-            places,
+            others: non_ingester_counts(simulation),
+            links: ingester_links(simulation, &pod_positions),
+            outsiders: outsiders(simulation, &pod_positions),
+            places: pod_positions,
         };
         services
     }
 
     fn place_tokens(&mut self) {
-        let mut placed = RingView::default();
-        self.places.clear();
+        let mut scratch = RingView::default();
+        self.positions.clear();
         if let Some(ring) = &self.ring {
-            let place = |id: &Arc<str>| self.order.iter().position(|name| name == id).unwrap_or(0) as u32;
-            self.places = ring.instances().iter().map(|(id, _)| place(id)).collect();
-            placed.place_tokens(ring.topology(), &self.places);
+            let position_of =
+                |id: &Arc<str>| self.names.iter().position(|name| name == id).unwrap_or(0) as u32;
+            self.positions = ring.instances().iter().map(|(id, _)| position_of(id)).collect();
+            scratch.set_tokens(ring.topology(), &self.positions);
         }
-        self.tokens = placed.tokens;
+        self.tokens = scratch.tokens;
     }
 }
 
-/// One-way links with trouble, by pods.
-fn troubles(simulation: &Simulation) -> impl Iterator<Item = (u32, u32, Trouble)> {
+/// Faulty one-way links, as `(from pod, to pod, fault)`.
+fn link_faults(simulation: &Simulation) -> impl Iterator<Item = (u32, u32, LinkFaultKind)> {
     let network = &simulation.world.network;
-    let cuts = network.cuts().map(|(from, to)| (from, to, Trouble::Cut));
-    let slow = network.clogs().map(|(from, to, _)| (from, to, Trouble::Slow));
-    let lossy = network.losses().map(|(from, to, _)| (from, to, Trouble::Lossy));
+    let cuts = network.cuts().map(|(from, to)| (from, to, LinkFaultKind::Cut));
+    let slow = network.link_delays().map(|(from, to, _)| (from, to, LinkFaultKind::Slow));
+    let lossy = network.link_losses().map(|(from, to, _)| (from, to, LinkFaultKind::Lossy));
     cuts.chain(slow).chain(lossy)
 }
 
-/// Links with trouble between ingesters in the picture, each once, with the worse trouble of its two directions.
-fn links(simulation: &Simulation, places: &[Option<u32>]) -> Vec<Link> {
-    let place = |pod: u32| places.get(pod as usize).copied().flatten();
+/// Faulty links between ingesters in the diagram. Each link appears once, with the worse fault of its two
+/// directions.
+fn ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<FaultyLink> {
+    let position_of = |pod: u32| pod_positions.get(pod as usize).copied().flatten();
     let link = |(from, to, trouble)| {
-        let (from, to) = place(from).zip(place(to))?;
-        Some(Link { from: from.min(to), to: from.max(to), trouble })
+        let (from, to) = position_of(from).zip(position_of(to))?;
+        Some(FaultyLink { from: from.min(to), to: from.max(to), trouble })
     };
-    let mut links = Vec::from_iter(troubles(simulation).filter_map(link));
+    let mut links = Vec::from_iter(link_faults(simulation).filter_map(link));
     sort::by_key(&mut links, |link| (link.from, link.to, link.trouble));
     links.dedup_by_key(|link| (link.from, link.to));
     links
 }
 
-/// Other processes whose links to ingesters have trouble, with the worse trouble of the two directions of each.
-fn outsiders(simulation: &Simulation, places: &[Option<u32>]) -> Vec<Outsider> {
-    let place = |pod: u32| places.get(pod as usize).copied().flatten();
-    let link = |(from, to, trouble)| match (place(from), place(to)) {
-        (None, Some(place)) => Some((from, place, trouble)),
-        (Some(place), None) => Some((to, place, trouble)),
+/// Non-ingester processes with faulty links to ingesters. Each link has the worse fault of its two
+/// directions.
+fn outsiders(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<OtherProcess> {
+    let position_of = |pod: u32| pod_positions.get(pod as usize).copied().flatten();
+    let link = |(from, to, trouble)| match (position_of(from), position_of(to)) {
+        (None, Some(position)) => Some((from, position, trouble)),
+        (Some(position), None) => Some((to, position, trouble)),
         _ => None,
     };
-    let mut links = Vec::from_iter(troubles(simulation).filter_map(link));
+    let mut links = Vec::from_iter(link_faults(simulation).filter_map(link));
     sort::by(&mut links, Ord::cmp);
-    links.dedup_by_key(|(pod, place, _)| (*pod, *place));
-    let outsider = |links: &[(u32, u32, Trouble)]| Outsider {
+    links.dedup_by_key(|(pod, position, _)| (*pod, *position));
+    let outsider = |links: &[(u32, u32, LinkFaultKind)]| OtherProcess {
         name: Arc::clone(&simulation.pods[links[0].0 as usize].name),
-        links: links.iter().map(|(_, place, trouble)| (*place, *trouble)).collect(),
+        links: links.iter().map(|(_, position, trouble)| (*position, *trouble)).collect(),
     };
-    links.chunk_by(|one, other| one.0 == other.0).map(outsider).collect()
+    links.chunk_by(|a, b| a.0 == b.0).map(outsider).collect()
 }
 
-/// The number of each ingester's colour, by its pod's number. It stays the same when others join.
-pub fn colours(simulation: &Simulation) -> Vec<Option<u32>> {
-    let mut numbers = 0..;
-    simulation.pods.iter().map(|pod| pod.is_ingester().then(|| numbers.next()).flatten()).collect()
+/// Each ingester's colour index, by pod index. The colour stays the same when other ingesters join.
+pub fn colour_indices(simulation: &Simulation) -> Vec<Option<u32>> {
+    let mut indices = 0..;
+    simulation.pods.iter().map(|pod| pod.is_ingester().then(|| indices.next()).flatten()).collect()
 }
 
-/// All that have a place around the ring: pods that are ingesters, and entries whose pod is gone.
-fn ingesters<'s>(simulation: &'s Simulation, ring: Option<&Ring>) -> Vec<(Arc<str>, Option<&'s Pod>)> {
+/// Everything shown around the ring, in order: ingester pods, and entries whose pod is gone.
+fn ordered_ingesters<'s>(
+    simulation: &'s Simulation,
+    ring: Option<&Ring>,
+) -> Vec<(Arc<str>, Option<&'s Pod>)> {
     let pods = simulation.pods.iter().filter(|pod| pod.is_ingester());
-    let mut all = Vec::from_iter(pods.map(|pod| (Arc::clone(&pod.name), Some(pod))));
+    let mut ingesters = Vec::from_iter(pods.map(|pod| (Arc::clone(&pod.name), Some(pod))));
     if let Some(ring) = ring {
         let mut has_pod = vec![false; ring.instances().len()];
-        all.iter()
+        ingesters
+            .iter()
             .filter_map(|(name, _)| ring.index_of(name))
-            .for_each(|place| has_pod[place as usize] = true);
-        // A pod of another cluster, or none any more.
+            .for_each(|index| has_pod[index as usize] = true);
+        // These entries belong to a pod of another cluster, or to a pod that is gone.
         let others = ring.instances().iter().zip(has_pod).filter(|(_, has_pod)| !has_pod);
-        all.extend(others.map(|((id, _), _)| (Arc::clone(id), simulation.pod(id))));
+        ingesters.extend(others.map(|((id, _), _)| (Arc::clone(id), simulation.pod(id))));
     }
     let zone = |pod: &Option<&Pod>| pod.map_or(0, |pod| usize::from(pod.zone_number));
-    sort::by(&mut all, |(name, pod), (other, its)| {
-        RingView::order((zone(pod), &**name), (zone(its), &**other))
+    sort::by(&mut ingesters, |(a_name, a_pod), (b_name, b_pod)| {
+        RingView::cmp_display_order((zone(a_pod), &**a_name), (zone(b_pod), &**b_name))
     });
-    all
+    ingesters
 }
 
-/// What a process does, as far as the observer can know it.
-fn process(simulation: &Simulation, observer: Option<u32>, pod: Option<&Pod>) -> ProcessState {
+/// The state of a pod's process, as far as the observer can know it.
+fn observed_state(simulation: &Simulation, observer: Option<u32>, pod: Option<&Pod>) -> ProcessState {
     let Some(pod) = pod else { return ProcessState::Down };
     match (process_state(pod), observer) {
         (ProcessState::Waiting, _) => ProcessState::Waiting,
         (_, Some(observer)) if observer != pod.index => {
-            let asked = simulation.pods.get(observer as usize).and_then(|pod| pod.process.as_ref());
-            let swim = asked.and_then(|process| process.swim.as_ref());
+            let observer_process =
+                simulation.pods.get(observer as usize).and_then(|pod| pod.process.as_ref());
+            let swim = observer_process.and_then(|process| process.swim.as_ref());
             let is_alive = swim.is_none_or(|swim| {
                 let members = swim.members();
                 let is_pod =
-                    |name| simulation.world.pod_of_name(name).is_some_and(|(one, _)| one == pod.index);
-                members.iter().any(|member| member.state == State::Alive && is_pod(member.name))
+                    |name| simulation.world.pod_of_name(name).is_some_and(|(owner, _)| owner == pod.index);
+                members.iter().any(|member| member.state == MemberState::Alive && is_pod(member.name))
             });
             if is_alive { ProcessState::Up } else { ProcessState::Unknown }
         }
-        (process, _) => process,
+        (state, _) => state,
     }
 }
 
-/// Which instances of an observer's ring answer requests from there.
-pub fn answering(simulation: &Simulation, observer: Option<u32>, ring: &Ring) -> Vec<bool> {
+/// For each instance of the ring, whether it responds to the observer's requests.
+pub fn responding_instances(simulation: &Simulation, observer: Option<u32>, ring: &Ring) -> Vec<bool> {
     let pods = ring.instances().iter().map(|(id, _)| simulation.pod(id));
-    pods.map(|pod| pod.is_some_and(|pod| answers(simulation, observer, pod))).collect()
+    pods.map(|pod| pod.is_some_and(|pod| responds_to(simulation, observer, pod))).collect()
 }
 
-/// Whether a pod answers requests from the observer's part of the network. While it replays its log it does not, but its
-/// old entry is still in the ring.
-fn answers(simulation: &Simulation, observer: Option<u32>, pod: &Pod) -> bool {
+/// Whether a pod responds to requests from the observer's side of the network. During WAL replay it doesn't,
+/// although its old entry is still in the ring.
+fn responds_to(simulation: &Simulation, observer: Option<u32>, pod: &Pod) -> bool {
     let network = &simulation.world.network;
-    let is_reached = observer.is_none_or(|observer| network.is_same_part(observer, pod.index));
-    let has_ingester = pod.process.as_ref().is_some_and(|process| process.answers_queries());
-    has_ingester && pod.responds() && is_reached
+    let is_reachable = observer.is_none_or(|observer| network.in_same_partition(observer, pod.index));
+    let has_ingester = pod.process.as_ref().is_some_and(|process| process.serves_ingester_queries());
+    has_ingester && pod.is_responsive() && is_reachable
 }
 
-/// The next heartbeat of an ingester; `None` if it does not run, or keeps its ring where there is no gossip.
-pub fn next_heartbeat(pod: &Pod) -> Option<Heartbeat> {
+/// The next heartbeat of an ingester; `None` if it isn't running, or if its ring isn't stored in memberlist.
+pub fn next_heartbeat(pod: &Pod) -> Option<TracedHeartbeat> {
     let process = pod.process.as_deref().filter(|_| pod.target.has_ingester())?;
     let key = process.slot(RingKind::Ingester)?.key;
-    let own = process.kv.store.get(key)?.heartbeats().find(|(id, ..)| **id == pod.name);
-    Some(Heartbeat {
+    let own_entry = process.kv.store.get(key)?.heartbeats().find(|(id, ..)| **id == pod.name);
+    Some(TracedHeartbeat {
         key,
         id: Arc::clone(&pod.name),
-        after: own.map_or(0, |(_, _, timestamp)| timestamp),
+        after: own_entry.map_or(0, |(_, _, timestamp)| timestamp),
         sent: None,
     })
 }
 
-/// Processes that keep no streams, by what they are.
-fn others(simulation: &Simulation) -> Vec<(Arc<str>, usize)> {
-    let mut others = Vec::<(Arc<str>, usize)>::new();
-    let apart = |pod: &&Pod| pod.is_up() && !pod.foreign && !pod.target.has_ingester();
-    for pod in simulation.pods.iter().filter(apart) {
+/// The number of running non-ingester pods of each kind.
+fn non_ingester_counts(simulation: &Simulation) -> Vec<(Arc<str>, usize)> {
+    let mut counts = Vec::<(Arc<str>, usize)>::new();
+    let is_non_ingester = |pod: &&Pod| pod.is_up() && !pod.foreign && !pod.target.has_ingester();
+    for pod in simulation.pods.iter().filter(is_non_ingester) {
         let kind = match pod.target {
             Target::Read => "read pod",
             Target::Backend => "backend pod",
             target => target.name(),
         };
-        match others.iter_mut().find(|(known, _)| **known == *kind) {
+        match counts.iter_mut().find(|(name, _)| **name == *kind) {
             Some((_, count)) => *count += 1,
-            None => others.push((kind.into(), 1)),
+            None => counts.push((kind.into(), 1)),
         }
     }
-    others
+    counts
 }

@@ -9,10 +9,10 @@ use crate::sim::MessageKind;
 #[derive(Debug, Clone)]
 pub struct Series {
     samples: Vec<Sample>,
-    spacing: Duration,
+    interval: Duration,
 }
 
-/// A run at one instant in numbers. Counts are since the start.
+/// A run's metrics at one instant. Counts are cumulative since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Sample {
     /// Nanoseconds since the start.
@@ -34,29 +34,29 @@ pub struct Sample {
     pub most_owned: f64,
 }
 
-/// If there are more samples, every other one is dropped.
-const MOST: usize = 4_096;
+/// Beyond this count, every other sample is dropped and the interval doubles.
+const MAX_SAMPLES: usize = 4_096;
 
 impl Series {
-    /// No samples yet, then one per second.
+    /// An empty series that starts with one sample per second.
     pub fn new() -> Self {
-        Self { samples: Vec::new(), spacing: Duration::from_secs(1) }
+        Self { samples: Vec::new(), interval: Duration::from_secs(1) }
     }
 
     /// Time of the next sample.
     pub fn next_at(&self) -> Instant {
-        self.samples.last().map_or(Instant::START, |last| Instant::from_nanos(last.at_nanos) + self.spacing)
+        self.samples.last().map_or(Instant::START, |last| Instant::from_nanos(last.at_nanos) + self.interval)
     }
 
     pub fn push(&mut self, sample: Sample) {
         self.samples.push(sample);
-        if self.samples.len() > MOST {
-            let mut place = 0;
+        if self.samples.len() > MAX_SAMPLES {
+            let mut count = 0;
             self.samples.retain(|_| {
-                place += 1;
-                place % 2 == 1
+                count += 1;
+                count % 2 == 1
             });
-            self.spacing *= 2;
+            self.interval *= 2;
         }
     }
 
@@ -65,9 +65,8 @@ impl Series {
         &self.samples
     }
 
-    /// The time between two samples.
-    pub fn spacing(&self) -> Duration {
-        self.spacing
+    pub fn interval(&self) -> Duration {
+        self.interval
     }
 
     /// Removes samples after an instant.
@@ -88,7 +87,7 @@ impl Series {
         out
     }
 
-    /// All samples as a JSON list of objects, named like the columns.
+    /// All samples as a JSON array of objects, whose keys are the CSV column names.
     pub fn to_json(&self) -> String {
         let object = |sample: &Sample| Value::Object(sample.fields().into_iter().collect());
         Value::Array(self.samples.iter().map(object).collect()).to_string()
@@ -103,9 +102,9 @@ impl Sample {
             ("agreeing".into(), self.agreeing.into()),
             ("observers".into(), self.observers.into()),
         ];
-        for (what, counts) in [("messages", &self.messages), ("bytes", &self.bytes)] {
+        for (prefix, counts) in [("messages", &self.messages), ("bytes", &self.bytes)] {
             fields.extend(MessageKind::ALL.iter().zip(counts).map(|(kind, &count)| {
-                (format!("{what}_{}", kind.name().replace([' ', '/'], "_")), count.into())
+                (format!("{prefix}_{}", kind.name().replace([' ', '/'], "_")), count.into())
             }));
         }
         let counts = [
@@ -137,18 +136,18 @@ mod tests {
     }
 
     #[test]
-    fn a_long_run_is_sampled_more_rarely_and_never_without_bound() {
+    fn a_long_run_is_downsampled_to_a_bounded_size() {
         let mut series = Series::new();
         for _ in 0..20_000 {
             series.push(Sample { at_nanos: series.next_at().nanos(), ..Sample::default() });
         }
-        assert!(series.samples().len() <= MOST);
+        assert!(series.samples().len() <= MAX_SAMPLES);
         assert!(series.samples().windows(2).all(|pair| pair[0].at_nanos < pair[1].at_nanos));
-        assert!(series.spacing() > Duration::from_secs(1));
+        assert!(series.interval() > Duration::from_secs(1));
     }
 
     #[test]
-    fn another_future_begins_where_the_old_one_is_cut_off() {
+    fn sampling_resumes_where_the_series_was_truncated() {
         let mut series = Series::new();
         (0..10).for_each(|seconds| series.push(sample(seconds)));
         series.truncate(Instant::from_nanos(4_500_000_000));
@@ -156,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn the_csv_has_a_column_for_each_head() {
+    fn csv_rows_have_as_many_columns_as_the_header() {
         let mut series = Series::new();
         series.push(sample(3));
         let csv = series.to_csv();

@@ -10,268 +10,268 @@ use std::time::Duration;
 use leptos::prelude::*;
 use web_sys::{AbortController, Blob};
 
-use super::logs::reader::Progress;
-use super::logs::worker::Job;
-use super::ring::model::RingShown;
+use super::logs::reader::ReadProgress;
+use super::logs::worker::LogJob;
+use super::ring::model::DisplayedRing;
 use crate::base::time::{Instant, WallTime};
-use crate::cluster::access::failure::{Asked, Failure};
-use crate::cluster::history::Frame;
+use crate::cluster::access::failure::{FailedRequest, FetchFailure};
+use crate::cluster::history::RingFrame;
 use crate::cluster::poller::Poller;
 use crate::cluster::ring_kind;
-use crate::cluster::settings::Settings;
-use crate::cluster::watch::{Source, extent};
+use crate::cluster::settings::RingSettings;
+use crate::cluster::watch::{Source, time_range};
 use crate::doctor::case::report;
-use crate::doctor::case::report::ConfigPart;
-use crate::doctor::config::Examined;
-use crate::doctor::input::kind::Kind;
-use crate::doctor::logs::Reading;
-use crate::draw::Focus;
+use crate::doctor::case::report::NamedConfigReport;
+use crate::doctor::config::ConfigReport;
+use crate::doctor::input::kind::InputKind;
+use crate::doctor::logs::LogReport;
+use crate::draw::RealRingFocus;
 use crate::dskit::lifecycle::RingKind;
 use crate::loki::trace::StreamTrace;
-use crate::simulator::setup::demo::Demo;
+use crate::simulator::setup::demo::DemoCluster;
 use crate::web::fetch::Headers;
-use crate::web::page::Page;
+use crate::web::page::PageContext;
 
-/// A process that is watched, or whose pages were given.
-pub(super) struct Watched {
+/// A process that is polled, or whose pages were pasted or dropped.
+pub(super) struct TrackedSource {
     pub(super) id: u32,
     pub(super) source: Source,
-    /// Whether it belongs to an example.
     pub(super) is_example: bool,
     pub(super) poller: Option<Poller>,
     pub(super) headers: Headers,
-    /// Other pages of the same process. One that fails is not requested again.
-    pub(super) beside: Vec<&'static str>,
+    /// Other endpoints to fetch from the same process. One that fails isn't requested again.
+    pub(super) extra_paths: Vec<&'static str>,
     pub(super) controller: Option<AbortController>,
-    pub(super) failure: Option<(Asked, Failure)>,
-    pub(super) took: Option<Duration>,
-    /// The page's clock at the last response.
-    pub(super) answered: Option<Instant>,
+    pub(super) failure: Option<(FailedRequest, FetchFailure)>,
+    pub(super) last_latency: Option<Duration>,
+    /// The browser's monotonic clock at the last response.
+    pub(super) responded_at: Option<Instant>,
 }
 
-impl Watched {
-    /// Whether its poller is in a state; without one, it never is.
-    pub(super) fn is(&self, state: fn(&Poller) -> bool) -> bool {
-        self.poller.as_ref().is_some_and(state)
+impl TrackedSource {
+    /// Whether the source has a poller that satisfies `predicate`.
+    pub(super) fn poller_is(&self, predicate: fn(&Poller) -> bool) -> bool {
+        self.poller.as_ref().is_some_and(predicate)
     }
 }
 
-/// A log, a configuration, or something that can't be read.
-pub(super) struct Paper {
+/// A log, a configuration, or an unreadable file.
+pub(super) struct InputFile {
     pub(super) id: u32,
     pub(super) name: String,
-    pub(super) kind: Kind,
+    pub(super) kind: InputKind,
     pub(super) blob: Blob,
     pub(super) is_example: bool,
-    pub(super) content: Content,
+    pub(super) content: FileContent,
 }
 
-pub(super) enum Content {
+pub(super) enum FileContent {
     /// All logs are read together, in the background.
     Log,
-    Config(Box<Examined>),
-    /// Why it can't be read.
+    Config(Box<ConfigReport>),
+    /// Holds the reason.
     Unreadable(String),
 }
 
-/// How far reading the logs is.
+/// The state of reading the logs.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) enum Stage {
-    /// There are none, or they are done.
+pub(super) enum LogReadState {
+    /// There are no logs, or all have been read.
     Idle,
-    Running(Progress),
+    Running(ReadProgress),
     Cancelled,
     Failed(String),
 }
 
-/// A handle to the session.
+/// A `Copy` handle to the session's signals.
 #[derive(Clone, Copy)]
 pub(crate) struct ClusterSession {
-    pub(super) page: Page,
+    pub(super) page: PageContext,
     last_id: StoredValue<u32>,
 
-    pub(super) watched: RwSignal<Vec<Watched>, LocalStorage>,
-    /// The simulated cluster that some of them belong to.
-    pub(super) demo: StoredValue<Option<Demo>, LocalStorage>,
+    pub(super) tracked: RwSignal<Vec<TrackedSource>, LocalStorage>,
+    /// The simulated cluster behind the demo's sources.
+    pub(super) demo: StoredValue<Option<DemoCluster>, LocalStorage>,
     pub(super) interval: RwSignal<Duration>,
-    /// Goes up every second.
+    /// Incremented every second.
     pub(super) tick: RwSignal<u32>,
 
-    pub(super) papers: RwSignal<Vec<Paper>, LocalStorage>,
-    /// How many times something is being opened.
-    pub(super) opening: RwSignal<usize>,
-    /// How many texts were pasted.
-    pub(super) pasted: StoredValue<u32>,
+    pub(super) files: RwSignal<Vec<InputFile>, LocalStorage>,
+    /// The number of batches of inputs that are still being opened.
+    pub(super) opening_count: RwSignal<usize>,
+    pub(super) paste_count: StoredValue<u32>,
     /// What is wrong with the last input.
     pub(super) problem: RwSignal<Option<String>>,
-    /// The configurations that can be read.
-    pub(super) configs: Memo<Arc<Vec<ConfigPart>>>,
+    /// The configurations that could be parsed.
+    pub(super) configs: Memo<Arc<Vec<NamedConfigReport>>>,
 
-    pub(super) stage: RwSignal<Stage>,
-    pub(super) job: StoredValue<Option<Job>, LocalStorage>,
-    /// The logs last read, whether or not that succeeded.
-    pub(super) asked: StoredValue<Vec<u32>>,
-    /// Why there is no worker, if there is none.
-    pub(super) on_page: RwSignal<Option<String>>,
-    pub(super) reading: RwSignal<Option<Reading>>,
-    /// What the logs say, with causes found in the configurations.
-    pub(super) log: Memo<Option<Arc<Reading>>>,
+    pub(super) log_state: RwSignal<LogReadState>,
+    pub(super) log_job: StoredValue<Option<LogJob>, LocalStorage>,
+    /// The IDs of the logs last read, whether or not that succeeded.
+    pub(super) last_read_logs: StoredValue<Vec<u32>>,
+    /// Why the log worker couldn't start, if it couldn't.
+    pub(super) worker_error: RwSignal<Option<String>>,
+    pub(super) raw_log_report: RwSignal<Option<LogReport>>,
+    /// The log report, with causes found in the configurations.
+    pub(super) log: Memo<Option<Arc<LogReport>>>,
 
-    /// Whether the reader is invited to enter an address.
-    pub(super) connects: RwSignal<bool>,
-    /// The settings that no page shows, and the stream to trace.
-    pub(super) settings: RwSignal<Settings>,
+    /// Whether the page prompts for an address to connect to.
+    pub(super) show_connect: RwSignal<bool>,
+    /// The settings that ring pages don't show, and the stream to trace.
+    pub(super) settings: RwSignal<RingSettings>,
     /// The source whose ring is selected.
     pub(super) selected: RwSignal<Option<u32>>,
     /// The instant shown; `None` for the present.
     pub(super) cursor: RwSignal<Option<WallTime>>,
     /// The other instant of a comparison.
     pub(super) mark: RwSignal<Option<WallTime>>,
-    /// The ring is large, so it is kept outside the signals. `shown` goes up with every new one.
-    pub(super) ring: StoredValue<Option<RingShown>, LocalStorage>,
-    pub(super) shown: RwSignal<u32>,
+    /// The ring is large, so it is kept outside the signals. `ring_version` is incremented with every new
+    /// one.
+    pub(super) ring: StoredValue<Option<DisplayedRing>, LocalStorage>,
+    pub(super) ring_version: RwSignal<u32>,
     /// What is selected in the ring.
-    pub(super) focus: RwSignal<Focus>,
+    pub(super) focus: RwSignal<RealRingFocus>,
     /// The traced stream, or an error in its labels.
     pub(super) trace: RwSignal<Option<Result<Arc<StreamTrace>, String>>>,
 }
 
 impl ClusterSession {
-    pub(in crate::web) fn new(page: Page) -> Self {
-        let papers = RwSignal::new_local(Vec::<Paper>::new());
-        let configs = Memo::new(move |_| Arc::new(papers.with(|papers| configs_of(papers))));
-        let reading = RwSignal::new(None::<Reading>);
-        let log =
-            Memo::new(move |_| reading.get().map(|log| Arc::new(report::explained(log, &configs.get()))));
+    pub(in crate::web) fn new(page: PageContext) -> Self {
+        let files = RwSignal::new_local(Vec::<InputFile>::new());
+        let configs = Memo::new(move |_| Arc::new(files.with(|files| configs_of(files))));
+        let raw_log_report = RwSignal::new(None::<LogReport>);
+        let log = Memo::new(move |_| {
+            raw_log_report.get().map(|log| Arc::new(report::link_to_configs(log, &configs.get())))
+        });
         Self {
             page,
             last_id: StoredValue::new(0),
-            watched: RwSignal::new_local(Vec::new()),
+            tracked: RwSignal::new_local(Vec::new()),
             demo: StoredValue::new_local(None),
             interval: RwSignal::new(Duration::from_secs(5)),
             tick: RwSignal::new(0),
-            papers,
-            opening: RwSignal::new(0),
-            pasted: StoredValue::new(0),
+            files,
+            opening_count: RwSignal::new(0),
+            paste_count: StoredValue::new(0),
             problem: RwSignal::new(None),
             configs,
-            stage: RwSignal::new(Stage::Idle),
-            job: StoredValue::new_local(None),
-            asked: StoredValue::new(Vec::new()),
-            on_page: RwSignal::new(None),
-            reading,
+            log_state: RwSignal::new(LogReadState::Idle),
+            log_job: StoredValue::new_local(None),
+            last_read_logs: StoredValue::new(Vec::new()),
+            worker_error: RwSignal::new(None),
+            raw_log_report,
             log,
-            connects: RwSignal::new(false),
+            show_connect: RwSignal::new(false),
             settings: RwSignal::default(),
             selected: RwSignal::new(None),
             cursor: RwSignal::new(None),
             mark: RwSignal::new(None),
             ring: StoredValue::new_local(None),
-            shown: RwSignal::new(0),
+            ring_version: RwSignal::new(0),
             focus: RwSignal::default(),
             trace: RwSignal::new(None),
         }
     }
 
-    /// A number that no other input has.
     pub(super) fn next_id(self) -> u32 {
         self.last_id.update_value(|id| *id += 1);
         self.last_id.get_value()
     }
 
-    /// Changes a source. The page only shows that after [`Self::touch`].
-    pub(super) fn change<T>(self, id: u32, change: impl FnOnce(&mut Watched) -> T) -> Option<T> {
-        self.watched.update_untracked(|all| all.iter_mut().find(|one| one.id == id).map(change))
+    /// Changes a source. The UI only updates after [`Self::notify_sources`].
+    pub(super) fn update_source<T>(
+        self,
+        id: u32,
+        update_source: impl FnOnce(&mut TrackedSource) -> T,
+    ) -> Option<T> {
+        self.tracked
+            .update_untracked(|items| items.iter_mut().find(|entry| entry.id == id).map(update_source))
     }
 
-    /// Updates all that depends on the sources.
-    pub(super) fn touch(self) {
-        self.watched.notify();
+    pub(super) fn notify_sources(self) {
+        self.tracked.notify();
     }
 
-    /// Reads a source.
-    pub(super) fn source<T>(self, id: u32, ask: impl FnOnce(&Watched) -> T) -> Option<T> {
-        self.watched.with(|all| all.iter().find(|one| one.id == id).map(ask))
+    pub(super) fn with_source<T>(self, id: u32, read: impl FnOnce(&TrackedSource) -> T) -> Option<T> {
+        self.tracked.with(|items| items.iter().find(|entry| entry.id == id).map(read))
     }
 
-    /// Reads a log or a configuration.
-    pub(super) fn paper<T>(self, id: u32, ask: impl FnOnce(&Paper) -> T) -> Option<T> {
-        self.papers.with(|all| all.iter().find(|one| one.id == id).map(ask))
+    pub(super) fn with_file<T>(self, id: u32, read: impl FnOnce(&InputFile) -> T) -> Option<T> {
+        self.files.with(|items| items.iter().find(|entry| entry.id == id).map(read))
     }
 
-    /// Reads the source whose ring is selected.
-    pub(super) fn selected_source<T>(self, ask: impl FnOnce(&Source) -> T) -> Option<T> {
-        self.source(self.selected.get()?, |one| ask(&one.source))
+    pub(super) fn with_selected_source<T>(self, read: impl FnOnce(&Source) -> T) -> Option<T> {
+        self.with_source(self.selected.get()?, |entry| read(&entry.source))
     }
 
-    /// Reads all sources.
-    pub(super) fn sources<T>(self, ask: impl FnOnce(&[&Source]) -> T) -> T {
-        self.watched.with(|all| ask(&Vec::from_iter(all.iter().map(|one| &one.source))))
+    pub(super) fn with_sources<T>(self, read: impl FnOnce(&[&Source]) -> T) -> T {
+        self.tracked.with(|items| read(&Vec::from_iter(items.iter().map(|entry| &entry.source))))
     }
 
-    /// Reads the copies of the ring that is selected. Those of other rings can't be compared with it.
-    pub(super) fn copies<T>(self, ask: impl FnOnce(&[&Source]) -> T) -> Option<T> {
-        let ring = |source: &Source| ring_kind::at(&source.address).unwrap_or(RingKind::Ingester);
-        let selected = self.selected_source(ring)?;
-        Some(self.sources(|sources| {
-            let same = sources.iter().copied().filter(|source| ring(source) == selected);
-            ask(&Vec::from_iter(same))
+    /// Reads the sources that hold copies of the selected ring. Sources of other rings can't be compared with
+    /// it.
+    pub(super) fn with_ring_copies<T>(self, read: impl FnOnce(&[&Source]) -> T) -> Option<T> {
+        let ring_kind =
+            |source: &Source| ring_kind::from_address(&source.address).unwrap_or(RingKind::Ingester);
+        let selected = self.with_selected_source(ring_kind)?;
+        Some(self.with_sources(|sources| {
+            let same_ring = sources.iter().copied().filter(|source| ring_kind(source) == selected);
+            read(&Vec::from_iter(same_ring))
         }))
     }
 
-    /// Whether any source has shown a ring.
+    /// Whether any source has returned a ring.
     pub(super) fn has_ring(self) -> bool {
-        self.watched.with(|all| all.iter().any(|one| one.source.history.latest().is_some()))
+        self.tracked.with(|items| items.iter().any(|entry| entry.source.history.latest().is_some()))
     }
 
-    /// The selected source's page at the instant that is looked at.
-    pub(super) fn frame(self) -> Option<Frame> {
+    /// The selected source's page at the cursor.
+    pub(super) fn frame(self) -> Option<RingFrame> {
         let cursor = self.cursor.get();
-        self.selected_source(|source| match cursor {
+        self.with_selected_source(|source| match cursor {
             None => source.history.latest().cloned(),
-            Some(at) => source.history.at(at).cloned(),
+            Some(at) => source.history.frame_at(at).cloned(),
         })?
     }
 
     /// The time range with data.
     pub(super) fn extent(self) -> Option<(WallTime, WallTime)> {
-        self.sources(extent)
+        self.with_sources(time_range)
     }
 
-    /// After how long without a heartbeat an instance is UNHEALTHY.
+    /// How long without a heartbeat makes an instance UNHEALTHY.
     pub(super) fn heartbeat_timeout(self) -> Duration {
-        self.settings.with(|settings| settings.config().0.heartbeat_timeout)
+        self.settings.with(|settings| settings.to_config().0.heartbeat_timeout)
     }
 
-    /// Whether all that was given are examples.
-    pub(super) fn is_example(self) -> bool {
-        let are_examples = self.are_examples();
-        !are_examples.is_empty() && !are_examples.contains(&false)
+    /// Whether there are inputs, and all of them are examples.
+    pub(super) fn has_only_examples(self) -> bool {
+        let flags = self.example_flags();
+        !flags.is_empty() && !flags.contains(&false)
     }
 
-    /// Whether nothing was given.
     pub(super) fn is_empty(self) -> bool {
-        self.are_examples().is_empty()
+        self.example_flags().is_empty()
     }
 
-    /// Whether anything is the reader's own.
-    pub(super) fn has_own(self) -> bool {
-        untrack(|| self.are_examples().contains(&false))
+    /// Whether any input isn't an example.
+    pub(super) fn has_user_input(self) -> bool {
+        untrack(|| self.example_flags().contains(&false))
     }
 
-    fn are_examples(self) -> Vec<bool> {
-        let mut all = self.papers.with(|all| Vec::from_iter(all.iter().map(|one| one.is_example)));
-        self.watched.with(|watched| all.extend(watched.iter().map(|one| one.is_example)));
-        all
+    fn example_flags(self) -> Vec<bool> {
+        let mut items = self.files.with(|items| Vec::from_iter(items.iter().map(|entry| entry.is_example)));
+        self.tracked.with(|sources| items.extend(sources.iter().map(|entry| entry.is_example)));
+        items
     }
 }
 
-fn configs_of(papers: &[Paper]) -> Vec<ConfigPart> {
-    let config = |paper: &Paper| match &paper.content {
-        Content::Config(examined) => {
-            Some(ConfigPart { name: paper.name.clone(), examined: (**examined).clone() })
+fn configs_of(files: &[InputFile]) -> Vec<NamedConfigReport> {
+    let config = |file: &InputFile| match &file.content {
+        FileContent::Config(report) => {
+            Some(NamedConfigReport { name: file.name.clone(), examined: (**report).clone() })
         }
         _ => None,
     };
-    papers.iter().filter_map(config).collect()
+    files.iter().filter_map(config).collect()
 }

@@ -1,53 +1,61 @@
-//! Harmless, wait or act; and if the reader acts, the first step.
+//! The user's decision in a drill: harmless, wait or act, and for acting the first step.
 
 use leptos::prelude::*;
 
-use super::session::{DrillSession, Stage};
-use crate::drill::{Call, Deed};
+use super::session::{DrillSession, DrillStage};
+use crate::drill::{Action, Assessment};
 
 #[component]
-pub(super) fn Decision() -> impl IntoView {
+pub(super) fn DecisionPanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let call = move |call: Call, means: &'static str| {
-        let decide = move |_| match call {
-            // Once more closes the steps, which cover what can be seen on a phone.
-            Call::Act => session.stage.update(|stage| {
-                *stage = if *stage == Stage::Acting { Stage::Asked } else { Stage::Acting };
+    let call_button = move |call_button: Assessment, meaning: &'static str| {
+        let decide = move |_| match call_button {
+            // A second click closes the steps, which cover the evidence on a phone.
+            Assessment::Act => session.stage.update(|stage| {
+                *stage = if *stage == DrillStage::ChoosingAction {
+                    DrillStage::Deciding
+                } else {
+                    DrillStage::ChoosingAction
+                };
             }),
-            call => session.decide(call, Deed::Leave),
+            call => session.decide(call, Action::Leave),
         };
-        let is_it = move || call == Call::Act && session.stage.with(|stage| *stage == Stage::Acting);
+        let is_expanded = move || {
+            call_button == Assessment::Act && session.stage.with(|stage| *stage == DrillStage::ChoosingAction)
+        };
         view! {
-            <button type="button" on:click=decide data-call=call.word() aria-expanded=move || (call == Call::Act).then(|| is_it().to_string())>
-                <strong>{call.word()}</strong><span class="note">{means}</span>
+            <button type="button" on:click=decide data-call=call_button.label() aria-expanded=move || (call_button == Assessment::Act).then(|| is_expanded().to_string())>
+                <strong>{call_button.label()}</strong><span class="note">{meaning}</span>
             </button>
         }
     };
-    let is_open = move || session.stage.with(|stage| matches!(stage, Stage::Asked | Stage::Acting));
+    let is_open = move || {
+        session.stage.with(|stage| matches!(stage, DrillStage::Deciding | DrillStage::ChoosingAction))
+    };
     view! {
         <Show when=is_open>
             <section class="drill-decision" aria-label="Your decision">
                 <h2>"What do you do?"</h2>
                 <div class="drill-calls">
-                    {call(Call::Harmless, "nothing fails")}
-                    {call(Call::Wait, "it needs no help now")}
-                    {call(Call::Act, "it needs you")}
+                    {call_button(Assessment::Harmless, "nothing fails")}
+                    {call_button(Assessment::Wait, "it needs no help now")}
+                    {call_button(Assessment::Act, "it needs you")}
                 </div>
-                <Show when=move || session.stage.with(|stage| *stage == Stage::Acting)><Deeds /></Show>
+                <Show when=move || session.stage.with(|stage| *stage == DrillStage::ChoosingAction)><ActionForm /></Show>
             </section>
         </Show>
-        {move || session.stage.with(|stage| matches!(stage, Stage::Running { .. })).then(|| view! {
+        {move || session.stage.with(|stage| matches!(stage, DrillStage::Running { .. })).then(|| view! {
             <section class="drill-decision" role="status">
                 <h2>"The cluster runs on\u{2026}"</h2>
-                <progress max=move || session.tried.get().1.to_string() value=move || session.tried.get().0.to_string()></progress>
+                <progress max=move || session.trial_progress.get().1.to_string() value=move || session.trial_progress.get().0.to_string()></progress>
             </section>
         })}
     }
 }
 
-/// A kind of step; some have to say to which pod.
+/// A kind of action. `Restart` and `Forget` also need a target.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum ActionKind {
     Restart,
     Forget,
     Heal,
@@ -56,23 +64,23 @@ enum Kind {
     Leave,
 }
 
-impl Kind {
+impl ActionKind {
     const ALL: [Self; 6] =
         [Self::Restart, Self::Forget, Self::Heal, Self::Configure, Self::RestartAll, Self::Leave];
 
-    const fn of(deed: &Deed) -> Self {
-        match deed {
-            Deed::Leave => Self::Leave,
-            Deed::Restart(_) => Self::Restart,
-            Deed::Forget { .. } => Self::Forget,
-            Deed::Heal => Self::Heal,
-            Deed::Configure => Self::Configure,
-            Deed::RestartAll => Self::RestartAll,
+    const fn from_action(action: &Action) -> Self {
+        match action {
+            Action::Leave => Self::Leave,
+            Action::Restart(_) => Self::Restart,
+            Action::Forget { .. } => Self::Forget,
+            Action::Heal => Self::Heal,
+            Action::Configure => Self::Configure,
+            Action::RestartAll => Self::RestartAll,
         }
     }
 
-    /// What it is called, and what it means.
-    const fn words(self) -> (&'static str, &'static str) {
+    /// The label and the explanation.
+    const fn labels(self) -> (&'static str, &'static str) {
         match self {
             Self::Restart => ("Restart a pod", "kubectl delete pod"),
             Self::Forget => ("Forget an entry", "Forget on /ring"),
@@ -85,59 +93,61 @@ impl Kind {
 }
 
 #[component]
-fn Deeds() -> impl IntoView {
+fn ActionForm() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let kind = RwSignal::new(None::<Kind>);
-    // A pod that stands first in a list is not chosen yet.
+    let kind = RwSignal::new(None::<ActionKind>);
+    // `None` until the user picks one: the first pod in the list isn't preselected.
     let target = RwSignal::new(None::<usize>);
-    let deeds = session
-        .shown
-        .with_untracked(|shown| shown.as_ref().map(|shown| shown.deeds.clone()).unwrap_or_default());
-    let of = move |kind: Kind| Vec::from_iter(deeds.iter().filter(|deed| Kind::of(deed) == kind).cloned());
-    let of = StoredValue::new(Kind::ALL.map(of));
-    let of = move |kind: Kind| of.with_value(|all| all[kind as usize].clone());
-    let option = move |one: Kind| {
-        let (name, means) = one.words();
+    let actions = session.snapshot.with_untracked(|snapshot| {
+        snapshot.as_ref().map(|snapshot| snapshot.actions.clone()).unwrap_or_default()
+    });
+    let collect_kind = move |kind: ActionKind| {
+        Vec::from_iter(actions.iter().filter(|action| ActionKind::from_action(action) == kind).cloned())
+    };
+    let by_kind = StoredValue::new(ActionKind::ALL.map(collect_kind));
+    let actions_of = move |kind: ActionKind| by_kind.with_value(|lists| lists[kind as usize].clone());
+    let radio_option = move |option_kind: ActionKind| {
+        let (name, meaning) = option_kind.labels();
         let choose = move |_| {
-            kind.set(Some(one));
+            kind.set(Some(option_kind));
             target.set(None);
         };
         let targets = move || {
-            let names = of(one).into_iter().filter_map(|deed| match deed {
-                Deed::Restart(name) | Deed::Forget { id: name, .. } => Some(name),
+            let names = actions_of(option_kind).into_iter().filter_map(|action| match action {
+                Action::Restart(name) | Action::Forget { id: name, .. } => Some(name),
                 _ => None,
             });
             Vec::from_iter(names)
         };
-        let is_it = move || kind.get() == Some(one);
+        let is_selected = move || kind.get() == Some(option_kind);
         view! {
             <label>
-                <input type="radio" name="deed" on:change=choose prop:checked=is_it />
-                <span><strong>{name}</strong><span class="note">{means}</span></span>
+                <input type="radio" name="deed" on:change=choose prop:checked=is_selected />
+                <span><strong>{name}</strong><span class="note">{meaning}</span></span>
             </label>
-            {move || (is_it() && matches!(one, Kind::Restart | Kind::Forget)).then(|| view! {
+            {move || (is_selected() && matches!(option_kind, ActionKind::Restart | ActionKind::Forget)).then(|| view! {
                 <select aria-label=format!("{name}: which one") on:change=move |event| target.set(event_target_value(&event).parse().ok())>
                     <option value="">"Which one?"</option>
-                    {targets().into_iter().enumerate().map(|(place, name)| view! { <option value=place.to_string()>{name}</option> }).collect_view()}
+                    {targets().into_iter().enumerate().map(|(index, name)| view! { <option value=index.to_string()>{name}</option> }).collect_view()}
                 </select>
             })}
         }
     };
     let chosen = move || {
         let kind = kind.get()?;
-        let has_target = matches!(kind, Kind::Restart | Kind::Forget);
-        of(kind).into_iter().nth(if has_target { target.get()? } else { 0 })
+        let has_target = matches!(kind, ActionKind::Restart | ActionKind::Forget);
+        actions_of(kind).into_iter().nth(if has_target { target.get()? } else { 0 })
     };
-    let act = move |event: leptos::ev::SubmitEvent| {
+    let submit = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        if let Some(deed) = chosen() {
-            session.decide(Call::Act, deed);
+        if let Some(action) = chosen() {
+            session.decide(Assessment::Act, action);
         }
     };
-    let kinds = Kind::ALL.into_iter().filter(|kind| !of(*kind).is_empty());
+    let kinds = ActionKind::ALL.into_iter().filter(|kind| !actions_of(*kind).is_empty());
     view! {
-        <form class="drill-deeds" on:submit=act>
-            <fieldset><legend>"Your first step"</legend>{kinds.map(option).collect_view()}</fieldset>
+        <form class="drill-deeds" on:submit=submit>
+            <fieldset><legend>"Your first step"</legend>{kinds.map(radio_option).collect_view()}</fieldset>
             <button type="submit" class="primary" disabled=move || chosen().is_none()>"Do it, and see"</button>
         </form>
     }

@@ -1,100 +1,103 @@
-//! Drills: an alert, what can be seen, one step, and what comes of it.
+//! The drills page: an alert, the evidence, one decision, and its outcome.
 
 mod decision;
 mod evidence;
 mod outcome;
 mod session;
 
-use decision::Decision;
-use evidence::Evidence;
+use decision::DecisionPanel;
+use evidence::EvidencePanel;
 use leptos::ev;
 use leptos::prelude::*;
-use outcome::Told;
-use session::{DrillSession, Stage};
+use outcome::OutcomePanel;
+use session::{DrillSession, DrillStage};
 
 use super::browser;
-use super::page::{Page, listen};
-use crate::drill::{Invitation, Level};
+use super::page::{PageContext, listen};
+use crate::drill::{Difficulty, DrillSet};
 
 /// The page at `#/drill`.
 #[component]
 pub(super) fn DrillPage() -> impl IntoView {
-    let session = DrillSession::new(expect_context::<Page>());
+    let session = DrillSession::new(expect_context::<PageContext>());
     provide_context(session);
-    session.follow_address();
-    listen(ev::hashchange, move |_| session.follow_address());
+    session.open_from_url();
+    listen(ev::hashchange, move |_| session.open_from_url());
     view! {
         <div class="drill">
-            <Top />
+            <DrillHeader />
             {move || session.problem.get().map(|problem| view! {
                 <section class="drill-told"><h1>"This link leads to no drill"</h1><p role="alert" id="drill-problem">{problem}</p></section>
             })}
-            <Show when=move || session.shown.with(Option::is_some)>
+            <Show when=move || session.snapshot.with(Option::is_some)>
                 <section class="drill-told">
-                    <Alert />
-                    <Told />
+                    <AlertBanner />
+                    <OutcomePanel />
                 </section>
-                <Evidence />
-                <Decision />
+                <EvidencePanel />
+                <DecisionPanel />
             </Show>
         </div>
     }
 }
 
-/// The levels, and how far the reader is.
+/// The level links, and the user's progress through the drills.
 #[component]
-fn Top() -> impl IntoView {
+fn DrillHeader() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let level = move |level: Level| {
-        let link = format!("#/drill?{}", Invitation::of(level).to_link());
-        let is_it = move || session.invitation.with(|invitation| invitation.level == level).then_some("page");
-        view! { <a href=link aria-current=is_it>"Level "{level.number()}</a> }
+    let level_link = move |level_link: Difficulty| {
+        let link = format!("#/drill?{}", DrillSet::first(level_link).to_link());
+        let aria_current =
+            move || session.invitation.with(|invitation| invitation.level == level_link).then_some("page");
+        view! { <a href=link aria-current=aria_current>"Level "{level_link.number()}</a> }
     };
     let seeds = Memo::new(move |_| session.invitation.with(|invitation| invitation.seeds.clone()));
-    let dot = move |(place, seed): (usize, u64)| {
-        let is_here = move || session.place.get() == place;
-        let done = Memo::new(move |_| {
+    let progress_dot = move |(index, seed): (usize, u64)| {
+        let is_current = move || session.drill_index.get() == index;
+        let result = Memo::new(move |_| {
             let level = session.invitation.with(|invitation| invitation.level);
-            session.progress.with(|progress| progress.of(level, seed))
+            session.progress.with(|progress| progress.result(level, seed))
         });
         let name = move || {
-            let done = match done.get() {
+            let suffix = match result.get() {
                 Some(true) => ", handled well",
                 Some(false) => ", done",
                 None => "",
             };
-            format!("Drill {}{done}", place + 1)
+            format!("Drill {}{suffix}", index + 1)
         };
         view! {
-            <li><button type="button" aria-label=name aria-current=move || is_here().then_some("step")
-                class:well=move || done.get() == Some(true) class:done=move || done.get().is_some()
-                on:click=move |_| session.open(place)>{place + 1}</button></li>
+            <li><button type="button" aria-label=name aria-current=move || is_current().then_some("step")
+                class:well=move || result.get() == Some(true) class:done=move || result.get().is_some()
+                on:click=move |_| session.open(index)>{index + 1}</button></li>
         }
     };
     view! {
         <header class="drill-top">
             <p class="drill-question">"Could you handle this at night?"</p>
-            <nav aria-label="Levels">{Level::ALL.map(level)}</nav>
+            <nav aria-label="Levels">{Difficulty::ALL.map(level_link)}</nav>
             <ol aria-label="Drills">
-                {move || seeds.get().into_iter().enumerate().map(dot).collect_view()}
+                {move || seeds.get().into_iter().enumerate().map(progress_dot).collect_view()}
             </ol>
         </header>
     }
 }
 
-/// Why the reader was woken up.
+/// The alert that paged the user.
 #[component]
-fn Alert() -> impl IntoView {
+fn AlertBanner() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let part = move |part: fn(&session::Shown) -> String| {
-        Memo::new(move |_| session.shown.with(|shown| shown.as_deref().map(part)).unwrap_or_default())
+    let text_memo = move |text_memo: fn(&session::DrillSnapshot) -> String| {
+        Memo::new(move |_| {
+            session.snapshot.with(|snapshot| snapshot.as_deref().map(text_memo)).unwrap_or_default()
+        })
     };
     let (time, name, text) = (
-        part(|shown| shown.time.clone()),
-        part(|shown| shown.alert.name.to_owned()),
-        part(|shown| shown.alert.text.clone()),
+        text_memo(|snapshot| snapshot.time.clone()),
+        text_memo(|snapshot| snapshot.alert.name.to_owned()),
+        text_memo(|snapshot| snapshot.alert.text.clone()),
     );
-    let is_over = move || session.stage.with(|stage| matches!(stage, Stage::Over { .. }));
+    let is_over = move || session.stage.with(|stage| matches!(stage, DrillStage::Finished { .. }));
     view! {
         <p class="drill-alert"><time>{move || time.get()}</time>" "<code>{move || name.get()}</code>
             <Show when=is_over>" "{move || text.get()}</Show></p>
@@ -104,7 +107,7 @@ fn Alert() -> impl IntoView {
     }
 }
 
-/// The address of a drill for others.
-fn address(invitation: &Invitation) -> String {
-    format!("{}#/drill?{}", browser::base_address(), invitation.to_link())
+/// The shareable URL of a set of drills.
+fn share_url(invitation: &DrillSet) -> String {
+    format!("{}#/drill?{}", browser::base_url(), invitation.to_link())
 }

@@ -1,127 +1,143 @@
-//! What came of the step: the seconds in which requests failed, beside those of the best step, and what had happened.
+//! The outcome of the user's step: the seconds in which requests failed, compared with the best step, and
+//! what had happened to the cluster.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
 
-use super::address;
-use super::session::{DrillSession, Stage};
+use super::session::{DrillSession, DrillStage};
+use super::share_url;
 use crate::base::text::plural;
-use crate::drill::review::told;
-use crate::drill::trial::WATCHED;
-use crate::drill::{Call, Deed, Invitation, Level, Outcome, Review};
+use crate::drill::review::describe_outcome;
+use crate::drill::trial::TRIAL_SECS;
+use crate::drill::{Action, Assessment, Difficulty, DrillReview, DrillSet, TrialOutcome};
 use crate::web::text::unbroken;
 
 #[component]
-pub(super) fn Told() -> impl IntoView {
+pub(super) fn OutcomePanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
     move || match session.stage.get() {
-        Stage::Over { call, deed, review } => Some(view! { <Over call deed review /> }),
+        DrillStage::Finished { call, action, review } => Some(view! { <OutcomeView call action review /> }),
         _ => None,
     }
 }
 
 #[component]
-fn Over(call: Call, deed: Deed, review: Arc<Review>) -> impl IntoView {
+fn OutcomeView(call: Assessment, action: Action, review: Arc<DrillReview>) -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    over(session, call, &deed, &review)
+    render_outcome(session, call, &action, &review)
 }
 
-fn over(session: DrillSession, call: Call, deed: &Deed, review: &Review) -> Option<AnyView> {
-    let (yours, alone, best) = (review.of(deed)?, review.of(&Deed::Leave)?, review.best()?);
-    let right = review.call();
-    let said = match review.is_right(call) {
-        true => format!("You said \u{201c}{}\u{201d}, and that was right.", call.word().to_lowercase()),
+fn render_outcome(
+    session: DrillSession,
+    call: Assessment,
+    action: &Action,
+    review: &DrillReview,
+) -> Option<AnyView> {
+    let (chosen, untouched, best) =
+        (review.outcome_of(action)?, review.outcome_of(&Action::Leave)?, review.best()?);
+    let right_call = review.correct_assessment();
+    let feedback = match review.is_correct(call) {
+        true => format!("You said \u{201c}{}\u{201d}, and that was right.", call.label().to_lowercase()),
         false => format!(
             "You said \u{201c}{}\u{201d}; \u{201c}{}\u{201d} was right.",
-            call.word().to_lowercase(),
-            right.word().to_lowercase()
+            call.label().to_lowercase(),
+            right_call.label().to_lowercase()
         ),
     };
-    let is_good = review.is_good(deed);
-    let mut rows = vec![(format!("You: {}", yours.deed.words()), yours)];
+    let is_good = review.is_good(action);
+    let mut rows = vec![(format!("You: {}", chosen.deed.label()), chosen)];
     if !is_good {
-        rows.push((format!("Best: {}", best.deed.words()), best));
+        rows.push((format!("Best: {}", best.deed.label()), best));
     }
-    if alone.deed != *deed && (is_good || alone.deed != best.deed) {
-        rows.push(("Left alone".to_owned(), alone));
+    if untouched.deed != *action && (is_good || untouched.deed != best.deed) {
+        rows.push(("Left alone".to_owned(), untouched));
     }
-    let advice = review.advice(call, deed);
-    let (title, about, events) =
-        session.ask(|drill| (drill.scenario.title.clone(), drill.scenario.about.clone(), drill.story()))?;
-    let link = session.ask(|drill| drill.watch(yours)).flatten();
-    let score = session.progress.with(|progress| session.invitation.with(|drills| progress.score(drills)));
+    let advice = review.advice(call, action);
+    let (title, about, events) = session
+        .with_drill(|drill| (drill.scenario.title.clone(), drill.scenario.about.clone(), drill.timeline()))?;
+    let link = session.with_drill(|drill| drill.simulator_link(chosen)).flatten();
+    let score =
+        session.progress.with(|progress| session.invitation.with(|invitation| progress.score(invitation)));
     Some(view! {
-        <h1 id="drill-title" tabindex="-1">{told(yours, alone)}</h1>
-        <p>{said}" "{advice}</p>
-        <ul class="drill-strips">{rows.into_iter().map(|(what, outcome)| strip(what, outcome)).collect_view()}</ul>
+        <h1 id="drill-title" tabindex="-1">{describe_outcome(chosen, untouched)}</h1>
+        <p>{feedback}" "{advice}</p>
+        <ul class="drill-strips">{rows.into_iter().map(|(label, outcome)| failure_bar(label, outcome)).collect_view()}</ul>
         <p class="note">"The 5 minutes after your step; red: requests fail"</p>
         <h2>{title}</h2>
         <ol class="drill-story">
-            {events.into_iter().map(|(time, what)| view! { <li><time>{time}</time><span>{unbroken(&what)}</span></li> }).collect_view()}
+            {events.into_iter().map(|(time, description)| view! { <li><time>{time}</time><span>{unbroken(&description)}</span></li> }).collect_view()}
         </ol>
         <p>{unbroken(&about)}</p>
         {score.map(|score| view! {
-            <section class="drill-score" id="drill-score"><h2>{score.words()}</h2><p>{score.advice()}</p></section>
+            <section class="drill-score" id="drill-score"><h2>{score.summary()}</h2><p>{score.advice()}</p></section>
         })}
-        <Onward link />
+        <NextLinks link />
     }.into_any())
 }
 
-/// The five minutes after the step. Where requests failed it is red.
-fn strip(what: String, outcome: &Outcome) -> impl IntoView + use<> {
-    let failing = match outcome.seconds() {
+/// A bar for the five minutes after the step, red where requests failed.
+fn failure_bar(label: String, outcome: &TrialOutcome) -> impl IntoView + use<> {
+    let failing = match outcome.failed_seconds() {
         0 => "nothing fails".to_owned(),
         seconds => format!("requests fail for {}", plural(seconds as u64, "second")),
     };
     let bar = |(from, to): (usize, usize)| view! { <rect x=from.to_string() y="0" width=(to - from).to_string() height="1" /> };
     view! {
         <li>
-            <p><strong>{what}</strong>" "<span class="soft">{failing}</span></p>
-            <svg viewBox=format!("0 0 {WATCHED} 1") preserveAspectRatio="none" aria-hidden="true">
-                {outcome.stretches().into_iter().map(bar).collect_view()}
+            <p><strong>{label}</strong>" "<span class="soft">{failing}</span></p>
+            <svg viewBox=format!("0 0 {TRIAL_SECS} 1") preserveAspectRatio="none" aria-hidden="true">
+                {outcome.failure_periods().into_iter().map(bar).collect_view()}
             </svg>
         </li>
     }
 }
 
-/// To the next drill, to the simulator, to a colleague.
+/// Links to the next drill and to the simulator, and buttons to share the drill.
 #[component]
-fn Onward(link: Option<String>) -> impl IntoView {
+fn NextLinks(link: Option<String>) -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let (place, all) = (session.place.get_untracked(), session.invitation.get_untracked());
-    let this = Invitation { level: all.level, seeds: Vec::from_iter(all.seeds.get(place).copied()) };
-    let more = all.next();
-    let next = match place + 1 < all.seeds.len() {
-        true => view! { <button type="button" class="primary" id="drill-next" on:click=move |_| session.open(place + 1)>"Next drill"</button> }.into_any(),
-        false => view! { <a class="button primary" id="drill-next" href=format!("#/drill?{}", more.to_link())>{plural(more.seeds.len() as u64, "more drill")}</a> }.into_any(),
+    let (index, invitation) = (session.drill_index.get_untracked(), session.invitation.get_untracked());
+    let this_drill =
+        DrillSet { level: invitation.level, seeds: Vec::from_iter(invitation.seeds.get(index).copied()) };
+    let next_set = invitation.next();
+    let next = match index + 1 < invitation.seeds.len() {
+        true => view! { <button type="button" class="primary" id="drill-next" on:click=move |_| session.open(index + 1)>"Next drill"</button> }.into_any(),
+        false => view! { <a class="button primary" id="drill-next" href=format!("#/drill?{}", next_set.to_link())>{plural(next_set.seeds.len() as u64, "more drill")}</a> }.into_any(),
     };
-    let harder =
-        Level::ALL.into_iter().find(|level| *level > all.level).filter(|_| place + 1 == all.seeds.len());
-    let copied = RwSignal::new(None::<Invitation>);
-    let copy = move |invitation: Invitation, words: String| {
-        let (this, link) = (invitation.clone(), address(&invitation));
-        let words = move || match session.page.said.get() {
-            said if !said.is_empty() && copied.with(|copied| copied.as_ref() == Some(&this)) => said,
-            _ => words.clone(),
+    let harder = Difficulty::ALL
+        .into_iter()
+        .find(|level| *level > invitation.level)
+        .filter(|_| index + 1 == invitation.seeds.len());
+    let copied = RwSignal::new(None::<DrillSet>);
+    let copy_button = move |target: DrillSet, label: String| {
+        let (target_copy, link) = (target.clone(), share_url(&target));
+        let button_text = move || match session.page.announcement.get() {
+            announcement
+                if !announcement.is_empty()
+                    && copied.with(|copied| copied.as_ref() == Some(&target_copy)) =>
+            {
+                announcement
+            }
+            _ => label.clone(),
         };
-        let copy = move |_| {
+        let on_click = move |_| {
             session.page.copy(link.clone(), "Copy the address of this page instead.");
-            copied.set(Some(invitation.clone()));
+            copied.set(Some(target.clone()));
             set_timeout(move || _ = copied.try_set(None), Duration::from_secs(2));
         };
-        view! { <button type="button" on:click=copy>{words}</button> }
+        view! { <button type="button" on:click=on_click>{button_text}</button> }
     };
     view! {
         <div class="drill-onward">
             {next}
             {harder.map(|level| view! {
-                <a class="button" href=format!("#/drill?{}", Invitation::of(level).to_link())>"Level "{level.number()}</a>
+                <a class="button" href=format!("#/drill?{}", DrillSet::first(level).to_link())>"Level "{level.number()}</a>
             })}
             {link.map(|link| view! { <a class="button" href=format!("#/simulate?{link}")>"Watch it"</a> })}
-            {copy(this, "Copy link to this drill".to_owned())}
-            {(all.seeds.len() > 1).then(|| copy(all.clone(), format!("Copy link to all {}", all.seeds.len())))}
+            {copy_button(this_drill, "Copy link to this drill".to_owned())}
+            {(invitation.seeds.len() > 1).then(|| copy_button(invitation.clone(), format!("Copy link to all {}", invitation.seeds.len())))}
         </div>
     }
 }

@@ -1,88 +1,88 @@
-//! The state of the page. While the reader looks, copies of the run try every step, a few milliseconds at a time.
+//! The state of the drills page. While the user studies the evidence, copies of the run try every possible
+//! step, a few milliseconds at a time.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::drill::evidence::{Alert, Entry, Line, PodRow, Reach};
-use crate::drill::score::Progress;
-use crate::drill::{Bookmark, Call, Deed, Drill, Invitation, Outcome, Review, Trial};
+use crate::drill::evidence::{Alert, LogGroup, PodRow, PortCheck, RingRow};
+use crate::drill::score::DrillProgress;
+use crate::drill::{Action, Assessment, Bookmark, Drill, DrillReview, DrillSet, Trial, TrialOutcome};
 use crate::web::browser;
-use crate::web::page::Page;
+use crate::web::page::PageContext;
 
-/// Where the progress is kept.
-const PROGRESS: &str = "ringside-drills";
-/// How long the page may be busy at a time, in milliseconds.
-const SLICE: f64 = 8.0;
+/// The local storage key of the user's progress.
+const PROGRESS_KEY: &str = "ringside-drills";
+/// How long the trials may block the main thread at a time.
+const SLICE_MILLIS: f64 = 8.0;
 
 /// The entries of a ring page, or why the pod shows none.
-type RingPage = Result<Vec<Entry>, String>;
+type RingPage = Result<Vec<RingRow>, String>;
 
 #[derive(Clone, Copy)]
 pub(super) struct DrillSession {
-    pub(super) page: Page,
-    pub(super) invitation: RwSignal<Invitation>,
-    /// Which of its drills is open.
-    pub(super) place: RwSignal<usize>,
+    pub(super) page: PageContext,
+    pub(super) invitation: RwSignal<DrillSet>,
+    /// The index of the open drill in `invitation`.
+    pub(super) drill_index: RwSignal<usize>,
     /// What is wrong with the link.
     pub(super) problem: RwSignal<Option<String>>,
-    pub(super) progress: RwSignal<Progress>,
-    /// What can be seen at once.
-    pub(super) shown: RwSignal<Option<Arc<Shown>>>,
-    /// The pod that the reader looks at more closely.
-    pub(super) looked_at: RwSignal<Option<u32>>,
-    pub(super) stage: RwSignal<Stage>,
-    /// How many steps were tried, of how many.
-    pub(super) tried: RwSignal<(usize, usize)>,
-    open: StoredValue<Option<Open>, LocalStorage>,
+    pub(super) progress: RwSignal<DrillProgress>,
+    /// The evidence that is visible from the start.
+    pub(super) snapshot: RwSignal<Option<Arc<DrillSnapshot>>>,
+    pub(super) inspected_pod: RwSignal<Option<u32>>,
+    pub(super) stage: RwSignal<DrillStage>,
+    /// The number of steps tried so far, and their total.
+    pub(super) trial_progress: RwSignal<(usize, usize)>,
+    current: StoredValue<Option<OpenDrill>, LocalStorage>,
 }
 
-/// How far the reader is.
+/// How far the user is in the drill.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Stage {
-    /// Harmless, wait or act?
-    Asked,
-    /// The reader wants to act.
-    Acting,
-    /// The run goes on.
+pub(super) enum DrillStage {
+    /// The user is choosing between harmless, wait and act.
+    Deciding,
+    /// The user chose to act, and is picking a step.
+    ChoosingAction,
+    /// The user has decided, and the trials are still running.
     Running {
-        call: Call,
-        deed: Deed,
+        call: Assessment,
+        action: Action,
     },
-    Over {
-        call: Call,
-        deed: Deed,
-        review: Arc<Review>,
+    Finished {
+        call: Assessment,
+        action: Action,
+        review: Arc<DrillReview>,
     },
 }
 
-/// What a person on call has at hand.
+/// What an on-call engineer sees when the alert fires.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Shown {
+pub(super) struct DrillSnapshot {
     pub(super) time: String,
     pub(super) alert: Alert,
     pub(super) pods: Vec<PodRow>,
-    pub(super) errors: Vec<Line>,
-    pub(super) deeds: Vec<Deed>,
+    pub(super) errors: Vec<LogGroup>,
+    pub(super) actions: Vec<Action>,
 }
 
 /// A drill, and the steps that are still to be tried.
-struct Open {
+struct OpenDrill {
     drill: Drill,
-    left: Vec<Deed>,
+    pending: Vec<Action>,
     trial: Option<Trial>,
-    outcomes: Vec<Outcome>,
-    turn: u32,
+    outcomes: Vec<TrialOutcome>,
+    generation: u32,
 }
 
-impl Open {
-    /// Lets a second of the present trial pass. Returns whether all are over.
+impl OpenDrill {
+    /// Advances the current trial by one second. Returns whether all trials are finished.
     fn step(&mut self) -> bool {
         if self.trial.is_none() {
-            let Some(deed) = self.left.pop() else { return true };
-            // A step that isn't possible is none.
-            self.trial = Trial::new(&self.drill, deed).ok();
+            let Some(action) = self.pending.pop() else { return true };
+            // An impossible step gets no trial and no outcome.
+            self.trial = Trial::new(&self.drill, action).ok();
         }
         if let Some(outcome) = self.trial.as_mut().and_then(Trial::step).cloned() {
             self.outcomes.push(outcome);
@@ -92,8 +92,8 @@ impl Open {
     }
 }
 
-/// The button that had the keyboard is gone.
-fn go_to_title() {
+/// Moves the focus to the title, because the focused button has been removed.
+fn focus_title() {
     request_animation_frame(|| {
         browser::scroll_up_to("drill-title");
         browser::focus("drill-title");
@@ -101,151 +101,167 @@ fn go_to_title() {
 }
 
 impl DrillSession {
-    pub(super) fn new(page: Page) -> Self {
-        let progress = browser::read_stored(PROGRESS).unwrap_or_default();
+    pub(super) fn new(page: PageContext) -> Self {
+        let progress = browser::read_stored(PROGRESS_KEY).unwrap_or_default();
         Self {
             page,
-            invitation: RwSignal::new(Invitation::of(Default::default())),
-            place: RwSignal::new(0),
+            invitation: RwSignal::new(DrillSet::first(Default::default())),
+            drill_index: RwSignal::new(0),
             problem: RwSignal::new(None),
-            progress: RwSignal::new(Progress::from_text(&progress)),
-            shown: RwSignal::new(None),
-            looked_at: RwSignal::new(None),
-            stage: RwSignal::new(Stage::Asked),
-            tried: RwSignal::new((0, 0)),
-            open: StoredValue::new_local(None),
+            progress: RwSignal::new(DrillProgress::from_text(&progress)),
+            snapshot: RwSignal::new(None),
+            inspected_pod: RwSignal::new(None),
+            stage: RwSignal::new(DrillStage::Deciding),
+            trial_progress: RwSignal::new((0, 0)),
+            current: StoredValue::new_local(None),
         }
     }
 
-    /// Opens the drills of the address, where the reader left them, else at the first one that isn't done.
-    pub(super) fn follow_address(self) {
+    /// Opens the drills in the URL: where the user left off, or else at the first one that isn't done.
+    pub(super) fn open_from_url(self) {
         let hash = browser::hash();
         let (route, link) = hash.split_once('?').unwrap_or((&hash, ""));
         if route.trim_matches('/') != "drill" {
             return;
         }
-        match Invitation::from_link(link) {
+        match DrillSet::from_link(link) {
             Ok(invitation) => {
                 let level = invitation.level;
-                let is_new =
-                    |seed: &u64| self.progress.with_untracked(|done| done.of(level, *seed).is_none());
+                let is_new = |seed: &u64| {
+                    self.progress.with_untracked(|progress| progress.result(level, *seed).is_none())
+                };
                 let first = invitation.seeds.iter().position(is_new).unwrap_or_default();
-                let left = browser::kept_here().and_then(|text| Bookmark::from_text(&text));
-                let left = left.filter(|left| left.place < invitation.seeds.len());
+                let bookmark = browser::history_state().and_then(|text| Bookmark::from_text(&text));
+                let bookmark = bookmark.filter(|bookmark| bookmark.place < invitation.seeds.len());
                 self.problem.set(None);
                 self.invitation.set(invitation);
-                self.open(left.map_or(first, |left| left.place));
-                let deed =
-                    |number| self.shown.with_untracked(|shown| shown.as_ref()?.deeds.get(number).cloned());
-                if let Some((call, deed)) =
-                    left.and_then(|left| left.answer).and_then(|(call, number)| Some((call, deed(number)?)))
+                self.open(bookmark.map_or(first, |bookmark| bookmark.place));
+                let action_at = |index| {
+                    self.snapshot.with_untracked(|snapshot| snapshot.as_ref()?.actions.get(index).cloned())
+                };
+                if let Some((call, action)) = bookmark
+                    .and_then(|bookmark| bookmark.answer)
+                    .and_then(|(call, index)| Some((call, action_at(index)?)))
                 {
-                    self.decide(call, deed);
+                    self.decide(call, action);
                 }
             }
-            Err(error) => self.refuse(error.to_string()),
+            Err(error) => self.show_error(error.to_string()),
         }
     }
 
-    fn refuse(self, why: String) {
-        self.open.set_value(None);
-        self.shown.set(None);
-        self.problem.set(Some(why));
+    fn show_error(self, message: String) {
+        self.current.set_value(None);
+        self.snapshot.set(None);
+        self.problem.set(Some(message));
     }
 
-    /// Opens a drill of the present link.
-    pub(super) fn open(self, place: usize) {
-        let chosen = self.invitation.with_untracked(|all| Some((all.level, *all.seeds.get(place)?)));
+    /// Opens the drill at `index` in the current invitation.
+    pub(super) fn open(self, index: usize) {
+        let chosen = self
+            .invitation
+            .with_untracked(|invitation| Some((invitation.level, *invitation.seeds.get(index)?)));
         let Some((level, seed)) = chosen else { return };
-        let mut drill = match Drill::open(level, seed) {
+        let mut drill = match Drill::generate(level, seed) {
             Ok(drill) => drill,
-            Err(error) => return self.refuse(error.to_string()),
+            Err(error) => return self.show_error(error.to_string()),
         };
-        let deeds = drill.deeds();
-        let shown = Shown {
+        let actions = drill.actions();
+        let snapshot = DrillSnapshot {
             time: drill.time().time_of_day(),
             alert: drill.alert(),
             pods: drill.pods(),
             errors: drill.errors(),
-            deeds: deeds.clone(),
+            actions: actions.clone(),
         };
-        let turn = self.open.with_value(|open| open.as_ref().map_or(0, |open| open.turn + 1));
-        let left = deeds.into_iter().rev().collect();
-        self.tried.set((0, shown.deeds.len()));
-        self.open.set_value(Some(Open { drill, left, trial: None, outcomes: Vec::new(), turn }));
-        let is_next = self.shown.with_untracked(Option::is_some);
-        self.place.set(place);
-        browser::keep_here(&Bookmark { place, answer: None }.to_text());
-        self.looked_at.set(None);
-        self.stage.set(Stage::Asked);
-        self.shown.set(Some(shown.into()));
-        if is_next {
-            go_to_title();
+        let generation = self.current.with_value(|open| open.as_ref().map_or(0, |open| open.generation + 1));
+        let pending = actions.into_iter().rev().collect();
+        self.trial_progress.set((0, snapshot.actions.len()));
+        self.current.set_value(Some(OpenDrill {
+            drill,
+            pending,
+            trial: None,
+            outcomes: Vec::new(),
+            generation,
+        }));
+        let had_drill = self.snapshot.with_untracked(Option::is_some);
+        self.drill_index.set(index);
+        browser::set_history_state(&Bookmark { place: index, answer: None }.to_text());
+        self.inspected_pod.set(None);
+        self.stage.set(DrillStage::Deciding);
+        self.snapshot.set(Some(snapshot.into()));
+        if had_drill {
+            focus_title();
         }
-        // What is seen comes first.
-        set_timeout(move || self.work(turn), Duration::from_millis(100));
+        // Delay the trials, so that the evidence renders first.
+        set_timeout(move || self.run_trials(generation), Duration::from_millis(100));
     }
 
-    /// Tries steps for a moment, and then again.
-    fn work(self, turn: u32) {
-        let begun = browser::performance_now();
-        let work = |open: &mut Option<Open>| {
-            let open = open.as_mut().filter(|open| open.turn == turn)?;
-            while browser::performance_now() - begun < SLICE {
+    /// Runs trials for one slice, and schedules the next. Stops once `generation` is no longer the open
+    /// drill's.
+    fn run_trials(self, generation: u32) {
+        let started_at = browser::performance_now();
+        let run_slice = |open: &mut Option<OpenDrill>| {
+            let open = open.as_mut().filter(|open| open.generation == generation)?;
+            while browser::performance_now() - started_at < SLICE_MILLIS {
                 if open.step() {
                     return Some((true, open.outcomes.len()));
                 }
             }
             Some((false, open.outcomes.len()))
         };
-        // Without a value, the page or this drill is closed.
-        let Some((is_over, count)) = self.open.try_update_value(work).flatten() else { return };
-        if self.tried.get_untracked().0 != count {
-            self.tried.update(|tried| tried.0 = count);
+        // `None` means that the page or this drill has been closed.
+        let Some((is_over, count)) = self.current.try_update_value(run_slice).flatten() else { return };
+        if self.trial_progress.get_untracked().0 != count {
+            self.trial_progress.update(|progress| progress.0 = count);
         }
         match is_over {
             true => self.conclude(),
-            false => set_timeout(move || self.work(turn), Duration::ZERO),
+            false => set_timeout(move || self.run_trials(generation), Duration::ZERO),
         }
     }
 
-    /// The reader has decided.
-    pub(super) fn decide(self, call: Call, deed: Deed) {
-        let number = self.shown.with_untracked(|shown| {
-            shown.as_ref().and_then(|shown| shown.deeds.iter().position(|one| *one == deed))
+    /// Records the user's decision.
+    pub(super) fn decide(self, call: Assessment, action: Action) {
+        let action_index = self.snapshot.with_untracked(|snapshot| {
+            snapshot
+                .as_ref()
+                .and_then(|snapshot| snapshot.actions.iter().position(|candidate| *candidate == action))
         });
-        let left =
-            Bookmark { place: self.place.get_untracked(), answer: number.map(|number| (call, number)) };
-        browser::keep_here(&left.to_text());
-        self.stage.set(Stage::Running { call, deed });
+        let bookmark = Bookmark {
+            place: self.drill_index.get_untracked(),
+            answer: action_index.map(|index| (call, index)),
+        };
+        browser::set_history_state(&bookmark.to_text());
+        self.stage.set(DrillStage::Running { call, action });
         self.conclude();
     }
 
-    /// Shows what came of the step, when every other one is known as well.
+    /// Shows the outcome, once the user has decided and all trials have finished.
     fn conclude(self) {
-        let Stage::Running { call, deed } = self.stage.get_untracked() else { return };
-        let review = self.open.with_value(|open| {
-            let open = open.as_ref().filter(|open| open.left.is_empty() && open.trial.is_none())?;
-            let review = Review::new(open.outcomes.clone(), open.drill.is_well());
+        let DrillStage::Running { call, action } = self.stage.get_untracked() else { return };
+        let review = self.current.with_value(|open| {
+            let open = open.as_ref().filter(|open| open.pending.is_empty() && open.trial.is_none())?;
+            let review = DrillReview::new(open.outcomes.clone(), open.drill.is_healthy());
             Some((review, open.drill.level, open.drill.seed))
         });
         let Some((review, level, seed)) = review else { return };
-        self.progress.update(|progress| progress.done(level, seed, review.is_handled_well(call, &deed)));
-        browser::store(PROGRESS, &self.progress.with_untracked(Progress::to_text));
-        self.stage.set(Stage::Over { call, deed, review: review.into() });
-        go_to_title();
+        self.progress.update(|progress| progress.record(level, seed, review.is_handled_well(call, &action)));
+        browser::store(PROGRESS_KEY, &self.progress.with_untracked(DrillProgress::to_text));
+        self.stage.set(DrillStage::Finished { call, action, review: review.into() });
+        focus_title();
     }
 
-    /// The ring page and the log of a pod.
-    pub(super) fn look(self, pod: u32) -> Option<(RingPage, Option<Reach>, Vec<Line>)> {
-        let look = |open: &mut Option<Open>| {
-            open.as_mut().map(|open| (open.drill.ring(pod), open.drill.reach(pod), open.drill.log_of(pod)))
+    /// A pod's ring page, connections and log.
+    pub(super) fn inspect_pod(self, pod: u32) -> Option<(RingPage, Option<PortCheck>, Vec<LogGroup>)> {
+        let read = |open: &mut Option<OpenDrill>| {
+            open.as_mut()
+                .map(|open| (open.drill.ring(pod), open.drill.check_ports(pod), open.drill.log_tail(pod)))
         };
-        self.open.try_update_value(look).flatten()
+        self.current.try_update_value(read).flatten()
     }
 
-    /// Asks the drill something.
-    pub(super) fn ask<T>(self, question: impl FnOnce(&Drill) -> T) -> Option<T> {
-        self.open.with_value(|open| open.as_ref().map(|open| question(&open.drill)))
+    pub(super) fn with_drill<T>(self, read: impl FnOnce(&Drill) -> T) -> Option<T> {
+        self.current.with_value(|open| open.as_ref().map(|open| read(&open.drill)))
     }
 }

@@ -1,4 +1,5 @@
-//! What stands around the picture: chips, a sentence, buttons, and the facts for a screen reader.
+//! A figure's DOM elements around the diagram: status badges, a caption, buttons, and the facts for a screen
+//! reader.
 
 use std::sync::Arc;
 
@@ -6,33 +7,33 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Document, Element, HtmlCanvasElement, HtmlInputElement, Node};
 
 use crate::draw::palette;
-use crate::figure::{Controls, Figure as Running, Pursuit, Verdict};
-use crate::loki::service::Service;
+use crate::figure::{Figure as Running, FigureControls, GoalProgress, StatusBadge};
+use crate::loki::service::Availability;
 use crate::sim::Pod;
 use crate::web::browser;
 
-/// The elements of a figure.
-pub(super) struct Parts {
+pub(super) struct FigureElements {
     document: Document,
-    /// Around all others.
-    frame: Element,
+    /// Contains all other elements.
+    container: Element,
     pub(super) canvas: HtmlCanvasElement,
-    /// The author's words: what readers can try, what they are to bring about, and what the figure is about.
+    /// The author's text: `hint` says what readers can try, `goal` what they should achieve, and `caption`
+    /// what the figure is about.
     hint: Element,
     goal: Element,
     caption: Element,
     verdicts: Element,
     sentence: Element,
     facts: Element,
-    /// The present instant in words.
+    /// The current time as text.
     clock: Element,
     pub(super) buttons: Buttons,
-    /// Leads to the simulator, at this very moment.
+    /// Opens the simulator at the current instant.
     link: Option<Element>,
     site: String,
 }
 
-/// What a reader can do. Those that were not asked for are in no page.
+/// The controls. Those that the author didn't ask for aren't attached to the document.
 pub(super) struct Buttons {
     pub(super) kill: Element,
     pub(super) freeze: Element,
@@ -40,41 +41,41 @@ pub(super) struct Buttons {
     pub(super) follow: Element,
     pub(super) play: Element,
     pub(super) replay: Element,
-    /// The present instant, in seconds since the start.
+    /// The slider for the current time, in seconds since the start.
     pub(super) time: HtmlInputElement,
-    /// Starts again after too many steps to a goal.
-    pub(super) again: Element,
+    /// Restarts the run after too many steps towards a goal.
+    pub(super) restart: Element,
 }
 
-/// The page's own colours, and the figure's style.
+/// The site's colour tokens, and the figure's style.
 const STYLE: [&str; 2] =
     [include_str!("../../../style/tokens.css"), include_str!("../../../style/figure.css")];
 
-/// The style of all figures, for their shadows.
+/// The style sheet for every figure's shadow root.
 pub fn stylesheet() -> String {
     let tokens = STYLE[0].replace(":root", ".figure").replace("[data-theme", ".figure[data-theme");
     tokens + STYLE[1]
 }
 
-fn make(document: &Document, tag: &str, class: &str) -> Option<Element> {
+fn create_element(document: &Document, tag: &str, class: &str) -> Option<Element> {
     let element = document.create_element(tag).ok()?;
     element.set_class_name(class);
-    // Pages style it by the same name: `::part(button)`.
+    // Host pages style the element by the same name, such as `::part(button)`.
     let _ = element.set_attribute("part", &class.replace("figure-", ""));
     Some(element)
 }
 
-impl Parts {
-    /// Builds the elements inside `root`, still unseen.
-    pub(super) fn new(root: &Node, controls: Controls, site: &str) -> Option<Self> {
+impl FigureElements {
+    /// Builds the elements inside `root`, initially hidden.
+    pub(super) fn new(root: &Node, controls: FigureControls, site: &str) -> Option<Self> {
         let document = root.owner_document()?;
-        let part = |tag: &str, class: &str| make(&document, tag, class);
-        let canvas: HtmlCanvasElement = part("canvas", "figure-canvas")?.dyn_into().ok()?;
+        let create = |tag: &str, class: &str| create_element(&document, tag, class);
+        let canvas: HtmlCanvasElement = create("canvas", "figure-canvas")?.dyn_into().ok()?;
         canvas.set_tab_index(0);
         let _ = canvas.set_attribute("role", "img");
-        let row = part("p", "figure-buttons")?;
-        let button = |name: &str, shown_with: &[Controls]| {
-            let button = part("button", "figure-button")?;
+        let row = create("p", "figure-buttons")?;
+        let button = |name: &str, shown_with: &[FigureControls]| {
+            let button = create("button", "figure-button")?;
             let _ = button.set_attribute("type", "button");
             let _ = button.set_attribute("data-action", name);
             if shown_with.contains(&controls) {
@@ -82,96 +83,98 @@ impl Parts {
             }
             Some(button)
         };
-        let time: HtmlInputElement = part("input", "figure-time")?.dyn_into().ok()?;
+        let time: HtmlInputElement = create("input", "figure-time")?.dyn_into().ok()?;
         for (name, value) in [("type", "range"), ("min", "0"), ("step", "0.1"), ("aria-label", "Time")] {
             let _ = time.set_attribute(name, value);
         }
         let buttons = Buttons {
-            kill: button("kill", &[Controls::Few, Controls::Full])?,
-            freeze: button("freeze", &[Controls::Full])?,
-            cut: button("cut", &[Controls::Few, Controls::Full])?,
-            follow: button("follow", &[Controls::Few, Controls::Full])?,
-            play: button("play", &[Controls::Time, Controls::Few, Controls::Full])?,
-            replay: button("replay", &[Controls::Time, Controls::Full])?,
+            kill: button("kill", &[FigureControls::Few, FigureControls::Full])?,
+            freeze: button("freeze", &[FigureControls::Full])?,
+            cut: button("cut", &[FigureControls::Few, FigureControls::Full])?,
+            follow: button("follow", &[FigureControls::Few, FigureControls::Full])?,
+            play: button("play", &[FigureControls::Time, FigureControls::Few, FigureControls::Full])?,
+            replay: button("replay", &[FigureControls::Time, FigureControls::Full])?,
             time,
-            again: button("again", &[])?,
+            restart: button("again", &[])?,
         };
-        buttons.again.set_text_content(Some("Start again"));
+        buttons.restart.set_text_content(Some("Start again"));
         buttons.replay.set_text_content(Some("Replay"));
-        let clock = part("span", "figure-clock")?;
-        let has_time = [Controls::Time, Controls::Full].contains(&controls);
+        let clock = create("span", "figure-clock")?;
+        let has_time = [FigureControls::Time, FigureControls::Full].contains(&controls);
         if has_time {
             row.append_child(&buttons.time).ok()?;
             row.append_child(&clock).ok()?;
         }
-        let link = part("a", "figure-link").filter(|_| controls != Controls::None && !site.is_empty());
+        let link =
+            create("a", "figure-link").filter(|_| controls != FigureControls::None && !site.is_empty());
         if let Some(link) = &link {
             link.set_text_content(Some("Open in Simulate"));
             let _ = link.set_attribute("href", &format!("{site}#/simulate"));
-            if !browser::base_address().starts_with(site) {
+            if !browser::base_url().starts_with(site) {
                 // The reader keeps the page with the figure.
                 let _ = link.set_attribute("target", "_blank");
                 let _ = link.set_attribute("rel", "noopener");
             }
             row.append_child(link).ok()?;
         }
-        let frame = part("div", "figure")?;
-        let parts = Self {
-            frame,
+        let container = create("div", "figure")?;
+        let elements = Self {
+            container,
             canvas,
-            hint: part("p", "figure-hint")?,
-            goal: part("p", "figure-goal")?,
-            caption: part("p", "figure-caption")?,
-            verdicts: part("p", "figure-verdicts")?,
-            sentence: part("p", "figure-sentence")?,
-            facts: part("ul", "unseen")?,
+            hint: create("p", "figure-hint")?,
+            goal: create("p", "figure-goal")?,
+            caption: create("p", "figure-caption")?,
+            verdicts: create("p", "figure-verdicts")?,
+            sentence: create("p", "figure-sentence")?,
+            facts: create("ul", "unseen")?,
             clock,
             buttons,
             link,
             site: site.to_owned(),
             document: document.clone(),
         };
-        let _ = parts.frame.set_attribute("hidden", "");
-        let _ = parts.goal.set_attribute("role", "status");
-        write_line(&parts.goal, "");
-        let (above, picture) = ([&parts.hint, &parts.goal, &parts.verdicts], parts.canvas.as_ref());
-        for part in above.into_iter().chain([picture, &parts.sentence, &row, &parts.facts, &parts.caption]) {
-            parts.frame.append_child(part).ok()?;
+        let _ = elements.container.set_attribute("hidden", "");
+        let _ = elements.goal.set_attribute("role", "status");
+        set_line(&elements.goal, "");
+        let (above, picture) =
+            ([&elements.hint, &elements.goal, &elements.verdicts], elements.canvas.as_ref());
+        for child in
+            above.into_iter().chain([picture, &elements.sentence, &row, &elements.facts, &elements.caption])
+        {
+            elements.container.append_child(child).ok()?;
         }
-        if controls == Controls::None {
+        if controls == FigureControls::None {
             row.remove();
         }
-        root.append_child(&parts.frame).ok()?;
-        Some(parts)
+        root.append_child(&elements.container).ok()?;
+        Some(elements)
     }
 
     pub(super) fn show(&self) {
-        let _ = self.frame.remove_attribute("hidden");
+        let _ = self.container.remove_attribute("hidden");
     }
 
     pub(super) fn remove(&self) {
-        self.frame.remove();
+        self.container.remove();
     }
 
-    /// Writes the author's lines.
-    pub(super) fn label(&self, hint: &str, caption: &str) {
-        write_line(&self.hint, hint);
-        write_line(&self.caption, caption);
+    pub(super) fn set_labels(&self, hint: &str, caption: &str) {
+        set_line(&self.hint, hint);
+        set_line(&self.caption, caption);
     }
 
-    /// Writes the goal and how far the reader has come, or what is wrong with it.
-    pub(super) fn pursue(&self, said: &str, pursuit: Option<&Pursuit>) {
-        write_line(&self.goal, said);
+    /// Shows the goal with the user's progress, or the goal's error.
+    pub(super) fn set_goal(&self, text: &str, pursuit: Option<&GoalProgress>) {
+        set_line(&self.goal, text);
         let is_reached = pursuit.is_some_and(|pursuit| pursuit.reached.is_some());
         let _ = self.goal.set_attribute("part", if is_reached { "goal reached" } else { "goal" });
-        if pursuit.is_some_and(Pursuit::is_missed) {
-            let _ = self.goal.append_child(&self.buttons.again);
+        if pursuit.is_some_and(GoalProgress::is_missed) {
+            let _ = self.goal.append_child(&self.buttons.restart);
         }
     }
 
-    /// Writes down what time it is.
-    pub(super) fn tick(&self, running: &Running) {
-        let [now, end] = [running.now(), running.end()].map(super::seconds);
+    pub(super) fn update_clock(&self, runner: &Running) {
+        let [now, end] = [runner.now(), runner.end()].map(super::seconds_since_start);
         let text = format!("{}:{:02}", now as u64 / 60, now as u64 % 60);
         if self.clock.text_content().as_deref() != Some(&text) {
             self.clock.set_text_content(Some(&text));
@@ -182,57 +185,58 @@ impl Parts {
     }
 
     pub(super) fn restyle(&self, is_dark: bool) {
-        let _ = self.frame.set_attribute("data-theme", if is_dark { "dark" } else { "light" });
+        let _ = self.container.set_attribute("data-theme", if is_dark { "dark" } else { "light" });
     }
 
-    /// The colours that the page's style gives it: `read` returns the value of a property of an element, as #rrggbb.
+    /// The colours from the page's CSS. `read` returns the value of an element's property as #rrggbb.
     pub(super) fn colours(&self, read: &js_sys::Function) -> Vec<String> {
-        let colour = |name: &str| read.call2(&JsValue::NULL, &self.frame, &name.into()).ok()?.as_string();
-        palette::colours(|name| colour(name).unwrap_or_default())
+        let colour = |name: &str| read.call2(&JsValue::NULL, &self.container, &name.into()).ok()?.as_string();
+        palette::colour_table(|name| colour(name).unwrap_or_default())
     }
 
-    /// Writes what goes on. Without motion, time only passes to the next event.
-    pub(super) fn write(&self, running: &Running, sentence: &str, verdicts: &[Verdict]) {
+    /// Updates the badges, the sentence, the facts and the button labels. With reduced motion, Play becomes
+    /// "Next event".
+    pub(super) fn update(&self, runner: &Running, sentence: &str, verdicts: &[StatusBadge]) {
         self.verdicts.set_text_content(None);
         for verdict in verdicts {
             let class = match verdict.service {
-                Service::Works => "figure-chip",
-                Service::NoSpare => "figure-chip warn",
-                Service::Fails => "figure-chip bad",
+                Availability::Works => "figure-chip",
+                Availability::NoSpare => "figure-chip warn",
+                Availability::Fails => "figure-chip bad",
             };
-            if let Some(chip) = make(&self.document, "span", class) {
+            if let Some(chip) = create_element(&self.document, "span", class) {
                 chip.set_text_content(Some(&verdict.text));
                 let _ = chip.set_attribute("title", &verdict.why);
                 let _ = self.verdicts.append_child(&chip);
             }
         }
-        self.say(sentence);
+        self.set_sentence(sentence);
         self.facts.set_text_content(None);
-        for fact in running.facts().iter().take(40) {
-            if let Some(item) = make(&self.document, "li", "") {
+        for fact in runner.facts().iter().take(40) {
+            if let Some(item) = create_element(&self.document, "li", "") {
                 item.set_text_content(Some(fact));
                 let _ = self.facts.append_child(&item);
             }
         }
-        let Buttons { kill, freeze, cut, follow, play, replay: _, time: _, again: _ } = &self.buttons;
-        let say = |button: &Element, text: &str| button.set_text_content(Some(text));
-        match subject(running, |pod| !pod.is_up()) {
-            Subject::Changed(name) => say(kill, &format!("Start {name}")),
-            Subject::Selected(name) => say(kill, &format!("Kill {name}")),
-            Subject::Any => say(kill, "Kill an ingester"),
+        let Buttons { kill, freeze, cut, follow, play, replay: _, time: _, restart: _ } = &self.buttons;
+        let set_text = |button: &Element, text: &str| button.set_text_content(Some(text));
+        match button_target(runner, |pod| !pod.is_up()) {
+            ButtonTarget::Changed(name) => set_text(kill, &format!("Start {name}")),
+            ButtonTarget::Selected(name) => set_text(kill, &format!("Kill {name}")),
+            ButtonTarget::Any => set_text(kill, "Kill an ingester"),
         }
-        match subject(running, |pod| pod.paused) {
-            Subject::Changed(name) => say(freeze, &format!("Resume {name}")),
-            Subject::Selected(name) => say(freeze, &format!("Pause {name}")),
-            Subject::Any => say(freeze, "Pause an ingester"),
+        match button_target(runner, |pod| pod.paused) {
+            ButtonTarget::Changed(name) => set_text(freeze, &format!("Resume {name}")),
+            ButtonTarget::Selected(name) => set_text(freeze, &format!("Pause {name}")),
+            ButtonTarget::Any => set_text(freeze, "Pause an ingester"),
         }
-        say(cut, if running.is_cut() { "Heal the network" } else { "Cut the network in two" });
-        say(follow, if running.is_following() { "Stop following" } else { "Follow one heartbeat" });
-        say(
+        set_text(cut, if runner.is_partitioned() { "Heal the network" } else { "Cut the network in two" });
+        set_text(follow, if runner.is_following() { "Stop following" } else { "Follow one heartbeat" });
+        set_text(
             play,
-            if running.look.reduced_motion {
+            if runner.look.reduced_motion {
                 "Next event"
-            } else if running.is_playing() {
+            } else if runner.is_playing() {
                 "Pause"
             } else {
                 "Play"
@@ -240,48 +244,48 @@ impl Parts {
         );
     }
 
-    /// Writes the sentence below the picture.
-    pub(super) fn say(&self, sentence: &str) {
+    /// Sets the sentence below the diagram, which is also the canvas's accessible label.
+    pub(super) fn set_sentence(&self, sentence: &str) {
         self.sentence.set_text_content(Some(sentence));
         let _ = self.canvas.set_attribute("aria-label", sentence);
     }
 
-    /// Points the link at the present moment.
-    pub(super) fn aim(&self, running: &Running) {
+    /// Points the link at the current instant.
+    pub(super) fn update_link(&self, runner: &Running) {
         if let Some(link) = &self.link {
-            let state = running.link().unwrap_or_default();
+            let state = runner.link().unwrap_or_default();
             let _ = link.set_attribute("href", &format!("{}#/simulate?{state}", self.site));
         }
     }
 
-    /// The link, which is told where to lead once the pointer or the focus is on it.
+    /// The link to the simulator. Its target is only updated on hover, focus or click.
     pub(super) fn link(&self) -> Option<&Element> {
         self.link.as_ref()
     }
 }
 
-/// An empty line takes no room.
-fn write_line(line: &Element, text: &str) {
+/// Sets a line's text, and hides the line if that is empty.
+fn set_line(line: &Element, text: &str) {
     line.set_text_content(Some(text));
     let _ = line.toggle_attribute_with_force("hidden", text.is_empty());
 }
 
-/// Whom a button is about.
-pub(super) enum Subject {
-    /// An ingester to which it was done already; now it is undone.
+/// The ingester that a toggle button acts on.
+pub(super) enum ButtonTarget {
+    /// The action has already been applied to this ingester, so the button undoes it.
     Changed(Arc<str>),
     Selected(Arc<str>),
     Any,
 }
 
-/// Whom a button is about, given to whom it was done.
-pub(super) fn subject(running: &Running, is_done: impl Fn(&Pod) -> bool) -> Subject {
-    let names = running.view().ingesters.iter().map(|one| &one.name);
-    let is_changed = |name: &&Arc<str>| running.simulation().pod(name).is_some_and(&is_done);
-    match (names.clone().find(is_changed), running.selected()) {
-        (_, Some(name)) if is_changed(&name) => Subject::Changed(Arc::clone(name)),
-        (_, Some(name)) => Subject::Selected(Arc::clone(name)),
-        (Some(name), None) => Subject::Changed(Arc::clone(name)),
-        (None, None) => Subject::Any,
+/// The target of a toggle button. `is_applied` says whether the button's action has been applied to a pod.
+pub(super) fn button_target(runner: &Running, is_applied: impl Fn(&Pod) -> bool) -> ButtonTarget {
+    let names = runner.view().ingesters.iter().map(|ingester| &ingester.name);
+    let is_changed = |name: &&Arc<str>| runner.simulation().pod(name).is_some_and(&is_applied);
+    match (names.clone().find(is_changed), runner.selected()) {
+        (_, Some(name)) if is_changed(&name) => ButtonTarget::Changed(Arc::clone(name)),
+        (_, Some(name)) => ButtonTarget::Selected(Arc::clone(name)),
+        (Some(name), None) => ButtonTarget::Changed(Arc::clone(name)),
+        (None, None) => ButtonTarget::Any,
     }
 }

@@ -1,4 +1,4 @@
-//! What a reader does to a figure by pointer, touch and keyboard.
+//! Pointer, touch and keyboard handling for a figure.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -9,115 +9,116 @@ use std::time::Duration;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlInputElement, KeyboardEvent, PointerEvent};
 
-use super::Inner;
-use super::elements::{Subject, subject};
+use super::FigureState;
+use super::elements::{ButtonTarget, button_target};
 use crate::base::time::Instant;
 use crate::draw::Hover;
-use crate::simulator::Until;
-use crate::web::surface::point;
+use crate::simulator::StopCondition;
+use crate::web::surface::pointer_position;
 
-/// How near a finger has to come to an ingester.
-const TOUCH: f64 = 14.0;
+/// How many pixels from an ingester a touch still hits it.
+const TOUCH_TOLERANCE: f64 = 14.0;
 
-type Shared = Rc<RefCell<Inner>>;
+type SharedState = Rc<RefCell<FigureState>>;
 
-/// Connects what a reader can do with what happens.
-pub(super) fn listen(inner: &Shared) -> Vec<Box<dyn Any>> {
-    let mut calls: Vec<Box<dyn Any>> = Vec::new();
-    let mut on = |target: &Element, event: &str, act: fn(&mut Inner, &web_sys::Event)| {
-        let weak = Rc::downgrade(inner);
-        let call = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
-            if let Some(inner) = weak.upgrade() {
-                let mut inner = inner.borrow_mut();
-                act(&mut inner, &event);
-                inner.ask();
+/// Attaches the event listeners. They work for as long as the returned closures live.
+pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
+    let mut listeners: Vec<Box<dyn Any>> = Vec::new();
+    let mut on = |target: &Element, event: &str, handler: fn(&mut FigureState, &web_sys::Event)| {
+        let weak = Rc::downgrade(state);
+        let listener = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
+            if let Some(state) = weak.upgrade() {
+                let mut state = state.borrow_mut();
+                handler(&mut state, &event);
+                state.request_frame();
             }
         });
-        let _ = target.add_event_listener_with_callback(event, call.as_ref().unchecked_ref());
-        calls.push(Box::new(call));
+        let _ = target.add_event_listener_with_callback(event, listener.as_ref().unchecked_ref());
+        listeners.push(Box::new(listener));
     };
-    let inner = inner.borrow();
-    let (canvas, buttons) = (Element::from(inner.parts.canvas.clone()), &inner.parts.buttons);
-    on(&buttons.kill, "click", |inner, _| inner.kill());
-    on(&buttons.freeze, "click", |inner, _| inner.freeze());
-    on(&buttons.cut, "click", |inner, _| {
-        let _ = inner.running.cut_in_two();
-        inner.go_on();
+    let state = state.borrow();
+    let (canvas, buttons) = (Element::from(state.elements.canvas.clone()), &state.elements.buttons);
+    on(&buttons.kill, "click", |state, _| state.kill());
+    on(&buttons.freeze, "click", |state, _| state.freeze());
+    on(&buttons.cut, "click", |state, _| {
+        let _ = state.runner.toggle_partition();
+        state.resume();
     });
-    on(&buttons.follow, "click", |inner, _| inner.follow());
-    on(&buttons.play, "click", |inner, _| match inner.running.look.reduced_motion {
-        true => inner.running.run_until(Until::NextMilestone),
-        false => inner.running.play(!inner.running.is_playing()),
+    on(&buttons.follow, "click", |state, _| state.follow());
+    on(&buttons.play, "click", |state, _| match state.runner.look.reduced_motion {
+        true => state.runner.run_until(StopCondition::NextMilestone),
+        false => state.runner.set_playing(!state.runner.is_playing()),
     });
-    on(&buttons.replay, "click", |inner, _| {
-        let _ = inner.running.replay();
-        inner.go_on();
+    on(&buttons.replay, "click", |state, _| {
+        let _ = state.runner.replay();
+        state.resume();
     });
-    on(&buttons.again, "click", |inner, _| {
-        let _ = inner.running.replay();
-        inner.go_on();
+    on(&buttons.restart, "click", |state, _| {
+        let _ = state.runner.replay();
+        state.resume();
     });
-    on(&buttons.time, "input", |inner, event| {
+    on(&buttons.time, "input", |state, event| {
         if let Some(slider) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok()) {
             let to = Duration::try_from_secs_f64(slider.value_as_number()).unwrap_or_default();
-            inner.running.seek(Instant::START + to);
+            state.runner.seek(Instant::START + to);
         }
     });
-    if let Some(link) = inner.parts.link() {
+    if let Some(link) = state.elements.link() {
         for event in ["pointerenter", "focus", "click"] {
-            on(link, event, |inner, _| inner.parts.aim(&inner.running));
+            on(link, event, |state, _| state.elements.update_link(&state.runner));
         }
     }
-    on(&canvas, "pointermove", |inner, event| {
-        let over = inner.ingester_at(event, 6.0);
-        inner.running.look.hover = over.map(Hover::Node);
-        if let Some(((_, to), event)) = inner.running.look.drag.as_mut().zip(event.dyn_ref()) {
-            *to = point(event);
+    on(&canvas, "pointermove", |state, event| {
+        let hovered = state.ingester_at(event, 6.0);
+        state.runner.look.hover = hovered.map(Hover::Node);
+        if let Some(((_, to), event)) = state.runner.look.drag.as_mut().zip(event.dyn_ref()) {
+            *to = pointer_position(event);
         }
-        let _ = inner.parts.canvas.set_attribute("data-over", if over.is_some() { "hits" } else { "" });
+        let _ = state.elements.canvas.set_attribute("data-over", if hovered.is_some() { "hits" } else { "" });
     });
-    on(&canvas, "pointerleave", |inner, _| {
-        (inner.running.look.hover, inner.running.look.drag) = (None, None);
+    on(&canvas, "pointerleave", |state, _| {
+        (state.runner.look.hover, state.runner.look.drag) = (None, None);
     });
-    on(&canvas, "pointerdown", |inner, event| {
+    on(&canvas, "pointerdown", |state, event| {
         let pressed = event.dyn_ref::<PointerEvent>().filter(|event| event.button() == 0);
-        inner.running.look.drag =
-            pressed.and_then(|pressed| inner.ingester_at(event, TOUCH).zip(Some(point(pressed))));
+        state.runner.look.drag = pressed.and_then(|pressed| {
+            state.ingester_at(event, TOUCH_TOLERANCE).zip(Some(pointer_position(pressed)))
+        });
     });
-    on(&canvas, "click", |inner, event| {
-        // Pressed at one and let go at another: it is about their link.
-        let from = inner.running.look.drag.take().map(|(from, _)| from);
-        match (from, inner.ingester_at(event, TOUCH)) {
+    on(&canvas, "click", |state, event| {
+        // A press on one ingester and a release on another cuts their link.
+        let from = state.runner.look.drag.take().map(|(from, _)| from);
+        match (from, state.ingester_at(event, TOUCH_TOLERANCE)) {
             (Some(from), Some(to)) if from != to => {
-                if let Some((from, to)) = inner.name(from).zip(inner.name(to)) {
-                    let _ = inner.running.cut_link(&from, &to);
-                    inner.go_on();
+                if let Some((from, to)) = state.pod_name(from).zip(state.pod_name(to)) {
+                    let _ = state.runner.toggle_link(&from, &to);
+                    state.resume();
                 }
             }
             (_, Some(pod)) => {
-                if let Some(name) = inner.name(pod) {
-                    inner.toggle(&name);
+                if let Some(name) = state.pod_name(pod) {
+                    state.toggle(&name);
                 }
             }
-            _ => inner.running.look.node = None,
+            _ => state.runner.look.node = None,
         }
     });
-    on(&canvas, "keydown", |inner, event| {
+    on(&canvas, "keydown", |state, event| {
         if let Some(event) = event.dyn_ref::<KeyboardEvent>()
-            && inner.key(&event.key())
+            && state.handle_key(&event.key())
         {
             event.prevent_default();
         }
     });
-    calls
+    listeners
 }
 
-impl Inner {
+impl FigureState {
     fn kill(&mut self) {
-        match subject(&self.running, |pod| !pod.is_up()) {
-            Subject::Changed(name) | Subject::Selected(name) => self.toggle(&name),
-            Subject::Any => {
-                if let Some(name) = self.running.victim() {
+        match button_target(&self.runner, |pod| !pod.is_up()) {
+            ButtonTarget::Changed(name) | ButtonTarget::Selected(name) => self.toggle(&name),
+            ButtonTarget::Any => {
+                if let Some(name) = self.runner.victim() {
                     self.toggle(&name);
                 }
             }
@@ -125,70 +126,73 @@ impl Inner {
     }
 
     fn toggle(&mut self, name: &str) {
-        let _ = self.running.toggle(name);
-        self.go_on();
+        let _ = self.runner.kill_or_start(name);
+        self.resume();
     }
 
     fn freeze(&mut self) {
-        let name = match subject(&self.running, |pod| pod.paused) {
-            Subject::Changed(name) | Subject::Selected(name) => Some(name),
-            Subject::Any => self.running.victim(),
+        let name = match button_target(&self.runner, |pod| pod.paused) {
+            ButtonTarget::Changed(name) | ButtonTarget::Selected(name) => Some(name),
+            ButtonTarget::Any => self.runner.victim(),
         };
         if let Some(name) = name {
-            let _ = self.running.freeze(&name);
+            let _ = self.runner.toggle_freeze(&name);
         }
-        self.go_on();
+        self.resume();
     }
 
     fn follow(&mut self) {
-        match self.running.is_following() {
-            true => self.running.unfollow(),
-            false => self.running.follow_now(None),
+        match self.runner.is_following() {
+            true => self.runner.unfollow(),
+            false => self.runner.follow_now(None),
         }
-        self.said.clear();
+        self.rendered_key.clear();
     }
 
-    /// `None` if the pod has gone since the picture was drawn.
-    fn name(&self, pod: u32) -> Option<Arc<str>> {
-        self.running.simulation().pods.get(pod as usize).map(|pod| Arc::clone(&pod.name))
+    /// `None` if the pod has disappeared since the diagram was drawn.
+    fn pod_name(&self, pod: u32) -> Option<Arc<str>> {
+        self.runner.simulation().pods.get(pod as usize).map(|pod| Arc::clone(&pod.name))
     }
 
-    /// The pod of the ingester under the pointer, or no farther than `reach` from it.
-    fn ingester_at(&self, event: &web_sys::Event, reach: f64) -> Option<u32> {
-        match self.running.hit(point(event.dyn_ref()?), reach)? {
+    /// The pod of the ingester within `tolerance` pixels of the pointer.
+    fn ingester_at(&self, event: &web_sys::Event, tolerance: f64) -> Option<u32> {
+        match self.runner.hit(pointer_position(event.dyn_ref()?), tolerance)? {
             Hover::Node(pod) => Some(pod),
             _ => None,
         }
     }
 
-    /// Whether a key meant something: arrows go from one ingester to the next, Enter kills or starts it.
-    fn key(&mut self, key: &str) -> bool {
-        let names = Vec::from_iter(self.running.view().ingesters.iter().map(|one| Arc::clone(&one.name)));
-        let place = self.running.selected().and_then(|name| names.iter().position(|one| one == name));
+    /// Arrow keys select the next or previous ingester, and Enter kills or starts it. Returns whether the key
+    /// was handled.
+    fn handle_key(&mut self, handle_key: &str) -> bool {
+        let names =
+            Vec::from_iter(self.runner.view().ingesters.iter().map(|ingester| Arc::clone(&ingester.name)));
+        let selected =
+            self.runner.selected().and_then(|name| names.iter().position(|candidate| candidate == name));
         let count = names.len();
-        let next = match key {
-            "ArrowRight" | "ArrowDown" => place.map_or(0, |place| (place + 1) % count.max(1)),
+        let next = match handle_key {
+            "ArrowRight" | "ArrowDown" => selected.map_or(0, |index| (index + 1) % count.max(1)),
             "ArrowLeft" | "ArrowUp" => {
-                place.map_or(count.saturating_sub(1), |place| (place + count - 1) % count.max(1))
+                selected.map_or(count.saturating_sub(1), |index| (index + count - 1) % count.max(1))
             }
-            "Escape" if self.running.is_following() => {
+            "Escape" if self.runner.is_following() => {
                 self.follow();
                 return true;
             }
-            "Escape" if place.is_some() => {
-                self.running.look.node = None;
+            "Escape" if selected.is_some() => {
+                self.runner.look.node = None;
                 return true;
             }
             "Enter" | " " => {
-                if let Some(place) = place {
-                    self.toggle(&names[place]);
+                if let Some(index) = selected {
+                    self.toggle(&names[index]);
                 }
-                return place.is_some();
+                return selected.is_some();
             }
             _ => return false,
         };
-        let pod = names.get(next).and_then(|name| self.running.simulation().pod(name));
-        self.running.look.node = pod.map(|pod| pod.index);
+        let pod = names.get(next).and_then(|name| self.runner.simulation().pod(name));
+        self.runner.look.node = pod.map(|pod| pod.index);
         true
     }
 }

@@ -1,7 +1,7 @@
-//! A running cluster in any page: the element `<ringside-figure>`, without the application around it.
+//! The `<ringside-figure>` element: a running cluster in any page, without the application around it.
 //!
-//! `public/ringside.js` registers the element, and starts this once it comes near the screen. A figure rests while it is
-//! out of sight.
+//! `public/ringside.js` registers the element, and starts this code once the element comes near the viewport.
+//! A figure pauses while it is off screen.
 
 mod elements;
 mod input;
@@ -11,80 +11,82 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use elements::Parts;
+use elements::FigureElements;
 pub use elements::stylesheet;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 use web_sys::{HtmlElement, IntersectionObserver, IntersectionObserverEntry};
 
 use super::browser;
-use super::stopped::LastSeen;
+use super::stopped::RecoveryPoint;
 use super::surface::Surface;
 use crate::base::time::Instant;
 use crate::draw::palette;
-use crate::figure::{Figure as Running, Opening, OpeningError, Play, Question, Reached, Verdict};
+use crate::figure::{
+    Autoplay, Figure as Running, FigureOptions, FigureOptionsError, FigureProbe, GoalReached, StatusBadge,
+};
 use crate::loki::Labels;
 use crate::sim::Command;
-use crate::simulator::share::{LinkError, Shared};
-use crate::simulator::{Found, LabError, Until};
+use crate::simulator::share::{LinkError, Permalink};
+use crate::simulator::{SearchHit, SimulatorError, StopCondition};
 
-/// A frame's share of the work: the rest of its 16 ms belongs to the browser.
-const WORK_MILLIS: f64 = 6.0;
+/// The simulation's budget per frame. The rest of the frame's 16 ms is left to the browser.
+const FRAME_BUDGET_MILLIS: f64 = 6.0;
 
-/// The same on the way to an instant or an event, where arriving matters more than smooth frames.
-const HURRY_MILLIS: f64 = 24.0;
+/// The budget per frame during a seek or a search, where arriving matters more than smooth frames.
+const SEEK_BUDGET_MILLIS: f64 = 24.0;
 
 /// A figure in a page. It stops when it is dropped.
 pub struct Figure {
-    inner: Rc<RefCell<Inner>>,
-    /// What the browser calls; they live as long as the figure.
-    _calls: Vec<Box<dyn Any>>,
-    sight: Option<IntersectionObserver>,
+    state: Rc<RefCell<FigureState>>,
+    /// The event listeners' closures, which must live as long as the figure.
+    _listeners: Vec<Box<dyn Any>>,
+    visibility_observer: Option<IntersectionObserver>,
 }
 
 /// Why a figure does not run.
 #[derive(Debug, thiserror::Error)]
 pub enum FigureError {
     #[error(transparent)]
-    Opening(#[from] OpeningError),
+    Opening(#[from] FigureOptionsError),
     #[error(transparent)]
     Scenario(#[from] LinkError),
     #[error(transparent)]
-    Lab(#[from] LabError),
+    Lab(#[from] SimulatorError),
     #[error("this browser cannot draw it")]
     NoCanvas,
 }
 
-struct Inner {
-    running: Running,
+struct FigureState {
+    runner: Running,
     host: HtmlElement,
     surface: Surface,
-    parts: Parts,
-    /// When the last frame was drawn.
-    last: Option<f64>,
-    is_seen: bool,
-    /// Whether it has reached the instant at which it begins; what stood in its place is seen until then.
-    has_begun: bool,
-    /// The number of the frame that the browser was asked for.
-    due: Option<i32>,
-    frame: Option<Closure<dyn FnMut(f64)>>,
-    /// Until when the page knows what has happened.
-    told: Instant,
-    /// What was written last.
-    said: String,
-    verdicts: Vec<Verdict>,
-    /// What was written of the goal last; if it is wrong, why.
-    goal: String,
-    /// Events for the page.
-    news: Vec<(&'static str, JsValue)>,
-    /// Who waits for the end of a search.
-    waits: Option<js_sys::Function>,
-    seen: LastSeen,
+    elements: FigureElements,
+    last_frame_at: Option<f64>,
+    is_visible: bool,
+    /// Whether the run has reached its opening time. Until then, the placeholder stays visible.
+    is_ready: bool,
+    /// The ID of the pending `requestAnimationFrame`.
+    frame_request: Option<i32>,
+    frame_callback: Option<Closure<dyn FnMut(f64)>>,
+    /// Milestones up to this instant have been reported to the page.
+    reported_until: Instant,
+    /// A key of the last rendered text, to skip unchanged updates.
+    rendered_key: String,
+    verdicts: Vec<StatusBadge>,
+    /// The last rendered goal text, or the error if the goal is invalid.
+    goal_text: String,
+    /// Events to dispatch after the frame, when the state is no longer borrowed.
+    pending_events: Vec<(&'static str, JsValue)>,
+    /// Called when the running search ends.
+    on_search_end: Option<js_sys::Function>,
+    last_seen: RecoveryPoint,
 }
 
 impl Figure {
-    /// Starts the figure of an element inside `root`, its shadow. `scenario` is the text of a file, if it is not built in.
-    /// `site` is where links to the simulator lead, and `is_on_dark` says what the page around it looks like.
+    /// Starts the figure of the element `host` inside `root`, its shadow root. `scenario` is the text of a
+    /// scenario file, unless the scenario is built in. `site` is the base URL for links to the simulator, and
+    /// `is_on_dark` says whether the surrounding page is dark.
     pub fn start(
         host: HtmlElement,
         root: &web_sys::Node,
@@ -94,204 +96,207 @@ impl Figure {
     ) -> Result<Self, FigureError> {
         let attribute = |name: &str| host.get_attribute(name);
         let opening = match scenario {
-            Some(text) => Opening::of(Shared::from_file(text)?, attribute)?,
-            None => Opening::read(attribute)?,
+            Some(text) => FigureOptions::from_permalink(Permalink::from_file(text)?, attribute)?,
+            None => FigureOptions::from_attributes(attribute)?,
         };
         let (play, controls) = (opening.play, opening.controls);
-        let mut running = Running::new(opening)?;
-        running.look.reduced_motion = browser::wants_less_motion();
-        running.play(play == Play::Visible && !running.look.reduced_motion);
-        let parts = Parts::new(root, controls, site).ok_or(FigureError::NoCanvas)?;
-        let surface = Surface::new(parts.canvas.clone()).ok_or(FigureError::NoCanvas)?;
-        let inner = Rc::new(RefCell::new(Inner {
-            running,
-            seen: LastSeen::at(host.clone().into()),
+        let mut runner = Running::new(opening)?;
+        runner.look.reduced_motion = browser::prefers_reduced_motion();
+        runner.set_playing(play == Autoplay::Visible && !runner.look.reduced_motion);
+        let elements = FigureElements::new(root, controls, site).ok_or(FigureError::NoCanvas)?;
+        let surface = Surface::new(elements.canvas.clone()).ok_or(FigureError::NoCanvas)?;
+        let state = Rc::new(RefCell::new(FigureState {
+            runner,
+            last_seen: RecoveryPoint::register(host.clone().into()),
             host,
             surface,
-            parts,
-            last: None,
-            is_seen: true,
-            has_begun: false,
-            due: None,
-            frame: None,
-            told: Instant::START,
-            said: String::new(),
+            elements,
+            last_frame_at: None,
+            is_visible: true,
+            is_ready: false,
+            frame_request: None,
+            frame_callback: None,
+            reported_until: Instant::START,
+            rendered_key: String::new(),
             verdicts: Vec::new(),
-            goal: String::new(),
-            news: Vec::new(),
-            waits: None,
+            goal_text: String::new(),
+            pending_events: Vec::new(),
+            on_search_end: None,
         }));
-        let weak = Rc::downgrade(&inner);
-        inner.borrow_mut().frame = Some(Closure::new(move |now: f64| {
-            if let Some(inner) = weak.upgrade() {
-                draw(&inner, now);
+        let weak = Rc::downgrade(&state);
+        state.borrow_mut().frame_callback = Some(Closure::new(move |now: f64| {
+            if let Some(state) = weak.upgrade() {
+                draw_and_dispatch(&state, now);
             }
         }));
-        let calls = input::listen(&inner);
-        let sight = watch(&inner);
-        inner.borrow_mut().restyle(is_on_dark);
-        inner.borrow().label();
-        Ok(Self { inner, _calls: calls, sight })
+        let listeners = input::attach_listeners(&state);
+        let visibility_observer = observe_visibility(&state);
+        state.borrow_mut().restyle(is_on_dark);
+        state.borrow().update_labels();
+        Ok(Self { state, _listeners: listeners, visibility_observer })
     }
 
-    /// Writes the author's lines again, after their attributes have changed.
-    pub fn label(&self) {
-        let mut inner = self.inner.borrow_mut();
-        inner.label();
-        inner.aim();
-        inner.ask();
+    /// Re-renders the hint, caption and goal after their attributes have changed.
+    pub fn update_labels(&self) {
+        let mut state = self.state.borrow_mut();
+        state.update_labels();
+        state.update_goal();
+        state.request_frame();
     }
 
-    /// Takes on the colours of its theme, or else those that suit the page.
+    /// Applies the `theme` attribute's colours, or else those that match the page.
     pub fn restyle(&self, is_on_dark: bool) {
-        self.inner.borrow_mut().restyle(is_on_dark);
+        self.state.borrow_mut().restyle(is_on_dark);
     }
 
-    /// Takes on the colours of the page's style, see [`Parts::colours`].
+    /// Applies the colours from the page's CSS, see [`FigureElements::colours`].
     pub fn recolour(&self, read: &js_sys::Function) {
-        let mut inner = self.inner.borrow_mut();
-        let colours = inner.parts.colours(read);
-        inner.surface.recolour(colours);
-        inner.ask();
+        let mut state = self.state.borrow_mut();
+        let colours = state.elements.colours(read);
+        state.surface.set_colours(colours);
+        state.request_frame();
     }
 
-    /// Lets time pass, or stops it.
-    pub fn play(&self, plays: bool) {
-        self.change(|running| running.play(plays));
+    /// Starts or pauses playback.
+    pub fn play(&self, playing: bool) {
+        self.change(|runner| runner.set_playing(playing));
     }
 
-    /// Goes to an instant, in seconds since the start.
+    /// Seeks to an instant, in seconds since the start.
     pub fn seek(&self, seconds: f64) {
         let since = Duration::try_from_secs_f64(seconds).unwrap_or_default();
-        self.change(|running| running.seek(Instant::START + since));
+        self.change(|runner| runner.seek(Instant::START + since));
     }
 
-    /// Does something to the cluster now.
-    pub fn apply(&self, command: Command) -> Result<(), LabError> {
-        self.change(|running| running.apply(command))
+    /// Applies a command to the cluster at the current time.
+    pub fn apply(&self, command: Command) -> Result<(), SimulatorError> {
+        self.change(|runner| runner.apply(command))
     }
 
-    /// Runs until something happens; `done` is called with what it was, or with null if it never does.
-    pub fn run_until(&self, until: Until, done: js_sys::Function) {
-        self.inner.borrow_mut().settle(&Value::Null);
-        self.inner.borrow_mut().waits = Some(done);
-        self.change(|running| running.run_until(until));
+    /// Runs until the condition is met. `done` is called with the event, or with null if that never happens.
+    pub fn run_until(&self, condition: StopCondition, done: js_sys::Function) {
+        self.state.borrow_mut().finish_search(&Value::Null);
+        self.state.borrow_mut().on_search_end = Some(done);
+        self.change(|runner| runner.run_until(condition));
     }
 
-    /// The present instant, in seconds since the start.
+    /// The current instant, in seconds since the start.
     pub fn now(&self) -> f64 {
-        seconds(self.inner.borrow().running.now())
+        seconds_since_start(self.state.borrow().runner.now())
     }
 
-    /// Lets time pass at another speed.
     pub fn set_speed(&self, speed: &str) {
-        self.change(|running| running.set_speed(speed));
+        self.change(|runner| runner.set_speed(speed));
     }
 
-    /// Shows the way of another log stream.
+    /// Shows the route of another log stream.
     pub fn trace(&self, labels: Labels) {
-        self.change(|running| running.trace(labels));
+        self.change(|runner| runner.trace(labels));
     }
 
-    /// What a run says to a question; `None` if it is about no pod.
-    pub fn ask(&self, question: &Question) -> Option<String> {
-        self.inner.borrow().running.ask(question)
+    /// The run's answer to a question; `None` if the pod in question doesn't exist.
+    pub fn ask(&self, question: &FigureProbe) -> Option<String> {
+        self.state.borrow().runner.evaluate(question)
     }
 
-    /// What there is to see, as JSON.
+    /// What the figure shows, as JSON.
     pub fn snapshot(&self) -> Value {
-        let running = &self.inner.borrow().running;
+        let runner = &self.state.borrow().runner;
         json!({
-            "at": seconds(running.now()),
-            "sentence": running.sentence(),
-            "verdicts": verdicts(running),
-            "facts": running.facts(),
-            "state": running.link(),
+            "at": seconds_since_start(runner.now()),
+            "sentence": runner.narration(),
+            "verdicts": verdicts_json(runner),
+            "facts": runner.facts(),
+            "state": runner.link(),
         })
     }
 
     fn change<T>(&self, change: impl FnOnce(&mut Running) -> T) -> T {
-        let mut inner = self.inner.borrow_mut();
-        let result = change(&mut inner.running);
-        inner.ask();
+        let mut state = self.state.borrow_mut();
+        let result = change(&mut state.runner);
+        state.request_frame();
         result
     }
 }
 
 impl Drop for Figure {
     fn drop(&mut self) {
-        if let Some(sight) = &self.sight {
-            sight.disconnect();
+        if let Some(observer) = &self.visibility_observer {
+            observer.disconnect();
         }
-        let mut inner = self.inner.borrow_mut();
-        inner.cancel();
-        inner.frame = None;
-        inner.settle(&Value::Null);
-        inner.parts.remove();
+        let mut state = self.state.borrow_mut();
+        state.cancel_frame();
+        state.frame_callback = None;
+        state.finish_search(&Value::Null);
+        state.elements.remove();
     }
 }
 
-fn seconds(at: Instant) -> f64 {
+fn seconds_since_start(at: Instant) -> f64 {
     at.since(Instant::START).as_secs_f64()
 }
 
-fn verdicts(running: &Running) -> Value {
-    let json = |verdict: &Verdict| json!({ "service": verdict.service.to_string(), "text": verdict.text });
-    running.verdicts().iter().map(json).collect()
+fn verdicts_json(runner: &Running) -> Value {
+    let json =
+        |verdict: &StatusBadge| json!({ "service": verdict.service.to_string(), "text": verdict.text });
+    runner.badges().iter().map(json).collect()
 }
 
-/// Draws a frame, and tells the page what has happened. A listener may ask the figure something at once.
-fn draw(inner: &Rc<RefCell<Inner>>, now: f64) {
-    let had_begun = inner.borrow().has_begun;
-    inner.borrow_mut().draw(now);
-    let (host, news) = {
-        let mut inner = inner.borrow_mut();
-        (inner.host.clone(), std::mem::take(&mut inner.news))
+/// Draws a frame, then dispatches its events. The state isn't borrowed by then, because a listener may call
+/// back into the figure.
+fn draw_and_dispatch(state: &Rc<RefCell<FigureState>>, now: f64) {
+    let was_ready = state.borrow().is_ready;
+    state.borrow_mut().draw(now);
+    let (host, events) = {
+        let mut state = state.borrow_mut();
+        (state.host.clone(), std::mem::take(&mut state.pending_events))
     };
-    for (name, detail) in news {
+    for (name, detail) in events {
         browser::emit(&host, name, &detail);
     }
-    // What stood in its place is gone now, so that the picture has its size.
-    if !had_begun && inner.borrow().has_begun {
-        inner.borrow_mut().cancel();
-        draw(inner, now);
+    // The placeholder has just been removed, so draw again at the diagram's real size.
+    if !was_ready && state.borrow().is_ready {
+        state.borrow_mut().cancel_frame();
+        draw_and_dispatch(state, now);
     }
 }
 
-/// Lets the figure rest while it is out of sight.
-fn watch(inner: &Rc<RefCell<Inner>>) -> Option<IntersectionObserver> {
-    let weak = Rc::downgrade(inner);
-    let call = Closure::<dyn FnMut(js_sys::Array)>::new(move |entries: js_sys::Array| {
+/// Pauses the figure while it is off screen.
+fn observe_visibility(state: &Rc<RefCell<FigureState>>) -> Option<IntersectionObserver> {
+    let weak = Rc::downgrade(state);
+    let callback = Closure::<dyn FnMut(js_sys::Array)>::new(move |entries: js_sys::Array| {
         let last = entries.pop().dyn_into::<IntersectionObserverEntry>().ok();
-        if let Some((inner, entry)) = weak.upgrade().zip(last) {
-            let mut inner = inner.borrow_mut();
-            inner.is_seen = entry.is_intersecting();
-            inner.last = None;
-            inner.ask();
+        if let Some((state, entry)) = weak.upgrade().zip(last) {
+            let mut state = state.borrow_mut();
+            state.is_visible = entry.is_intersecting();
+            state.last_frame_at = None;
+            state.request_frame();
         }
     });
-    let sight = IntersectionObserver::new(call.as_ref().unchecked_ref()).ok()?;
-    sight.observe(&inner.borrow().host);
-    // As long as the page: the observer is disconnected with the figure, and calls nothing after that.
-    call.forget();
-    Some(sight)
+    let observer = IntersectionObserver::new(callback.as_ref().unchecked_ref()).ok()?;
+    observer.observe(&state.borrow().host);
+    // Leaking the closure is safe: the observer is disconnected with the figure, and doesn't call it after
+    // that.
+    callback.forget();
+    Some(observer)
 }
 
-impl Inner {
-    /// Asks for a frame, unless one is due.
-    fn ask(&mut self) {
-        // It begins before it is seen, so that it runs when it is. What a page has asked for has an end, seen or not.
-        let works = self.is_seen || !self.has_begun || self.running.is_busy();
-        let frame = self.frame.as_ref().filter(|_| works && self.due.is_none());
+impl FigureState {
+    /// Requests an animation frame, unless one is pending.
+    fn request_frame(&mut self) {
+        // Start up before becoming visible, so that the figure is running by then. A seek or search finishes
+        // even off screen.
+        let is_active = self.is_visible || !self.is_ready || self.runner.is_busy();
+        let frame = self.frame_callback.as_ref().filter(|_| is_active && self.frame_request.is_none());
         if let Some((window, frame)) = browser::window().zip(frame) {
-            self.due = window.request_animation_frame(frame.as_ref().unchecked_ref()).ok();
+            self.frame_request = window.request_animation_frame(frame.as_ref().unchecked_ref()).ok();
         }
     }
 
-    /// Takes back what [`Self::ask`] asked for.
-    fn cancel(&mut self) {
-        if let Some((window, due)) = browser::window().zip(self.due.take()) {
-            let _ = window.cancel_animation_frame(due);
+    /// Cancels the frame that [`Self::request_frame`] requested.
+    fn cancel_frame(&mut self) {
+        if let Some((window, request_id)) = browser::window().zip(self.frame_request.take()) {
+            let _ = window.cancel_animation_frame(request_id);
         }
     }
 
@@ -301,135 +306,140 @@ impl Inner {
             Some("light") => false,
             _ => is_on_dark,
         };
-        self.parts.restyle(is_dark);
-        self.surface.recolour(palette::of_theme(is_dark));
-        self.ask();
+        self.elements.restyle(is_dark);
+        self.surface.set_colours(palette::theme_colours(is_dark));
+        self.request_frame();
     }
 
     fn draw(&mut self, now: f64) {
-        self.due = None;
-        let real = self.last.replace(now).map_or(0.0, |last| now - last);
-        let end =
-            browser::performance_now() + if self.running.is_busy() { HURRY_MILLIS } else { WORK_MILLIS };
-        let real = Duration::from_secs_f64((real / 1000.0).clamp(0.0, 1.0));
-        let jumps = self.running.jumps();
-        let frame = self.running.frame(real, || browser::performance_now() < end);
-        let missed = frame.found.as_ref().and_then(|found| found.clone().err());
-        if !self.has_begun {
-            if self.running.is_busy() {
-                return self.ask();
+        self.frame_request = None;
+        let elapsed_millis = self.last_frame_at.replace(now).map_or(0.0, |last| now - last);
+        let deadline = browser::performance_now()
+            + if self.runner.is_busy() { SEEK_BUDGET_MILLIS } else { FRAME_BUDGET_MILLIS };
+        let elapsed = Duration::from_secs_f64((elapsed_millis / 1000.0).clamp(0.0, 1.0));
+        let is_jumping = self.runner.is_seeking();
+        let frame = self.runner.frame(elapsed, || browser::performance_now() < deadline);
+        let search_error = frame.found.as_ref().and_then(|found| found.clone().err());
+        if !self.is_ready {
+            if self.runner.is_busy() {
+                return self.request_frame();
             }
-            self.has_begun = true;
-            self.parts.show();
-            self.aim();
-            self.told = self.running.now();
-            return self.emit("ready", &json!({ "at": seconds(self.told) }));
+            self.is_ready = true;
+            self.elements.show();
+            self.update_goal();
+            self.reported_until = self.runner.now();
+            return self.emit("ready", &json!({ "at": seconds_since_start(self.reported_until) }));
         }
-        if !jumps {
-            self.report(frame.found);
+        if !is_jumping {
+            self.report_milestones(frame.found);
         }
-        self.told = self.running.now();
-        if !self.running.searches() {
-            self.settle(&Value::Null);
+        self.reported_until = self.runner.now();
+        if !self.runner.is_searching() {
+            self.finish_search(&Value::Null);
         }
-        if let Some(size) = self.surface.fit() {
-            self.surface.paint(|scene| self.running.paint(size, scene));
+        if let Some(size) = self.surface.fit_to_element() {
+            self.surface.paint(|scene| self.runner.paint(size, scene));
         }
-        let run = self.running.run();
-        self.seen.keep(run.steps().len() as u64, run);
-        self.parts.tick(&self.running);
-        self.tell();
-        self.pursue();
-        if let Some(why) = missed {
-            self.parts.say(&why);
+        let run = self.runner.branch();
+        self.last_seen.update(run.steps().len() as u64, run);
+        self.elements.update_clock(&self.runner);
+        self.update_text();
+        self.update_goal_progress();
+        if let Some(message) = search_error {
+            self.elements.set_sentence(&message);
         }
-        if self.running.is_playing() || self.running.is_busy() {
-            self.ask();
+        if self.runner.is_playing() || self.runner.is_busy() {
+            self.request_frame();
         } else {
-            self.last = None;
+            self.last_frame_at = None;
         }
     }
 
-    /// Tells the page what has happened.
-    fn report(&mut self, found: Option<Result<Found, String>>) {
-        let milestones = self.running.milestones(self.told, self.running.now());
+    /// Queues events for the new milestones, and finishes the search if it has a result.
+    fn report_milestones(&mut self, found: Option<Result<SearchHit, String>>) {
+        let milestones = self.runner.milestones(self.reported_until, self.runner.now());
         for milestone in Vec::from_iter(milestones.cloned()) {
-            self.emit("milestone", &json!({ "at": seconds(milestone.at), "text": &*milestone.text }));
+            self.emit(
+                "milestone",
+                &json!({ "at": seconds_since_start(milestone.at), "text": &*milestone.text }),
+            );
         }
         if let Some(Ok(found)) = found {
-            self.settle(&json!({ "at": seconds(found.at), "text": found.why }));
+            self.finish_search(&json!({ "at": seconds_since_start(found.at), "text": found.why }));
         }
     }
 
-    /// Answers who waits for the end of a search.
-    fn settle(&mut self, found: &Value) {
-        if let Some(done) = self.waits.take() {
-            let _ = done.call1(&JsValue::NULL, &value(found));
+    /// Calls the waiting callback, if any, with the search's result.
+    fn finish_search(&mut self, found: &Value) {
+        if let Some(done) = self.on_search_end.take() {
+            let _ = done.call1(&JsValue::NULL, &to_js_value(found));
         }
     }
 
-    /// Writes down what goes on, where it is something else than before.
-    fn tell(&mut self) {
-        let running = &self.running;
-        let sentence = running.sentence();
-        let verdicts = running.verdicts();
-        let said = format!("{sentence}{}{:?}", running.is_playing(), running.selected());
-        if said == self.said && verdicts == self.verdicts {
+    /// Updates the caption, badges and buttons if they have changed.
+    fn update_text(&mut self) {
+        let runner = &self.runner;
+        let sentence = runner.narration();
+        let verdicts = runner.badges();
+        let key = format!("{sentence}{}{:?}", runner.is_playing(), runner.selected());
+        if key == self.rendered_key && verdicts == self.verdicts {
             return;
         }
-        self.said = said;
-        self.parts.write(running, &sentence, &verdicts);
+        self.rendered_key = key;
+        self.elements.update(runner, &sentence, &verdicts);
         if verdicts != self.verdicts {
             self.verdicts = verdicts;
-            self.emit("verdict", &self::verdicts(&self.running));
+            self.emit("verdict", &verdicts_json(&self.runner));
         }
     }
 
-    fn label(&self) {
+    fn update_labels(&self) {
         let text = |name: &str| self.host.get_attribute(name).unwrap_or_default();
-        self.parts.label(text("hint").trim(), text("caption").trim());
+        self.elements.set_labels(text("hint").trim(), text("caption").trim());
     }
 
-    /// Gives the reader the goal of the element, unless that is the present one.
-    fn aim(&mut self) {
+    /// Applies the element's `goal` attribute, unless that is already the current goal.
+    fn update_goal(&mut self) {
         let text = self.host.get_attribute("goal").unwrap_or_default();
-        if !self.has_begun || self.running.pursuit().map_or("", |pursuit| &pursuit.goal.text) == text.trim() {
+        if !self.is_ready
+            || self.runner.goal_progress().map_or("", |pursuit| &pursuit.goal.text) == text.trim()
+        {
             return;
         }
-        let goal = (!text.trim().is_empty()).then(|| self.running.goal(&text)).transpose();
-        let wrong = goal.as_ref().err().map(|error| format!("This goal can\u{2019}t be reached: {error}."));
-        self.running.aim(goal.ok().flatten());
-        self.goal = wrong.unwrap_or_default();
-        self.parts.pursue(&self.goal, None);
+        let goal = (!text.trim().is_empty()).then(|| self.runner.parse_goal(&text)).transpose();
+        let error_message =
+            goal.as_ref().err().map(|error| format!("This goal can\u{2019}t be reached: {error}."));
+        self.runner.set_goal(goal.ok().flatten());
+        self.goal_text = error_message.unwrap_or_default();
+        self.elements.set_goal(&self.goal_text, None);
     }
 
-    /// Writes how far the reader has come, and tells the page when the goal is reached.
-    fn pursue(&mut self) {
-        let Some(pursuit) = self.running.pursuit() else { return };
-        let said = pursuit.sentence();
-        if said == self.goal {
+    /// Shows the user's progress towards the goal, and emits an event when it is reached.
+    fn update_goal_progress(&mut self) {
+        let Some(pursuit) = self.runner.goal_progress() else { return };
+        let text = pursuit.summary();
+        if text == self.goal_text {
             return;
         }
-        self.parts.pursue(&said, Some(pursuit));
-        self.goal = said;
-        if let Some(Reached { at, steps }) = pursuit.reached {
-            let reached = json!({ "at": seconds(at), "text": pursuit.goal.text, "steps": steps });
+        self.elements.set_goal(&text, Some(pursuit));
+        self.goal_text = text;
+        if let Some(GoalReached { at, steps }) = pursuit.reached {
+            let reached = json!({ "at": seconds_since_start(at), "text": pursuit.goal.text, "steps": steps });
             self.emit("goal", &reached);
         }
     }
 
-    /// After an action, the reader wants to see what comes of it.
-    fn go_on(&mut self) {
-        self.running.play(!self.running.look.reduced_motion);
-        self.said.clear();
+    /// Resumes playback after an action, so that the user sees its effect.
+    fn resume(&mut self) {
+        self.runner.set_playing(!self.runner.look.reduced_motion);
+        self.rendered_key.clear();
     }
 
     fn emit(&mut self, name: &'static str, detail: &Value) {
-        self.news.push((name, value(detail)));
+        self.pending_events.push((name, to_js_value(detail)));
     }
 }
 
-/// JSON as a value of the page's.
-fn value(json: &Value) -> JsValue {
+fn to_js_value(json: &Value) -> JsValue {
     js_sys::JSON::parse(&json.to_string()).unwrap_or(JsValue::NULL)
 }

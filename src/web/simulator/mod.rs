@@ -1,5 +1,5 @@
-//! The simulator page. Its state is in a [`session::LabSession`] and nothing is global, so a page can have several
-//! figures.
+//! The simulator's web UI. Its state is in a [`session::SimulatorSession`] and nothing is global, so a page
+//! can have several figures.
 
 mod drawer;
 mod inspector;
@@ -13,62 +13,61 @@ mod stage;
 mod toolbar;
 mod widgets;
 
-use drawer::{DrawerButtons, OpenDrawer};
+use drawer::{DrawerButtons, DrawerPanel};
 use inspector::Inspector;
 use leptos::ev;
 use leptos::prelude::*;
 use playback::transport::Transport;
-use session::LabSession;
-use share::{ArrivalLine, SharePanel};
-use shortcuts::palette::{Palette, Sheet};
+use session::SimulatorSession;
+use share::{MismatchWarning, SharePanel};
+use shortcuts::palette::{CommandPalette, HelpSheet};
 use stage::Stage;
 use stage::narration::Narration;
 use stage::verdict_bar::VerdictBar;
-use toolbar::{Bar, SidePanel};
+use toolbar::{SidePanel, Toolbar};
 use wasm_bindgen::JsCast;
 
 use super::browser;
-use super::page::{Page, listen};
+use super::page::{PageContext, listen};
 
 /// The page at `#/simulate`.
 #[component]
-pub(super) fn LabPage() -> impl IntoView {
-    let page = expect_context::<Page>();
-    let session = LabSession::new(page.dark);
+pub(super) fn SimulatorPage() -> impl IntoView {
+    let page = expect_context::<PageContext>();
+    let session = SimulatorSession::new(page.dark);
     provide_context(session);
     provide_context(drawer::log::LogState::new());
-    session::preferences::recall(session);
-    share::open_address(session);
+    session::preferences::restore(session);
+    share::open_from_url(session);
     if !page.embedded {
-        session::preferences::keep(session);
+        session::preferences::persist_changes(session);
     }
     listen(ev::keydown, move |event| {
-        let typing = event
+        let is_typing = event
             .target()
             .and_then(|target| target.dyn_into::<web_sys::Element>().ok())
-            .is_some_and(|element| takes_text(&element));
-        let Some(action) = shortcuts::action_of(&event) else { return };
-        let chord = event.ctrl_key() || event.meta_key();
-        if (typing && !chord) || event.default_prevented() {
+            .is_some_and(|element| accepts_text(&element));
+        let Some(action) = shortcuts::action_for_key(&event) else { return };
+        let has_modifier = event.ctrl_key() || event.meta_key();
+        if (is_typing && !has_modifier) || event.default_prevented() {
             return;
         }
         // Space and Enter belong to a focused button.
-        let on_button = event.key() == " " && session_button(&event);
+        let on_button = event.key() == " " && targets_control(&event);
         if !on_button {
             event.prevent_default();
             session.run(action);
         }
     });
-    Effect::new(move || page.said.set(session.said.get()));
+    Effect::new(move || page.announcement.set(session.announcement.get()));
     if page.embedded {
-        return view! { <Figure /> }.into_any();
+        return view! { <EmbeddedFigure /> }.into_any();
     }
-    // With several pictures there are no free corners.
+    // With several diagrams, there are no free corners for the overlays.
     let is_crowded = Memo::new(move |_| {
-        let is_crowded = |state: &mut session::LabState| {
-            let clusters =
-                state.panes.iter().filter(|pane| pane.kind != session::pane::PictureKind::Timeline);
-            clusters.count() > 1 || state.panes.iter().any(session::pane::Pane::is_parted)
+        let is_crowded = |state: &mut session::SimulatorState| {
+            let clusters = state.panes.iter().filter(|pane| pane.kind != session::pane::PaneKind::Timeline);
+            clusters.count() > 1 || state.panes.iter().any(session::pane::Pane::is_split)
         };
         session.edits.track();
         session.read(is_crowded) == Some(true)
@@ -76,67 +75,67 @@ pub(super) fn LabPage() -> impl IntoView {
     view! {
         <h1 class="unseen">"Simulate"</h1>
         <div class="lab">
-            <Bar />
+            <Toolbar />
             <SidePanel />
             <div class="lab-centre">
-                <Problem />
-                <ArrivalLine />
+                <ErrorBanner />
+                <MismatchWarning />
                 <div class="lab-view" class:crowded=move || is_crowded.get() || session.side.get().is_some()>
                     <Stage />
                     <VerdictBar />
                     <Narration />
                     <DrawerButtons />
                 </div>
-                <OpenDrawer />
+                <DrawerPanel />
             </div>
             <aside class="lab-inspector" aria-label="Inspector">
                 <Inspector />
             </aside>
             <Transport />
         </div>
-        <Palette />
+        <CommandPalette />
         <SharePanel />
-        <Sheet />
+        <HelpSheet />
     }
     .into_any()
 }
 
-/// The pictures with their clock, for embedding.
+/// The diagrams with the playback controls, for embedding.
 #[component]
-fn Figure() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+fn EmbeddedFigure() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let title = Memo::new(move |_| {
         session.edits.track();
-        session.with(|state| state.lab.current().scenario().title).unwrap_or_default()
+        session.with(|state| state.simulator.current().scenario().title).unwrap_or_default()
     });
     view! {
         <h1 class="unseen">{title}</h1>
         <div class="lab-figure">
-            <Problem />
-            <ArrivalLine />
+            <ErrorBanner />
+            <MismatchWarning />
             <Stage />
             <VerdictBar />
             <Transport />
             <p class="note">
                 {title}" · "
-                <a href=browser::address_of_its_own target="_blank" rel="noopener">"Open in Ringside"</a>
+                <a href=browser::standalone_url target="_blank" rel="noopener">"Open in Ringside"</a>
             </p>
         </div>
     }
 }
 
-/// The last error.
+/// Shows the last error, with a button for its remedy if there is one.
 #[component]
-fn Problem() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+fn ErrorBanner() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     view! {
-        {move || session.problem.get().map(|what| view! {
+        {move || session.problem.get().map(|message| view! {
             <div class="problem" role="alert" data-testid="lab-problem">
-                <p>{what}</p>
+                <p>{message}</p>
                 <div class="row">
-                    {session.offer.get().map(|remedy| {
-                        let words = remedy.words.clone();
-                        view! { <button type="button" data-testid="offer" on:click=move |_| session.help(remedy.clone())>{words}</button> }
+                    {session.offered_remedy.get().map(|remedy| {
+                        let label = remedy.words.clone();
+                        view! { <button type="button" data-testid="offer" on:click=move |_| session.apply_remedy(remedy.clone())>{label}</button> }
                     })}
                     <button type="button" class="quiet" on:click=move |_| session.problem.set(None)>"Dismiss"</button>
                 </div>
@@ -146,7 +145,7 @@ fn Problem() -> impl IntoView {
 }
 
 /// Whether keys pressed in an element are text input.
-fn takes_text(element: &web_sys::Element) -> bool {
+fn accepts_text(element: &web_sys::Element) -> bool {
     match element.tag_name().as_str() {
         "TEXTAREA" | "SELECT" => true,
         "INPUT" => {
@@ -156,7 +155,7 @@ fn takes_text(element: &web_sys::Element) -> bool {
     }
 }
 
-fn session_button(event: &web_sys::KeyboardEvent) -> bool {
+fn targets_control(event: &web_sys::KeyboardEvent) -> bool {
     let element = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
     element.is_some_and(|element| matches!(element.tag_name().as_str(), "BUTTON" | "SUMMARY" | "A" | "INPUT"))
 }

@@ -1,249 +1,296 @@
-//! The answer as bars: one group for each point, the marked one in full colour.
+//! Draws an answer as a bar chart: one group of bars for each point, with the marked group in full colour.
 
 pub(super) mod heat_map;
 mod scale;
 
-use scale::Scale;
+use scale::AxisScale;
 
-use super::{Answer, Estimate, Point as Group};
+use super::{DataPoint as Group, Estimate, WhatIfAnswer};
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 
-/// A chart of an answer.
+/// A bar chart of a single answer.
 #[derive(Debug)]
-pub struct Bars<'a>(pub &'a Answer);
+pub struct BarChart<'a>(pub &'a WhatIfAnswer);
 
-/// The same beside others. They have the same scale if they have the same unit, and a metric has one colour in all of them.
+/// A bar chart that is shown next to others. Charts with the same unit share a scale, and a metric has the
+/// same colour in all of them.
 #[derive(Debug)]
-pub(super) struct Chart<'a> {
-    pub(super) answer: &'a Answer,
-    /// All answers that are compared, in an order that is the same for each; also this one.
-    pub(super) all: &'a [&'a Answer],
+pub(super) struct ComparisonChart<'a> {
+    pub(super) answer: &'a WhatIfAnswer,
+    /// All answers being compared, including `answer`. Every chart lists them in the same order.
+    pub(super) compared: &'a [&'a WhatIfAnswer],
 }
 
-/// Below the bars: the values of the axis and its name.
-const BOTTOM: f64 = 46.0;
-/// From this width on, the names of the metrics stand beside the last bars.
-const WIDE: f64 = 600.0;
-/// The largest part of the width for these names, as the bars need the rest.
-const MOST_BESIDE: f64 = 0.2;
-/// Strong text of 13 pixels is as wide as text of this size.
-const STRONG: f64 = 15.0;
-/// Between two lines of text.
-const LINE: f64 = 18.0;
-/// The colours of the metrics: trouble first.
-const COLOURS: [Role; 4] =
+/// Space below the bars for the tick labels and the axis title.
+const BOTTOM_MARGIN: f64 = 46.0;
+/// Narrower charts have their legend above the bars.
+const MIN_WIDTH_FOR_SIDE_LEGEND: f64 = 600.0;
+/// The largest share of the width that a side legend may take, since the bars need the rest.
+const MAX_SIDE_LEGEND_SHARE: f64 = 0.2;
+/// Bold text at 13 pixels is as wide as regular text at this size.
+const BOLD_EQUIVALENT_SIZE: f64 = 15.0;
+const LINE_HEIGHT: f64 = 18.0;
+/// The first metric gets the colour for failures.
+const METRIC_COLOURS: [Role; 4] =
     [Role::Bad, Role::Owner { hue: 0 }, Role::Owner { hue: 2 }, Role::Owner { hue: 4 }];
 
-/// Where the bars are.
-struct Plot {
+/// The rectangle that holds the bars, and its vertical scale.
+struct PlotArea {
     left: f64,
     right: f64,
     top: f64,
     bottom: f64,
-    scale: Scale,
+    scale: AxisScale,
 }
 
-impl Plot {
+impl PlotArea {
     fn y(&self, value: f64) -> f64 {
         self.bottom - self.scale.height(value) * (self.bottom - self.top)
     }
 }
 
-/// What a group has of each charted metric.
-fn charted<'a>(answer: &Answer, group: &'a Group) -> impl Iterator<Item = Estimate> + use<'a> {
+/// A group's estimate for each charted metric.
+fn charted_estimates<'a>(
+    answer: &WhatIfAnswer,
+    group: &'a Group,
+) -> impl Iterator<Item = Estimate> + use<'a> {
     answer.charted.iter().map(|(name, _)| group.estimate(name))
 }
 
-/// The estimated width of a text, as there is no font to measure.
-pub(super) fn width(text: &str, size: f64) -> f64 {
-    text.chars().count() as f64 * size * 0.58
+/// Estimates the width of `text`, since no font is available for measuring it.
+pub(super) fn text_width(text: &str, font_size: f64) -> f64 {
+    text.chars().count() as f64 * font_size * 0.58
 }
 
-impl Bars<'_> {
-    /// Draws it.
+impl BarChart<'_> {
     pub fn paint(&self, size: Size, scene: &mut Scene) {
-        Chart { answer: self.0, all: &[self.0] }.paint(size, scene);
+        ComparisonChart { answer: self.0, compared: &[self.0] }.paint(size, scene);
     }
 
-    /// A group in words, shown when the pointer is on it.
-    pub(super) fn says(&self, group: &Group) -> String {
+    /// The text that is shown while the pointer is over `group`.
+    pub(super) fn tooltip(&self, group: &Group) -> String {
         let unit = self.0.unit;
-        let mut says = format!("{}: {}", self.0.axis_words, group.at);
-        for ((_, words), one) in self.0.charted.iter().zip(charted(self.0, group)) {
-            let text = |number: f64| unit.text(one.rounded(number.max(0.0)));
-            let range = match one.high > one.low {
-                true => format!(" ({} to {})", text(one.low), text(one.high)),
+        let mut tooltip = format!("{}: {}", self.0.axis_words, group.at);
+        for ((_, label), estimate) in self.0.charted.iter().zip(charted_estimates(self.0, group)) {
+            let format_value = |value: f64| unit.format(estimate.rounded(value.max(0.0)));
+            let range = match estimate.high > estimate.low {
+                true => format!(" ({} to {})", format_value(estimate.low), format_value(estimate.high)),
                 false => String::new(),
             };
-            says += &format!(" \u{b7} {words}: {}{range}", text(one.value));
+            tooltip += &format!(" \u{b7} {label}: {}{range}", format_value(estimate.value));
         }
-        says
+        tooltip
     }
 }
 
-impl Chart<'_> {
-    /// Draws it.
+impl ComparisonChart<'_> {
     pub(super) fn paint(&self, size: Size, scene: &mut Scene) {
         let answer = self.answer;
         scene.clear();
         scene.ground = Role::Ground;
-        let plot = self.plot(size);
-        self.axis(&plot, scene);
-        let slot = (plot.right - plot.left) / answer.points.len().max(1) as f64;
-        let middle = |place: usize| plot.left + (place as f64 + 0.5) * slot;
-        for (place, group) in answer.points.iter().enumerate() {
-            self.group(group, middle(place), slot, place == answer.marked, &plot, scene);
+        let plot = self.plot_area(size);
+        self.paint_axis(&plot, scene);
+        let slot_width = (plot.right - plot.left) / answer.points.len().max(1) as f64;
+        let middle = |index: usize| plot.left + (index as f64 + 0.5) * slot_width;
+        for (index, group) in answer.points.iter().enumerate() {
+            self.bar_group(group, middle(index), slot_width, index == answer.marked, &plot, scene);
         }
-        // Names that would touch are left out, never that of the marked group.
-        let widest = answer.points.iter().map(|group| width(&group.at, 13.0)).fold(0.0, f64::max);
-        let every = ((widest + 8.0) / slot).ceil().max(1.0) as usize;
-        for (place, group) in answer.points.iter().enumerate() {
-            if place % every == answer.marked % every {
-                let is_marked = place == answer.marked;
+        // Skip labels that would overlap, but never the label of the marked group.
+        let widest = answer.points.iter().map(|group| text_width(&group.at, 13.0)).fold(0.0, f64::max);
+        let label_step = ((widest + 8.0) / slot_width).ceil().max(1.0) as usize;
+        for (index, group) in answer.points.iter().enumerate() {
+            if index % label_step == answer.marked % label_step {
+                let is_marked = index == answer.marked;
                 let role = if is_marked { Role::Ink } else { Role::InkSoft };
-                let at = Point::new(middle(place), plot.bottom + 16.0);
-                let label = scene.label(at, role, Anchor::Middle, format_args!("{}", group.at));
+                let position = Point::new(middle(index), plot.bottom + 16.0);
+                let label = scene.label(position, role, Anchor::Middle, format_args!("{}", group.at));
                 (label.size, label.strong) = (13.0, is_marked);
             }
         }
-        let half = width(answer.axis_words, 13.0) / 2.0;
-        let at = Point::new(f64::midpoint(plot.left, plot.right).min(size.width - half), plot.bottom + 36.0);
-        scene.label(at, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words)).size = 13.0;
-        self.legend(size, &plot, scene);
-        // An invisible shape: with it, the page finds the group under the pointer and tints it.
-        for place in 0..answer.points.len() {
-            let at = Point::new(middle(place) - slot / 2.0, plot.top);
-            scene.layer(Role::Ink, Style::Fill).faint(0.0).rect(at, slot, plot.bottom - plot.top);
+        let half_width = text_width(answer.axis_words, 13.0) / 2.0;
+        let position =
+            Point::new(f64::midpoint(plot.left, plot.right).min(size.width - half_width), plot.bottom + 36.0);
+        scene.label(position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words)).size =
+            13.0;
+        self.paint_legend(size, &plot, scene);
+        // The web UI uses these invisible rectangles to find and tint the group under the pointer.
+        for index in 0..answer.points.len() {
+            let position = Point::new(middle(index) - slot_width / 2.0, plot.top);
+            scene.layer(Role::Ink, Style::Fill).with_opacity(0.0).rect(
+                position,
+                slot_width,
+                plot.bottom - plot.top,
+            );
         }
     }
 
-    /// How much room the names of the metrics take beside the last bars; none if they stand above.
-    fn beside(&self, size: Size) -> Option<f64> {
-        let names =
-            self.answer.charted.iter().map(|(_, words)| width(words, STRONG)).fold(0.0, f64::max) + 12.0;
-        Some(names).filter(|names| size.width >= WIDE && *names <= size.width * MOST_BESIDE)
+    /// The width of the legend next to the last bars, or `None` if the legend goes above the chart.
+    fn side_legend_width(&self, size: Size) -> Option<f64> {
+        let legend_width = self
+            .answer
+            .charted
+            .iter()
+            .map(|(_, label)| text_width(label, BOLD_EQUIVALENT_SIZE))
+            .fold(0.0, f64::max)
+            + 12.0;
+        Some(legend_width).filter(|legend_width| {
+            size.width >= MIN_WIDTH_FOR_SIDE_LEGEND && *legend_width <= size.width * MAX_SIDE_LEGEND_SHARE
+        })
     }
 
-    fn plot(&self, size: Size) -> Plot {
+    fn plot_area(&self, size: Size) -> PlotArea {
         let answer = self.answer;
-        let alike = self.all.iter().filter(|other| other.unit == answer.unit);
-        let estimates = alike.flat_map(|one| one.points.iter().flat_map(move |group| charted(one, group)));
-        let values = Vec::from_iter(estimates.flat_map(|one| [one.value, one.high]));
-        let scale = Scale::of(answer.unit, &values);
-        let ticks = scale.ticks.iter().map(|tick| width(&answer.unit.text(*tick), 12.0));
-        let beside = self.beside(size);
-        let lines = u8::from(beside.is_none()) + u8::from(!answer.unit.measured().is_empty());
-        Plot {
-            left: ticks.fold(0.0, f64::max) + 16.0,
-            right: size.width - beside.unwrap_or(2.0),
-            // Above the highest bar stands its number.
-            top: 24.0 + LINE * f64::from(lines),
-            bottom: size.height - BOTTOM,
+        let same_unit = self.compared.iter().filter(|other| other.unit == answer.unit);
+        let estimates = same_unit
+            .flat_map(|other| other.points.iter().flat_map(move |group| charted_estimates(other, group)));
+        let values = Vec::from_iter(estimates.flat_map(|estimate| [estimate.value, estimate.high]));
+        let scale = AxisScale::fitting(answer.unit, &values);
+        let tick_widths = scale.ticks.iter().map(|tick| text_width(&answer.unit.format(*tick), 12.0));
+        let legend_width = self.side_legend_width(size);
+        let header_lines =
+            u8::from(legend_width.is_none()) + u8::from(!answer.unit.axis_caption().is_empty());
+        PlotArea {
+            left: tick_widths.fold(0.0, f64::max) + 16.0,
+            right: size.width - legend_width.unwrap_or(2.0),
+            // Leave space for the value label above the highest bar.
+            top: 24.0 + LINE_HEIGHT * f64::from(header_lines),
+            bottom: size.height - BOTTOM_MARGIN,
             scale,
         }
     }
 
-    fn axis(&self, plot: &Plot, scene: &mut Scene) {
+    fn paint_axis(&self, plot: &PlotArea, scene: &mut Scene) {
         let unit = self.answer.unit;
-        for (place, tick) in plot.scale.ticks.iter().enumerate() {
+        for (index, tick) in plot.scale.ticks.iter().enumerate() {
             let y = plot.y(*tick);
             scene
                 .layer(Role::Line, Style::Stroke(1.0))
                 .line(Point::new(plot.left, y), Point::new(plot.right, y));
-            // The bottom also stands for everything below it.
-            let less = if plot.scale.is_log && place == 0 { "\u{2264}" } else { "" };
-            let at = Point::new(plot.left - 8.0, y);
-            scene.label(at, Role::InkSoft, Anchor::End, format_args!("{less}{}", unit.text(*tick))).size =
-                12.0;
+            // On a log scale, the lowest tick also stands for all smaller values.
+            let prefix = if plot.scale.is_log && index == 0 { "\u{2264}" } else { "" };
+            let position = Point::new(plot.left - 8.0, y);
+            scene
+                .label(position, Role::InkSoft, Anchor::End, format_args!("{prefix}{}", unit.format(*tick)))
+                .size = 12.0;
         }
-        let log = if plot.scale.is_log { ", log scale" } else { "" };
-        let at = Point::new(0.0, plot.top - 24.0 - LINE / 2.0);
-        if !unit.measured().is_empty() {
-            scene.label(at, Role::InkSoft, Anchor::Start, format_args!("{}{log}", unit.measured())).size =
-                12.0;
+        let log_suffix = if plot.scale.is_log { ", log scale" } else { "" };
+        let position = Point::new(0.0, plot.top - 24.0 - LINE_HEIGHT / 2.0);
+        if !unit.axis_caption().is_empty() {
+            scene
+                .label(
+                    position,
+                    Role::InkSoft,
+                    Anchor::Start,
+                    format_args!("{}{log_suffix}", unit.axis_caption()),
+                )
+                .size = 12.0;
         }
     }
 
-    /// The colour of a metric.
-    fn colour(&self, number: usize) -> Role {
-        let mut names = Vec::new();
-        for (_, words) in self.all.iter().flat_map(|answer| answer.charted) {
-            if !names.contains(words) {
-                names.push(*words);
+    fn metric_colour(&self, metric: usize) -> Role {
+        let mut labels = Vec::new();
+        for (_, label) in self.compared.iter().flat_map(|answer| answer.charted) {
+            if !labels.contains(label) {
+                labels.push(*label);
             }
         }
-        let own = self.answer.charted[number].1;
-        COLOURS[names.iter().position(|words| *words == own).unwrap_or(number) % COLOURS.len()]
+        let own_label = self.answer.charted[metric].1;
+        METRIC_COLOURS
+            [labels.iter().position(|label| *label == own_label).unwrap_or(metric) % METRIC_COLOURS.len()]
     }
 
-    fn group(&self, group: &Group, middle: f64, slot: f64, is_marked: bool, plot: &Plot, scene: &mut Scene) {
+    fn bar_group(
+        &self,
+        bar_group: &Group,
+        middle: f64,
+        slot_width: f64,
+        is_marked: bool,
+        plot: &PlotArea,
+        scene: &mut Scene,
+    ) {
         let count = self.answer.charted.len();
-        let bar = (slot * 0.8 / count.max(1) as f64).min(44.0);
-        let mut numbers = Vec::new();
-        for (number, estimate) in charted(self.answer, group).enumerate() {
-            let left = middle + (number as f64 - count as f64 / 2.0) * bar;
+        let bar_width = (slot_width * 0.8 / count.max(1) as f64).min(44.0);
+        let mut value_labels = Vec::new();
+        for (metric, estimate) in charted_estimates(self.answer, bar_group).enumerate() {
+            let left = middle + (metric as f64 - count as f64 / 2.0) * bar_width;
             // Zero is drawn as a line, to show that it was measured.
             let top = plot.y(estimate.value).min(plot.bottom - 2.0);
-            let layer =
-                scene.layer(self.colour(number), Style::Fill).faint(if is_marked { 1.0 } else { 0.5 });
-            layer.rect(Point::new(left + 1.0, top), bar - 2.0, plot.bottom - top);
+            let layer = scene.layer(self.metric_colour(metric), Style::Fill).with_opacity(if is_marked {
+                1.0
+            } else {
+                0.5
+            });
+            layer.rect(Point::new(left + 1.0, top), bar_width - 2.0, plot.bottom - top);
             if estimate.high > estimate.low {
-                let ends =
-                    [estimate.low, estimate.high].map(|value| Point::new(left + bar / 2.0, plot.y(value)));
+                let ends = [estimate.low, estimate.high]
+                    .map(|value| Point::new(left + bar_width / 2.0, plot.y(value)));
                 scene.layer(Role::Ink, Style::Stroke(1.5)).line(ends[0], ends[1]);
             }
-            let text = self.answer.unit.text(estimate.rounded(estimate.value));
-            // Beside each other, two numbers of the same height would touch.
-            let half = width(&text, 13.0) / 2.0;
-            let x = match (count, number) {
+            let text = self.answer.unit.format(estimate.rounded(estimate.value));
+            // Move the labels apart, because two at the same height would overlap.
+            let half_width = text_width(&text, 13.0) / 2.0;
+            let x = match (count, metric) {
                 (1, _) => middle,
-                (_, 0) => middle - half - 3.0,
-                _ => middle + half + 3.0,
+                (_, 0) => middle - half_width - 3.0,
+                _ => middle + half_width + 3.0,
             };
-            numbers.push((x, half, plot.y(estimate.value.max(estimate.high)) - 12.0, text));
+            value_labels.push((x, half_width, plot.y(estimate.value.max(estimate.high)) - 12.0, text));
         }
-        // On the bars of its neighbours, a number would look like theirs. The line under the chart also shows it.
-        let free = slot - count as f64 / 2.0 * bar + 4.0;
-        if !is_marked || numbers.iter().any(|(x, half, ..)| (x - middle).abs() + half > free) {
+        // A label that overlaps a neighbouring group would seem to belong to that group. The line under the
+        // chart also shows the value.
+        let max_reach = slot_width - count as f64 / 2.0 * bar_width + 4.0;
+        if !is_marked
+            || value_labels.iter().any(|(x, half_width, ..)| (x - middle).abs() + half_width > max_reach)
+        {
             return;
         }
-        // At the edges they move inwards together.
-        let over = |edge: f64| edge.max(0.0);
-        let left = numbers.iter().map(|(x, half, ..)| over(plot.left - (x - half))).fold(0.0, f64::max);
-        let right = numbers.iter().map(|(x, half, ..)| over(x + half - plot.right)).fold(0.0, f64::max);
-        for (number, (x, _, y, text)) in numbers.iter().enumerate() {
-            let at = Point::new(x + left - right, *y);
-            let label = scene.label(at, self.colour(number), Anchor::Middle, format_args!("{text}"));
+        // At the edges of the plot, all labels shift inwards together.
+        let overhang = |distance: f64| distance.max(0.0);
+        let left_overhang = value_labels
+            .iter()
+            .map(|(x, half_width, ..)| overhang(plot.left - (x - half_width)))
+            .fold(0.0, f64::max);
+        let right_overhang = value_labels
+            .iter()
+            .map(|(x, half_width, ..)| overhang(x + half_width - plot.right))
+            .fold(0.0, f64::max);
+        for (metric, (x, _, y, text)) in value_labels.iter().enumerate() {
+            let position = Point::new(x + left_overhang - right_overhang, *y);
+            let label =
+                scene.label(position, self.metric_colour(metric), Anchor::Middle, format_args!("{text}"));
             (label.size, label.strong, label.halo) = (13.0, true, true);
         }
     }
 
-    /// The metrics by name: beside the last bars where there is room, else above all.
-    fn legend(&self, size: Size, plot: &Plot, scene: &mut Scene) {
+    /// Draws the names of the metrics next to the last bars if there is space, and otherwise above the chart.
+    fn paint_legend(&self, size: Size, plot: &PlotArea, scene: &mut Scene) {
         let answer = self.answer;
-        let last =
-            Vec::from_iter(answer.points.last().into_iter().flat_map(|group| charted(self.answer, group)));
-        let mut places = Vec::from_iter(last.iter().map(|one| plot.y(one.value)).enumerate());
-        let is_beside = self.beside(size).is_some();
-        if is_beside {
-            places.sort_by(|one, other| one.1.total_cmp(&other.1));
+        let last_estimates = Vec::from_iter(
+            answer.points.last().into_iter().flat_map(|group| charted_estimates(self.answer, group)),
+        );
+        let mut entries =
+            Vec::from_iter(last_estimates.iter().map(|estimate| plot.y(estimate.value)).enumerate());
+        let is_side_legend = self.side_legend_width(size).is_some();
+        if is_side_legend {
+            entries.sort_by(|a, b| a.1.total_cmp(&b.1));
         }
         let mut x = 0.0;
-        // Each leaves room for those under it.
-        let mut free = plot.top;
-        for (place, (number, y)) in places.iter().copied().enumerate() {
-            let words = answer.charted[number].1;
-            let under = (places.len() - 1 - place) as f64 * LINE;
-            let at = if is_beside {
-                Point::new(plot.right + 8.0, y.max(free).min(plot.bottom - 6.0 - under))
+        // Each label leaves space for the labels below it.
+        let mut next_free_y = plot.top;
+        for (index, (metric, y)) in entries.iter().copied().enumerate() {
+            let name = answer.charted[metric].1;
+            let space_below = (entries.len() - 1 - index) as f64 * LINE_HEIGHT;
+            let position = if is_side_legend {
+                Point::new(plot.right + 8.0, y.max(next_free_y).min(plot.bottom - 6.0 - space_below))
             } else {
                 Point::new(x, 8.0)
             };
-            free = at.y + LINE;
-            x += width(words, STRONG) + 12.0;
-            let label = scene.label(at, self.colour(number), Anchor::Start, format_args!("{words}"));
+            next_free_y = position.y + LINE_HEIGHT;
+            x += text_width(name, BOLD_EQUIVALENT_SIZE) + 12.0;
+            let label =
+                scene.label(position, self.metric_colour(metric), Anchor::Start, format_args!("{name}"));
             (label.size, label.strong) = (13.0, true);
         }
     }

@@ -1,51 +1,61 @@
-//! The ways to lose some of all ingesters. Ingesters are bits, in the order of their names.
+//! Enumerates or samples sets of lost ingesters. A set is a bit set, with the bits in the order of the
+//! ingesters' names.
 
 use crate::base::prng::Prng;
 
-/// The ingesters at these places.
-pub(crate) fn bits(places: &[usize]) -> u128 {
-    places.iter().fold(0, |bits, place| bits | 1 << place)
+pub(crate) fn to_bit_set(indices: &[usize]) -> u128 {
+    indices.iter().fold(0, |bits, index| bits | 1 << index)
 }
 
-/// All ways to lose `count` of `all` if there are at most `most`, else `drawn` random ones; and whether these are all.
-pub(crate) fn ways(all: &[usize], count: usize, most: usize, drawn: usize, seed: u64) -> (Vec<u128>, bool) {
-    let total = (0..count).fold(1.0, |ways, one| ways * (all.len() - one) as f64 / (one + 1) as f64);
-    if total > most as f64 {
+/// Returns all ways to lose `count` of `ingesters` if there are at most `max_exhaustive`, and otherwise
+/// `sample_size` random ones. The flag is true if the list is exhaustive.
+pub(crate) fn loss_combinations(
+    ingesters: &[usize],
+    count: usize,
+    max_exhaustive: usize,
+    sample_size: usize,
+    seed: u64,
+) -> (Vec<u128>, bool) {
+    let total = (0..count).fold(1.0, |product, i| product * (ingesters.len() - i) as f64 / (i + 1) as f64);
+    if total > max_exhaustive as f64 {
         let mut prng = Prng::stream(seed, "losses", count as u64);
         let mut draw = || {
             let mut lost = 0_u128;
             while (lost.count_ones() as usize) < count {
-                lost |= 1 << all[prng.index(all.len())];
+                lost |= 1 << ingesters[prng.index(ingesters.len())];
             }
             lost
         };
-        return ((0..drawn).map(|_| draw()).collect(), false);
+        return ((0..sample_size).map(|_| draw()).collect(), false);
     }
-    let mut ways = Vec::with_capacity(total as usize);
-    let mut places = Vec::from_iter(0..count);
+    let mut combinations = Vec::with_capacity(total as usize);
+    let mut indices = Vec::from_iter(0..count);
     loop {
-        ways.push(places.iter().fold(0, |lost, place| lost | 1_u128 << all[*place]));
-        // The next one in order: the last place that can still move does.
-        let Some(moved) = (0..count).rev().find(|place| places[*place] < all.len() - count + place) else {
-            return (ways, true);
+        combinations.push(indices.iter().fold(0, |lost, index| lost | 1_u128 << ingesters[*index]));
+        // Advance to the next combination in lexicographic order by incrementing the last index that can
+        // still grow.
+        let Some(pivot) = (0..count).rev().find(|index| indices[*index] < ingesters.len() - count + index)
+        else {
+            return (combinations, true);
         };
-        places[moved] += 1;
-        for place in moved + 1..count {
-            places[place] = places[place - 1] + 1;
+        indices[pivot] += 1;
+        for index in pivot + 1..count {
+            indices[index] = indices[index - 1] + 1;
         }
     }
 }
 
-/// One way to lose `count` of `all` for each number of zones that can be hit, and each first one of them. Random ways miss the
-/// rare ones, in which all are in the same zone.
-pub(crate) fn by_zone(all: &[usize], count: usize, zones: &[u128]) -> Vec<u128> {
-    let (all, count) = (bits(all), count as u32);
-    let lowest = |set: u128| set & set.wrapping_neg();
-    let way = |first: usize, hit: usize| {
-        let hit = (0..hit).map(|next| zones[(first + next) % zones.len()] & all);
-        let (mut lost, pool) = hit.fold((0, 0), |(lost, pool), zone| (lost | lowest(zone), pool | zone));
+/// Returns one way to lose `count` of `ingesters` for each number of zones hit and each starting zone. Random
+/// sampling misses the rare cases in which all lost ingesters are in the same zone.
+pub(crate) fn losses_by_zone_count(ingesters: &[usize], count: usize, zones: &[u128]) -> Vec<u128> {
+    let (ingesters, count) = (to_bit_set(ingesters), count as u32);
+    let lowest_bit = |set: u128| set & set.wrapping_neg();
+    let loss_for = |first_zone: usize, zone_count: usize| {
+        let hit_zones = (0..zone_count).map(|offset| zones[(first_zone + offset) % zones.len()] & ingesters);
+        let (mut lost, pool) =
+            hit_zones.fold((0, 0), |(lost, pool), zone| (lost | lowest_bit(zone), pool | zone));
         while lost.count_ones() < count {
-            let next = lowest(pool & !lost);
+            let next = lowest_bit(pool & !lost);
             if next == 0 {
                 return None;
             }
@@ -53,8 +63,10 @@ pub(crate) fn by_zone(all: &[usize], count: usize, zones: &[u128]) -> Vec<u128> 
         }
         Some(lost)
     };
-    let most = zones.len().min(count as usize);
-    (0..zones.len()).flat_map(|first| (1..=most).filter_map(move |hit| way(first, hit))).collect()
+    let max_zones = zones.len().min(count as usize);
+    (0..zones.len())
+        .flat_map(|first_zone| (1..=max_zones).filter_map(move |zone_count| loss_for(first_zone, zone_count)))
+        .collect()
 }
 
 #[cfg(test)]
@@ -62,22 +74,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_ways_are_found_once_and_each_number_of_zones_is_hit() {
-        let all = Vec::from_iter(0..9);
-        let (mut found, is_all) = ways(&all, 4, 1000, 0, 1);
+    fn combinations_are_unique_and_cover_each_zone_count() {
+        let ingesters = Vec::from_iter(0..9);
+        let (mut found, is_exhaustive) = loss_combinations(&ingesters, 4, 1000, 0, 1);
         found.sort_unstable();
         found.dedup();
-        assert_eq!((found.len(), is_all), (126, true));
-        let zones = [bits(&[0, 3, 6]), bits(&[1, 4, 7]), bits(&[2, 5, 8])];
-        let hit = |lost: u128| zones.iter().filter(|zone| *zone & lost != 0).count();
+        assert_eq!((found.len(), is_exhaustive), (126, true));
+        let zones = [to_bit_set(&[0, 3, 6]), to_bit_set(&[1, 4, 7]), to_bit_set(&[2, 5, 8])];
+        let zones_hit = |lost: u128| zones.iter().filter(|zone| *zone & lost != 0).count();
         for count in 1..=9 {
-            let mut seen = Vec::from_iter(by_zone(&all, count, &zones).into_iter().map(|lost| {
-                assert_eq!(lost.count_ones() as usize, count);
-                hit(lost)
-            }));
-            seen.sort_unstable();
-            seen.dedup();
-            assert_eq!(seen, Vec::from_iter(count.div_ceil(3)..=count.min(3)), "{count}");
+            let mut zone_counts =
+                Vec::from_iter(losses_by_zone_count(&ingesters, count, &zones).into_iter().map(|lost| {
+                    assert_eq!(lost.count_ones() as usize, count);
+                    zones_hit(lost)
+                }));
+            zone_counts.sort_unstable();
+            zone_counts.dedup();
+            assert_eq!(zone_counts, Vec::from_iter(count.div_ceil(3)..=count.min(3)), "{count}");
         }
     }
 }

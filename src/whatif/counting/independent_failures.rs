@@ -1,138 +1,168 @@
-//! What fails while ingesters are down independently of each other: the mean over all rings with random tokens.
+//! The probability that requests fail when ingesters are down independently of each other, averaged over all
+//! rings with random tokens.
 
-use super::multi_stream_pushes::any_of;
+use super::multi_stream_pushes::probability_of_any;
 use crate::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use crate::loki::odds::streams_refused_of;
+use crate::loki::odds::refused_share_with_replicas;
 
-/// Combinations that are rarer than this change no number that is shown.
-const RARE: f64 = 1e-11;
+/// Less likely combinations don't change any displayed number.
+const MIN_PROBABILITY: f64 = 1e-11;
 
-/// A cluster whose ingesters are down now and then.
+/// A cluster in which each ingester is down with a fixed probability.
 #[derive(Debug)]
-pub(crate) struct Unsteady<'a> {
+pub(crate) struct DowntimeModel<'a> {
     pub(crate) ingesters: usize,
     /// The number of ingesters in each zone; empty without zone awareness.
-    pub(crate) zones: &'a [usize],
+    pub(crate) zone_sizes: &'a [usize],
     pub(crate) replication_factor: usize,
-    /// The chance that an ingester is down, below 1.
-    pub(crate) down: f64,
+    /// The probability that a given ingester is down. Must be below 1.
+    pub(crate) down_probability: f64,
 }
 
-impl Unsteady<'_> {
-    /// The number of copies that a stream has.
-    pub(crate) fn held(&self) -> usize {
-        let places = if self.zones.is_empty() { self.ingesters } else { self.zones.len() };
-        places.min(self.replication_factor)
+impl DowntimeModel<'_> {
+    pub(crate) fn copies_per_stream(&self) -> usize {
+        let failure_domains = if self.zone_sizes.is_empty() { self.ingesters } else { self.zone_sizes.len() };
+        failure_domains.min(self.replication_factor)
     }
 
-    /// How many copies of a stream may be down before its pushes fail; nothing if even all of them are too few.
-    pub(crate) fn pushes_may_lose(&self) -> Option<usize> {
-        self.held().checked_sub(push_quorum(self.replication_factor))
+    /// How many copies of a stream may be down before its pushes fail. `None` if even all copies don't make a
+    /// quorum.
+    pub(crate) fn push_tolerance(&self) -> Option<usize> {
+        self.copies_per_stream().checked_sub(push_quorum(self.replication_factor))
     }
 
-    /// How many ingesters may be down before queries fail; with zone awareness, in how many zones.
-    pub(crate) fn queries_may_lose(&self) -> Option<usize> {
-        match self.zones.len() {
+    /// How many ingesters may be down before queries fail. With zone awareness, this counts zones instead.
+    pub(crate) fn query_tolerance(&self) -> Option<usize> {
+        match self.zone_sizes.len() {
             0 => self.ingesters.checked_sub(query_quorum(self.ingesters, self.replication_factor)),
             zones => Some(query_spare_zones(zones, self.replication_factor)),
         }
     }
 
-    /// The chance that a query of recent logs fails.
-    pub(crate) fn query_fails(&self) -> f64 {
-        let parts = match self.zones {
-            [] => vec![self.down; self.ingesters],
-            zones => zones.iter().map(|size| any_of(*size, self.down)).collect(),
+    /// The probability that a query of recent logs fails.
+    pub(crate) fn query_failure_rate(&self) -> f64 {
+        let down_probabilities = match self.zone_sizes {
+            [] => vec![self.down_probability; self.ingesters],
+            zones => zones.iter().map(|size| probability_of_any(*size, self.down_probability)).collect(),
         };
-        self.queries_may_lose().map_or(1.0, |may| more_than(&parts, may))
+        self.query_tolerance()
+            .map_or(1.0, |tolerated| probability_of_more_than(&down_probabilities, tolerated))
     }
 
-    /// The chance that a push with so many streams fails.
-    pub(crate) fn push_fails(&self, streams: usize) -> f64 {
-        let Some(may) = self.pushes_may_lose() else { return 1.0 };
+    /// The probability that a push with `streams` streams fails.
+    pub(crate) fn push_failure_rate(&self, streams: usize) -> f64 {
+        let Some(tolerated) = self.push_tolerance() else { return 1.0 };
         if streams == 1 {
-            return more_than(&vec![self.down; self.held()], may);
+            return probability_of_more_than(
+                &vec![self.down_probability; self.copies_per_stream()],
+                tolerated,
+            );
         }
-        if self.zones.is_empty() {
-            let refused =
-                |lost| streams_refused_of(self.ingesters, lost, self.held(), self.replication_factor);
-            let chances = counts(self.ingesters, self.down).into_iter().enumerate();
-            return chances.map(|(lost, chance)| chance * any_of(streams, refused(lost))).sum();
+        if self.zone_sizes.is_empty() {
+            let unwritable_share = |lost| {
+                refused_share_with_replicas(
+                    self.ingesters,
+                    lost,
+                    self.copies_per_stream(),
+                    self.replication_factor,
+                )
+            };
+            let probabilities =
+                down_count_distribution(self.ingesters, self.down_probability).into_iter().enumerate();
+            return probabilities
+                .map(|(lost, probability)| probability * probability_of_any(streams, unwritable_share(lost)))
+                .sum();
         }
-        let sets = sets(self.zones, self.held());
-        let each = Vec::from_iter(self.zones.iter().map(|size| counts(*size, self.down)));
-        let mut fails = 0.0;
-        combine(&each, 1.0, &mut Vec::new(), &mut |chance, lost| {
-            let share = |zone: usize| lost[zone] as f64 / self.zones[zone] as f64;
-            let refused = sets.iter().map(|(set, likely)| {
+        let zone_sets = replica_zone_sets(self.zone_sizes, self.copies_per_stream());
+        let distributions = Vec::from_iter(
+            self.zone_sizes.iter().map(|size| down_count_distribution(*size, self.down_probability)),
+        );
+        let mut failure_rate = 0.0;
+        for_each_combination(&distributions, 1.0, &mut Vec::new(), &mut |probability, lost| {
+            let share = |zone: usize| lost[zone] as f64 / self.zone_sizes[zone] as f64;
+            let unwritable_shares = zone_sets.iter().map(|(set, set_probability)| {
                 let shares = (0..lost.len()).filter(|zone| set >> zone & 1 == 1).map(share);
-                likely * more_than(&Vec::from_iter(shares), may)
+                set_probability * probability_of_more_than(&Vec::from_iter(shares), tolerated)
             });
-            fails += chance * any_of(streams, refused.sum());
+            failure_rate += probability * probability_of_any(streams, unwritable_shares.sum());
         });
-        fails
+        failure_rate
     }
 }
 
-/// The chance that more than `may` of some parts are down, given the chance of each.
-fn more_than(parts: &[f64], may: usize) -> f64 {
-    // The chances that none is down, that one is, and so on. The last one stands for all that are too many.
-    let mut chances = vec![0.0; may + 2];
-    chances[0] = 1.0;
-    for down in parts {
-        chances[may + 1] += chances[may] * down;
-        for count in (1..=may).rev() {
-            chances[count] = chances[count] * (1.0 - down) + chances[count - 1] * down;
+/// The probability that more than `tolerated` independent components are down, given each component's
+/// probability of being down.
+fn probability_of_more_than(down_probabilities: &[f64], tolerated: usize) -> f64 {
+    // Entry `n` is the probability that exactly `n` components are down. The last entry covers all counts
+    // above `tolerated`.
+    let mut probabilities = vec![0.0; tolerated + 2];
+    probabilities[0] = 1.0;
+    for down in down_probabilities {
+        probabilities[tolerated + 1] += probabilities[tolerated] * down;
+        for count in (1..=tolerated).rev() {
+            probabilities[count] = probabilities[count] * (1.0 - down) + probabilities[count - 1] * down;
         }
-        chances[0] *= 1.0 - down;
+        probabilities[0] *= 1.0 - down;
     }
-    chances[may + 1]
+    probabilities[tolerated + 1]
 }
 
-/// The chance that none of so many ingesters is down, that one is, and so on.
-fn counts(all: usize, down: f64) -> Vec<f64> {
-    let none = (0..all).fold(1.0, |chance, _| chance * (1.0 - down));
-    let next =
-        |chance: &f64, lost: usize| chance * (all - lost) as f64 / (lost + 1) as f64 * down / (1.0 - down);
-    let mut counts = vec![none];
-    for lost in 0..all {
-        counts.push(next(&counts[lost], lost));
+/// The binomial distribution: entry `n` is the probability that exactly `n` of the ingesters are down.
+fn down_count_distribution(ingesters: usize, down_probability: f64) -> Vec<f64> {
+    let none_down = (0..ingesters).fold(1.0, |probability, _| probability * (1.0 - down_probability));
+    let next = |probability: &f64, lost: usize| {
+        probability * (ingesters - lost) as f64 / (lost + 1) as f64 * down_probability
+            / (1.0 - down_probability)
+    };
+    let mut distribution = vec![none_down];
+    for lost in 0..ingesters {
+        distribution.push(next(&distribution[lost], lost));
     }
-    counts
+    distribution
 }
 
-/// The sets of zones in which a stream may have its copies, as bits, with their chances. From the stream's key on, a token belongs
-/// to a zone as often as the zone has ingesters, and zones that have a copy are skipped.
-fn sets(zones: &[usize], copies: usize) -> Vec<(usize, f64)> {
-    let mut chances = vec![0.0; 1 << zones.len()];
-    chances[0] = 1.0;
-    for set in 0..chances.len() {
+/// The sets of zones that may hold a stream's copies, as bit sets, each with its probability. Walking the
+/// ring from the stream's key, the next token belongs to a zone in proportion to the zone's size, and zones
+/// that already have a copy are skipped.
+fn replica_zone_sets(zone_sizes: &[usize], copies: usize) -> Vec<(usize, f64)> {
+    let mut probabilities = vec![0.0; 1 << zone_sizes.len()];
+    probabilities[0] = 1.0;
+    for set in 0..probabilities.len() {
         if set.count_ones() as usize >= copies {
             continue;
         }
-        let open = || (0..zones.len()).filter(|zone| set >> zone & 1 == 0);
-        let left = open().map(|zone| zones[zone]).sum::<usize>() as f64;
-        for zone in open() {
-            chances[set | 1 << zone] += chances[set] * zones[zone] as f64 / left;
+        let unused_zones = || (0..zone_sizes.len()).filter(|zone| set >> zone & 1 == 0);
+        let unused_ingesters = unused_zones().map(|zone| zone_sizes[zone]).sum::<usize>() as f64;
+        for zone in unused_zones() {
+            probabilities[set | 1 << zone] += probabilities[set] * zone_sizes[zone] as f64 / unused_ingesters;
         }
     }
-    let full = |(set, _): &(usize, f64)| set.count_ones() as usize == copies;
-    chances.into_iter().enumerate().filter(full).collect()
+    let is_full = |(set, _): &(usize, f64)| set.count_ones() as usize == copies;
+    probabilities.into_iter().enumerate().filter(is_full).collect()
 }
 
-/// Calls `see` with the number of lost ingesters in each zone and the chance of that, for all combinations that aren't too rare.
-/// Zones of the same size have to follow each other.
-fn combine(zones: &[Vec<f64>], chance: f64, lost: &mut Vec<usize>, see: &mut dyn FnMut(f64, &[usize])) {
-    let Some(zone) = zones.get(lost.len()) else { return see(chance, lost) };
-    // Which of them loses how many makes no difference. So only rising numbers are tried, each time for all orders.
-    let same = (0..lost.len()).rev().take_while(|other| zones[*other].len() == zone.len());
-    let same = Vec::from_iter(same.map(|other| lost[other]));
-    for (count, likely) in zone.iter().enumerate().skip(same.first().copied().unwrap_or(0)) {
-        let alike = 1 + same.iter().filter(|other| **other == count).count();
-        let chance = chance * likely * (same.len() + 1) as f64 / alike as f64;
-        if chance > RARE {
+/// Calls `visit` for every combination that is more likely than `MIN_PROBABILITY`, with its probability and
+/// the number of lost ingesters in each zone. Zones of equal size must be adjacent.
+fn for_each_combination(
+    zones: &[Vec<f64>],
+    probability: f64,
+    lost: &mut Vec<usize>,
+    visit: &mut dyn FnMut(f64, &[usize]),
+) {
+    let Some(zone) = zones.get(lost.len()) else { return visit(probability, lost) };
+    // Zones of equal size are interchangeable, so only non-decreasing counts are tried, each weighted by its
+    // number of permutations.
+    let same_size_zones = (0..lost.len()).rev().take_while(|other| zones[*other].len() == zone.len());
+    let same_size_counts = Vec::from_iter(same_size_zones.map(|other| lost[other]));
+    for (count, count_probability) in
+        zone.iter().enumerate().skip(same_size_counts.first().copied().unwrap_or(0))
+    {
+        let multiplicity = 1 + same_size_counts.iter().filter(|other| **other == count).count();
+        let probability =
+            probability * count_probability * (same_size_counts.len() + 1) as f64 / multiplicity as f64;
+        if probability > MIN_PROBABILITY {
             lost.push(count);
-            combine(zones, chance, lost, see);
+            for_each_combination(zones, probability, lost, visit);
             lost.pop();
         }
     }
@@ -141,23 +171,23 @@ fn combine(zones: &[Vec<f64>], chance: f64, lost: &mut Vec<usize>, see: &mut dyn
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::whatif::counting::zone_sizes::dealt;
+    use crate::whatif::counting::zone_sizes::assign_zones;
 
-    /// All orders in which a stream's key may meet the ingesters.
-    fn orders(left: &[usize]) -> Vec<Vec<usize>> {
-        if left.is_empty() {
+    /// All orders in which a walk from a stream's key can meet the ingesters.
+    fn permutations(ingesters: &[usize]) -> Vec<Vec<usize>> {
+        if ingesters.is_empty() {
             return vec![Vec::new()];
         }
-        let first = |one: usize| {
-            let others = Vec::from_iter(left.iter().copied().filter(|other| *other != one));
-            orders(&others).into_iter().map(move |rest| [vec![one], rest].concat())
+        let starting_with = |first: usize| {
+            let others = Vec::from_iter(ingesters.iter().copied().filter(|other| *other != first));
+            permutations(&others).into_iter().map(move |rest| [vec![first], rest].concat())
         };
-        left.iter().copied().flat_map(first).collect()
+        ingesters.iter().copied().flat_map(starting_with).collect()
     }
 
     #[test]
-    fn chances_are_what_counting_every_loss_and_every_stream_gives() {
-        const DOWN: f64 = 0.2;
+    fn probabilities_match_exhaustive_enumeration() {
+        const DOWN_PROBABILITY: f64 = 0.2;
 
         for (ingesters, zones, copies) in [
             (5, &[][..], 3),
@@ -169,40 +199,50 @@ mod tests {
             (6, &[2, 2, 1, 1], 3),
             (6, &[3, 1, 1, 1], 2),
         ] {
-            let cluster = Unsteady { ingesters, zones, replication_factor: copies, down: DOWN };
-            let zone_of = dealt(zones);
-            let orders = orders(&Vec::from_iter(0..ingesters));
+            let cluster = DowntimeModel {
+                ingesters,
+                zone_sizes: zones,
+                replication_factor: copies,
+                down_probability: DOWN_PROBABILITY,
+            };
+            let zone_of = assign_zones(zones);
+            let orders = permutations(&Vec::from_iter(0..ingesters));
             let needed = copies / 2 + 1;
-            let [mut queries, mut one, mut many] = [0.0; 3];
+            let [mut queries, mut one_stream, mut many_streams] = [0.0; 3];
             for lost in 0_usize..1 << ingesters {
-                let is_lost = |one: usize| lost >> one & 1 == 1;
-                let chance: f64 =
-                    (0..ingesters).map(|one| if is_lost(one) { DOWN } else { 1.0 - DOWN }).product();
+                let is_lost = |ingester: usize| lost >> ingester & 1 == 1;
+                let probability: f64 = (0..ingesters)
+                    .map(|ingester| if is_lost(ingester) { DOWN_PROBABILITY } else { 1.0 - DOWN_PROBABILITY })
+                    .product();
                 let refused = orders.iter().filter(|order| {
-                    let mut taken = Vec::new();
+                    let mut replicas = Vec::new();
                     for next in order.iter().copied() {
-                        let is_open = taken
+                        let is_zone_unused = replicas
                             .iter()
-                            .all(|one: &usize| zones.is_empty() || zone_of[*one] != zone_of[next]);
-                        if is_open && taken.len() < copies {
-                            taken.push(next);
+                            .all(|ingester: &usize| zones.is_empty() || zone_of[*ingester] != zone_of[next]);
+                        if is_zone_unused && replicas.len() < copies {
+                            replicas.push(next);
                         }
                     }
-                    taken.iter().filter(|one| !is_lost(**one)).count() < needed
+                    replicas.iter().filter(|ingester| !is_lost(**ingester)).count() < needed
                 });
                 let refused = refused.count() as f64 / orders.len() as f64;
-                one += chance * refused;
-                many += chance * (1.0 - (0..20).fold(1.0, |fine, _| fine * (1.0 - refused)));
-                let hit = |zone: &usize| (0..ingesters).any(|one| zone_of[one] == *zone && is_lost(one));
+                one_stream += probability * refused;
+                many_streams +=
+                    probability * (1.0 - (0..20).fold(1.0, |success, _| success * (1.0 - refused)));
+                let is_hit = |zone: &usize| {
+                    (0..ingesters).any(|ingester| zone_of[ingester] == *zone && is_lost(ingester))
+                };
                 let fails = match zones.len() {
                     0 => ingesters - (lost.count_ones() as usize) < ingesters.max(copies) - copies / 2,
-                    count => (0..count).filter(hit).count() > count.min(copies) / 2,
+                    count => (0..count).filter(is_hit).count() > count.min(copies) / 2,
                 };
-                queries += if fails { chance } else { 0.0 };
+                queries += if fails { probability } else { 0.0 };
             }
-            let said = [cluster.query_fails(), cluster.push_fails(1), cluster.push_fails(20)];
-            for (said, counted) in said.into_iter().zip([queries, one, many]) {
-                assert!((said - counted).abs() < 1e-8, "{cluster:?}: {said}, counted {counted}");
+            let computed =
+                [cluster.query_failure_rate(), cluster.push_failure_rate(1), cluster.push_failure_rate(20)];
+            for (computed, counted) in computed.into_iter().zip([queries, one_stream, many_streams]) {
+                assert!((computed - counted).abs() < 1e-8, "{cluster:?}: {computed}, counted {counted}");
             }
         }
     }

@@ -1,179 +1,212 @@
-//! What comes of a loss, and how that is said. Where it depends on the zones of the lost ingesters, each outcome is told: their
-//! average is true of no cluster.
+//! Groups losses of ingesters by their outcome, and describes each group. If the outcome depends on the zones
+//! of the lost ingesters, each case is reported separately, because no real cluster would see their average.
 
 use std::collections::BTreeMap;
 
-use super::replica_sets::Holders;
-use crate::base::text::capital;
-use crate::whatif::unit::part;
-use crate::whatif::{Estimate, Unit};
+use super::replica_sets::ReplicaMap;
+use crate::base::text::capitalize;
+use crate::whatif::unit::describe_share;
+use crate::whatif::{ChartUnit, Estimate};
 
-/// Losses with the same consequences.
+/// A group of losses that have the same consequences.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Case {
-    /// How many of all losses are like this, from 0 to 1.
-    pub(crate) chance: f64,
-    /// The fewest and the most zones in which ingesters are missing.
-    pub(crate) zones: (usize, usize),
+pub(crate) struct LossCase {
+    /// The share of all losses that fall into this case, from 0 to 1.
+    pub(crate) probability: f64,
+    /// The minimum and maximum number of zones in which ingesters are missing.
+    pub(crate) zones_hit: (usize, usize),
     /// Whether queries of recent logs fail.
     pub(crate) queries_fail: bool,
     /// The share of pushes that fail: the mean, and the range over the zones that are hit.
-    pub(crate) pushes: Estimate,
-    /// Whether that is a mean of unequal losses, which is said then.
+    pub(crate) failed_pushes: Estimate,
+    /// Whether `failed_pushes` is a mean over unequal losses, in which case the description says "on
+    /// average".
     pub(crate) is_mean: bool,
 }
 
-/// The cases among these losses, the mildest first. Each loss comes with the share of pushes that it makes fail.
-pub(crate) fn cases(holders: &Holders, losses: impl IntoIterator<Item = (u128, f64)>) -> Vec<Case> {
-    // Losses that hit each zone alike differ only by chance, as tokens do.
-    let mut alike = BTreeMap::<(bool, Vec<u32>), (f64, usize)>::new();
+/// Groups losses into cases, mildest first. Each loss is a bit set of ingesters, paired with the share of
+/// pushes that then fail.
+pub(crate) fn group_into_cases(
+    holders: &ReplicaMap,
+    losses: impl IntoIterator<Item = (u128, f64)>,
+) -> Vec<LossCase> {
+    // Losses that take the same number of ingesters from each zone differ only because tokens are random.
+    let mut by_zone_counts = BTreeMap::<(bool, Vec<u32>), (f64, usize)>::new();
     for (lost, failed) in losses {
-        let missing = lost | holders.down | holders.closed;
-        let places = holders.zones.iter().map(|zone| (zone & missing).count_ones()).collect();
-        let (sum, count) = alike.entry((holders.queries_fail(lost), places)).or_default();
+        let missing = lost | holders.down | holders.query_only;
+        let missing_per_zone = holders.zones.iter().map(|zone| (zone & missing).count_ones()).collect();
+        let (sum, count) = by_zone_counts.entry((holders.queries_fail(lost), missing_per_zone)).or_default();
         *sum += failed;
         *count += 1;
     }
-    let all = alike.values().map(|(_, count)| count).sum::<usize>() as f64;
-    let mut cases = BTreeMap::<(bool, bool), Case>::new();
-    for ((queries_fail, places), (sum, count)) in alike {
-        let (chance, failed) = (count as f64 / all, sum / count as f64);
-        let zones = places.iter().filter(|missing| **missing > 0).count();
+    let total = by_zone_counts.values().map(|(_, count)| count).sum::<usize>() as f64;
+    let mut cases = BTreeMap::<(bool, bool), LossCase>::new();
+    for ((queries_fail, missing_per_zone), (sum, count)) in by_zone_counts {
+        let (probability, failed) = (count as f64 / total, sum / count as f64);
+        let zones = missing_per_zone.iter().filter(|missing| **missing > 0).count();
         let pushes = Estimate::exact(failed);
-        let new = Case { chance: 0.0, zones: (zones, zones), queries_fail, pushes, is_mean: false };
-        let case = cases.entry((queries_fail, failed > 0.0)).or_insert(new);
-        let pushes = &mut case.pushes;
-        pushes.value = (pushes.value * case.chance + failed * chance) / (case.chance + chance);
+        let empty_case = LossCase {
+            probability: 0.0,
+            zones_hit: (zones, zones),
+            queries_fail,
+            failed_pushes: pushes,
+            is_mean: false,
+        };
+        let case = cases.entry((queries_fail, failed > 0.0)).or_insert(empty_case);
+        let pushes = &mut case.failed_pushes;
+        pushes.value =
+            (pushes.value * case.probability + failed * probability) / (case.probability + probability);
         (pushes.low, pushes.high) = (pushes.low.min(failed), pushes.high.max(failed));
-        case.chance += chance;
-        case.zones = (case.zones.0.min(zones), case.zones.1.max(zones));
+        case.probability += probability;
+        case.zones_hit = (case.zones_hit.0.min(zones), case.zones_hit.1.max(zones));
     }
     cases.into_values().collect()
 }
 
-impl Case {
-    /// Whether nothing fails.
-    pub(crate) fn is_fine(&self) -> bool {
-        !self.queries_fail && self.pushes.value == 0.0
+impl LossCase {
+    pub(crate) fn is_harmless(&self) -> bool {
+        !self.queries_fail && self.failed_pushes.value == 0.0
     }
 
-    /// What fails, and what else is to be said of requests.
+    /// Returns a clause about what fails, and an optional second clause about the other kind of request.
     fn clauses(&self, streams: usize) -> (String, Option<String>) {
-        let on_average = if self.is_mean && self.pushes.value < 0.995 { " on average" } else { "" };
-        let refused = || format!("{}{on_average}", refused(self.pushes, streams));
-        match (self.pushes.value > 0.0, self.queries_fail) {
+        let on_average = if self.is_mean && self.failed_pushes.value < 0.995 { " on average" } else { "" };
+        let push_clause = || format!("{}{on_average}", describe_push_failures(self.failed_pushes, streams));
+        match (self.failed_pushes.value > 0.0, self.queries_fail) {
             (false, false) => ("nothing fails".to_owned(), None),
             (false, true) => ("every query for recent logs fails".to_owned(), None),
-            (true, false) => (refused(), Some("queries work".to_owned())),
-            (true, true) => ("every query for recent logs fails".to_owned(), Some(refused())),
+            (true, false) => (push_clause(), Some("queries work".to_owned())),
+            (true, true) => ("every query for recent logs fails".to_owned(), Some(push_clause())),
         }
     }
 
-    /// What fails, as the end of a sentence. Another sentence may follow.
-    pub(crate) fn says(&self, streams: usize) -> String {
+    /// Describes what fails, as the end of a sentence. A second sentence may follow.
+    pub(crate) fn describe(&self, streams: usize) -> String {
         match self.clauses(streams) {
-            (fails, None) => format!("{fails}."),
-            (fails, Some(more)) => format!("{fails}. {}.", capital(&more)),
+            (first_clause, None) => format!("{first_clause}."),
+            (first_clause, Some(second_clause)) => format!("{first_clause}. {}.", capitalize(&second_clause)),
         }
     }
 
-    /// The same in one sentence, where another case follows.
-    fn says_at_once(&self, streams: usize) -> String {
+    /// Describes what fails within a single sentence, for a text that lists several cases.
+    fn describe_in_one_sentence(&self, streams: usize) -> String {
         match self.clauses(streams) {
-            (fails, None) => format!("{fails}."),
-            (fails, Some(more)) if self.queries_fail => format!("{fails}, and {more}."),
-            (fails, Some(more)) => format!("{fails}, but {more}."),
+            (first_clause, None) => format!("{first_clause}."),
+            (first_clause, Some(second_clause)) if self.queries_fail => {
+                format!("{first_clause}, and {second_clause}.")
+            }
+            (first_clause, Some(second_clause)) => format!("{first_clause}, but {second_clause}."),
         }
     }
 }
 
-/// What comes of losing `lost` ingesters: `Lose 2 of 6 ingesters in the same zone, and nothing fails. If they’re in different zones, …`
-pub(crate) fn told(lose: &str, cases: &[Case], lost: usize, streams: usize) -> String {
+/// Describes the outcome of losing `lost` ingesters: `Lose 2 of 6 ingesters in the same zone, and nothing
+/// fails. If they’re in different zones, …`
+pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost: usize, streams: usize) -> String {
     if let [case] = cases {
-        return format!("{lose}, and {}", case.says(streams));
+        return format!("{opening}, and {}", case.describe(streams));
     }
     let they_are = if lost == 1 { "it\u{2019}s" } else { "they\u{2019}re" };
-    let told = |(number, case): (usize, &Case)| {
-        let (place, says) = (place(cases, number, lost).unwrap_or_default(), case.says_at_once(streams));
-        match number {
-            0 if are_by_zone(cases) => format!("{lose} {place}, and {says}"),
-            0 => format!("{lose}, and {place} {says}"),
-            _ => format!("{}, {says}", capital(&when(cases, number, lost, they_are).unwrap_or_default())),
+    let describe_case = |(index, case): (usize, &LossCase)| {
+        let (scope, outcome) =
+            (case_scope(cases, index, lost).unwrap_or_default(), case.describe_in_one_sentence(streams));
+        match index {
+            0 if differ_by_zone_count(cases) => format!("{opening} {scope}, and {outcome}"),
+            0 => format!("{opening}, and {scope} {outcome}"),
+            _ => format!(
+                "{}, {outcome}",
+                capitalize(&case_condition(cases, index, lost, they_are).unwrap_or_default())
+            ),
         }
     };
-    Vec::from_iter(cases.iter().enumerate().map(told)).join(" ")
+    Vec::from_iter(cases.iter().enumerate().map(describe_case)).join(" ")
 }
 
-/// Whether the number of zones tells which case it is.
-fn are_by_zone(cases: &[Case]) -> bool {
-    cases.windows(2).all(|two| two[0].zones.1 < two[1].zones.0)
+/// Whether the number of zones that are hit is enough to tell the cases apart.
+fn differ_by_zone_count(cases: &[LossCase]) -> bool {
+    cases.windows(2).all(|pair| pair[0].zones_hit.1 < pair[1].zones_hit.0)
 }
 
-/// Which losses a case is about, as the start of a sentence: `if they’re in different zones`. Nothing if there is no other case.
-pub(crate) fn when(cases: &[Case], number: usize, lost: usize, they_are: &str) -> Option<String> {
-    let place = place(cases, number, lost)?;
-    Some(if are_by_zone(cases) { format!("if {they_are} {place}") } else { place })
+/// The condition under which a case applies, as the start of a sentence: `if they’re in different zones`.
+/// `None` if there is only one case.
+pub(crate) fn case_condition(
+    cases: &[LossCase],
+    index: usize,
+    lost: usize,
+    they_are: &str,
+) -> Option<String> {
+    let scope = case_scope(cases, index, lost)?;
+    Some(if differ_by_zone_count(cases) { format!("if {they_are} {scope}") } else { scope })
 }
 
-/// The same after the loss: `in different zones`.
-fn place(cases: &[Case], number: usize, lost: usize) -> Option<String> {
-    let case = cases.get(number).filter(|_| cases.len() > 1)?;
-    Some(match case.zones {
-        _ if !are_by_zone(cases) => format!("in {} of the cases", Unit::Share.text(case.chance)),
+/// A phrase that says which losses a case covers: `in different zones`. `None` if there is only one case.
+fn case_scope(cases: &[LossCase], index: usize, lost: usize) -> Option<String> {
+    let case = cases.get(index).filter(|_| cases.len() > 1)?;
+    Some(match case.zones_hit {
+        _ if !differ_by_zone_count(cases) => {
+            format!("in {} of the cases", ChartUnit::Share.format(case.probability))
+        }
         (1, 1) => "in the same zone".to_owned(),
-        // The others are down already.
-        _ if lost == 1 && number == 0 => "in one of the same zones".to_owned(),
+        // The other missing ingesters are already down.
+        _ if lost == 1 && index == 0 => "in one of the same zones".to_owned(),
         _ if lost == 1 => "in another zone".to_owned(),
-        (2, _) if number == 1 && cases.len() == 2 => "in different zones".to_owned(),
-        (least, most) if least == most => format!("in {most} zones"),
-        (least, most) if most == least + 1 => format!("in {least} or {most} zones"),
-        (least, most) => format!("in {least} to {most} zones"),
+        (2, _) if index == 1 && cases.len() == 2 => "in different zones".to_owned(),
+        (min, max) if min == max => format!("in {max} zones"),
+        (min, max) if max == min + 1 => format!("in {min} or {max} zones"),
+        (min, max) => format!("in {min} to {max} zones"),
     })
 }
 
-/// `pushes fail for 1 stream in 15`, `73.5 % of all pushes fail`.
-pub(crate) fn refused(share: Estimate, streams: usize) -> String {
-    let (one, many) = if streams == 1 { ("stream", "streams") } else { ("push", "pushes") };
-    let differs = share.high > share.low * 1.5;
-    let part = match differs {
-        true => format!("{} to {} of all {many}", Unit::Share.text(share.low), Unit::Share.text(share.high)),
-        false => part(share.value, one, many),
+/// Describes a share of failed pushes: `pushes fail for 1 stream in 15`, `73.5 % of all pushes fail`.
+pub(crate) fn describe_push_failures(share: Estimate, streams: usize) -> String {
+    let (singular, plural) = if streams == 1 { ("stream", "streams") } else { ("push", "pushes") };
+    let is_wide_range = share.high > share.low * 1.5;
+    let portion = match is_wide_range {
+        true => format!(
+            "{} to {} of all {plural}",
+            ChartUnit::Share.format(share.low),
+            ChartUnit::Share.format(share.high)
+        ),
+        false => describe_share(share.value, singular, plural),
     };
     match streams {
         _ if share.value >= 0.995 => "every push fails".to_owned(),
-        1 => format!("pushes fail for {part}"),
-        _ if !differs && part.starts_with("1 ") => format!("{part} fails"),
-        _ => format!("{part} fail"),
+        1 => format!("pushes fail for {portion}"),
+        _ if !is_wide_range && portion.starts_with("1 ") => format!("{portion} fails"),
+        _ => format!("{portion} fail"),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::whatif::counting::combinations::ways;
-    use crate::whatif::counting::zone_sizes::even;
+    use crate::whatif::counting::combinations::loss_combinations;
+    use crate::whatif::counting::zone_sizes::even_zone_sizes;
 
     #[test]
     fn every_loss_has_the_outcome_of_its_case() {
         for (ingesters, zones, copies) in [(6, 3, 3), (7, 2, 3), (8, 4, 4), (10, 5, 5), (5, 0, 3), (9, 3, 1)]
         {
-            let holders = Holders::drawn(ingesters, copies, &even(ingesters, zones), zones > 1, 3);
+            let holders =
+                ReplicaMap::random(ingesters, copies, &even_zone_sizes(ingesters, zones), zones > 1, 3);
             for lost in 0..=ingesters {
-                let (ways, _) = ways(&Vec::from_iter(0..ingesters), lost, usize::MAX, 0, 1);
-                let losses = ways.iter().map(|lost| (*lost, holders.refused(*lost)));
-                let cases = cases(&holders, losses);
-                assert!((cases.iter().map(|case| case.chance).sum::<f64>() - 1.0).abs() < 1e-9);
-                let mean = ways.iter().map(|lost| holders.refused(*lost)).sum::<f64>() / ways.len() as f64;
-                let told = cases.iter().map(|case| case.chance * case.pushes.value).sum::<f64>();
-                assert!((mean - told).abs() < 1e-9);
+                let (ways, _) = loss_combinations(&Vec::from_iter(0..ingesters), lost, usize::MAX, 0, 1);
+                let losses = ways.iter().map(|lost| (*lost, holders.unwritable_share(*lost)));
+                let cases = group_into_cases(&holders, losses);
+                assert!((cases.iter().map(|case| case.probability).sum::<f64>() - 1.0).abs() < 1e-9);
+                let mean =
+                    ways.iter().map(|lost| holders.unwritable_share(*lost)).sum::<f64>() / ways.len() as f64;
+                let weighted_mean =
+                    cases.iter().map(|case| case.probability * case.failed_pushes.value).sum::<f64>();
+                assert!((mean - weighted_mean).abs() < 1e-9);
                 for lost in ways {
-                    let hit = holders.zones.iter().filter(|zone| *zone & lost != 0).count();
-                    let is_its = |case: &Case| {
+                    let zones_hit = holders.zones.iter().filter(|zone| *zone & lost != 0).count();
+                    let matches_loss = |case: &LossCase| {
                         case.queries_fail == holders.queries_fail(lost)
-                            && (case.zones.0..=case.zones.1).contains(&hit)
-                            && (case.pushes.value > 0.0 || holders.refused(lost) == 0.0)
+                            && (case.zones_hit.0..=case.zones_hit.1).contains(&zones_hit)
+                            && (case.failed_pushes.value > 0.0 || holders.unwritable_share(lost) == 0.0)
                     };
-                    assert!(cases.iter().any(is_its), "{ingesters} {zones} {copies} {lost:b}");
+                    assert!(cases.iter().any(matches_loss), "{ingesters} {zones} {copies} {lost:b}");
                 }
             }
         }

@@ -1,38 +1,46 @@
 //! Pushes with several streams. Such a push fails as soon as one of its streams can't be written.
 
-use crate::base::text::capital;
-use crate::whatif::{Choice, Knob, Unit};
+use crate::base::text::capitalize;
+use crate::whatif::{AllowedValues, ChartUnit, Parameter};
 
-/// A setting of every question about pushes.
-pub(crate) const STREAMS: Knob =
-    Knob::new("streams_per_push", "streams in a push", Choice::Number(1, 10_000), "1")
-        .offering(&["1", "20", "100"]);
+/// A parameter of every question about pushes.
+pub(crate) const STREAMS_PER_PUSH: Parameter =
+    Parameter::new("streams_per_push", "streams in a push", AllowedValues::Number(1, 10_000), "1")
+        .with_suggestions(&["1", "20", "100"]);
 
-/// As many streams as agents often send at once. Answers about single streams also say what becomes of these pushes.
-pub(crate) const OFTEN: usize = 20;
+/// The number of streams that agents typically send in one push. Answers about single-stream pushes also
+/// report on pushes of this size.
+pub(crate) const TYPICAL_STREAMS: usize = 20;
 
-/// What becomes of pushes with [`OFTEN`] streams, given the share of them that fails, and that of pushes with one stream. `place`
-/// says for which losses this is so, if not for all: `if they’re in different zones`.
-pub(crate) fn often(failing: f64, single: f64, place: Option<String>) -> String {
-    let place = place.map_or_else(String::new, |place| format!("{place}, "));
-    let told = match failing {
-        _ if failing == 0.0 || single >= 0.995 => return String::new(),
-        0.995.. => format!("{place}all pushes with {OFTEN} streams fail."),
-        _ => format!("{place}{} of pushes with {OFTEN} streams fail.", Unit::Share.text(failing)),
+/// A sentence about pushes with `TYPICAL_STREAMS` streams, given their failure share and that of
+/// single-stream pushes. `condition` limits the sentence to some losses: `if they’re in different zones`.
+pub(crate) fn typical_push_note(
+    typical_share: f64,
+    single_stream_share: f64,
+    condition: Option<String>,
+) -> String {
+    let condition = condition.map_or_else(String::new, |condition| format!("{condition}, "));
+    let sentence = match typical_share {
+        _ if typical_share == 0.0 || single_stream_share >= 0.995 => return String::new(),
+        0.995.. => format!("{condition}all pushes with {TYPICAL_STREAMS} streams fail."),
+        _ => format!(
+            "{condition}{} of pushes with {TYPICAL_STREAMS} streams fail.",
+            ChartUnit::Share.format(typical_share)
+        ),
     };
-    format!(" {}", capital(&told))
+    format!(" {}", capitalize(&sentence))
 }
 
-/// The chance that at least one of so many streams fails.
-pub(crate) fn any_of(mut streams: usize, share: f64) -> f64 {
-    // Multiplied by hand: powers of floats differ from browser to browser.
-    let (mut fine, mut power) = (1.0, 1.0 - share);
+/// The probability that at least one of `streams` streams fails, if each fails with probability `share`.
+pub(crate) fn probability_of_any(mut streams: usize, share: f64) -> f64 {
+    // Exponentiation by squaring, because floating-point powers differ between browsers.
+    let (mut none_fail, mut power) = (1.0, 1.0 - share);
     while streams > 0 {
         if streams % 2 == 1 {
-            fine *= power;
+            none_fail *= power;
         }
         power *= power;
         streams /= 2;
     }
-    1.0 - fine
+    1.0 - none_fail
 }

@@ -1,33 +1,38 @@
-//! Rings whose tokens are drawn at random.
+//! Builds rings from generated tokens, and lists their replica sets.
 
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig};
 
-/// A ring of ACTIVE ingesters with these tokens, in the order of their places. `zones` has the zone of each place; without any,
-/// the ingesters have none.
-pub(crate) fn ring(tokens: impl IntoIterator<Item = Vec<u32>>, zones: &[usize], config: RingConfig) -> Ring {
-    let instance = |(place, tokens): (usize, Vec<u32>)| {
+/// Builds a ring with one ACTIVE ingester for each list of tokens, in the same order. `zones` holds each
+/// ingester's zone; if it is empty, the ingesters have no zones.
+pub(crate) fn build_ring(
+    tokens: impl IntoIterator<Item = Vec<u32>>,
+    zones: &[usize],
+    config: RingConfig,
+) -> Ring {
+    let instance = |(index, tokens): (usize, Vec<u32>)| {
         let desc = InstanceDesc {
             state: InstanceState::Active,
             timestamp: 1,
-            zone: zones.get(place).map_or_else(String::new, |zone| format!("zone-{zone}")).into(),
+            zone: zones.get(index).map_or_else(String::new, |zone| format!("zone-{zone}")).into(),
             tokens: tokens.into(),
             ..InstanceDesc::default()
         };
-        // Three digits, so that the order of names is that of places.
-        (format!("{place:03}"), desc)
+        // Zero-padded, so that the names sort in index order.
+        (format!("{index:03}"), desc)
     };
     Ring::new(&tokens.into_iter().enumerate().map(instance).collect::<Desc>(), config)
 }
 
-/// For each token, in their order, who has the copies of the streams from the token before on.
-pub(crate) fn copies(ring: &Ring) -> Vec<(u32, Vec<u32>)> {
+/// Returns each token, in ring order, with the ingesters that replicate the range from the previous token up
+/// to it.
+pub(crate) fn replica_sets(ring: &Ring) -> Vec<(u32, Vec<u32>)> {
     let mut buffer = LookupBuffer::default();
     let tokens = ring.topology().tokens();
-    let mut before = tokens.last().copied().unwrap_or_default();
-    let mut copies = |token: &u32| {
-        let taken = ring.trace(before, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-        before = *token;
-        (*token, taken)
+    let mut previous_token = tokens.last().copied().unwrap_or_default();
+    let mut replicas_before = |token: &u32| {
+        let replicas = ring.trace(previous_token, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
+        previous_token = *token;
+        (*token, replicas)
     };
-    tokens.iter().map(&mut copies).collect()
+    tokens.iter().map(&mut replicas_before).collect()
 }

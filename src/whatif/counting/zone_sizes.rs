@@ -1,63 +1,63 @@
-//! How many ingesters each zone has.
+//! Computes how many ingesters each zone has, and which zone each ingester is in.
 
-use crate::base::text::list;
-use crate::whatif::{Asked, Choice, Knob, WhatifError};
+use crate::base::text::format_list;
+use crate::whatif::{AllowedValues, Parameter, WhatIfQuery, WhatifError};
 
 /// The number of zones that copies are spread over.
-pub(crate) const ZONES: Knob =
-    Knob::new("zones", "zones", Choice::Number(0, 7), "0").offering(&["0", "2", "3"]);
-/// Empty for zones of the same size.
-pub(crate) const SIZES: Knob =
-    Knob::new("zone_sizes", "ingesters in each zone", Choice::Text { offers: Vec::new }, "");
+pub(crate) const ZONES: Parameter =
+    Parameter::new("zones", "zones", AllowedValues::Number(0, 7), "0").with_suggestions(&["0", "2", "3"]);
+/// The number of ingesters in each zone; empty for zones of equal size.
+pub(crate) const ZONE_SIZES: Parameter =
+    Parameter::new("zone_sizes", "ingesters in each zone", AllowedValues::Text { offers: Vec::new }, "");
 
-/// So many ingesters in so many zones, as evenly as possible.
-pub(crate) fn even(ingesters: usize, zones: usize) -> Vec<usize> {
+/// Divides `ingesters` among `zones` as evenly as possible, and omits empty zones.
+pub(crate) fn even_zone_sizes(ingesters: usize, zones: usize) -> Vec<usize> {
     (0..zones).map(|zone| (ingesters + zones - 1 - zone) / zones).filter(|size| *size > 0).collect()
 }
 
-/// The number of ingesters in each zone; none without zones.
-pub(crate) fn sizes(asked: &Asked) -> Result<Vec<usize>, WhatifError> {
-    let (ingesters, zones) = (asked.number("ingesters"), asked.number(ZONES.name));
-    let text = asked.text(SIZES.name);
+/// The number of ingesters in each zone; empty without zones.
+pub(crate) fn parse_zone_sizes(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
+    let (ingesters, zones) = (query.number("ingesters"), query.number(ZONES.name));
+    let text = query.text(ZONE_SIZES.name);
     if text.is_empty() {
-        return Ok(even(ingesters, zones));
+        return Ok(even_zone_sizes(ingesters, zones));
     }
     let size = |size: &str| size.trim().parse::<usize>().ok().filter(|size| (1..=ingesters).contains(size));
     let sizes = text.split(',').map(size).collect::<Option<Vec<_>>>();
-    let allowed = match (&asked.ring, zones) {
+    let allowed = match (&query.ring, zones) {
         (Some(_), _) => "nothing, because the ring of the page has its own zones".to_owned(),
         (None, 0 | 1) => format!("sizes only if there are zones, and `zones` is {zones}"),
         (None, zones) => {
             if let Some(sizes) =
-                sizes.filter(|all| all.len() == zones && all.iter().sum::<usize>() == ingesters)
+                sizes.filter(|parsed| parsed.len() == zones && parsed.iter().sum::<usize>() == ingesters)
             {
                 return Ok(sizes);
             }
-            let even = Vec::from_iter(even(ingesters, zones).iter().map(ToString::to_string));
-            format!("{zones} numbers that add up to {ingesters} ingesters, such as {}", even.join(","))
+            let example = Vec::from_iter(even_zone_sizes(ingesters, zones).iter().map(ToString::to_string));
+            format!("{zones} numbers that add up to {ingesters} ingesters, such as {}", example.join(","))
         }
     };
     let value = text.chars().take(40).collect();
-    Err(WhatifError::Value { name: SIZES.name.into(), value, allowed })
+    Err(WhatifError::Value { name: ZONE_SIZES.name.into(), value, allowed })
 }
 
-/// The zone of each ingester. They are dealt out in turn, as in the simulator.
-pub(crate) fn dealt(sizes: &[usize]) -> Vec<usize> {
-    let mut left = sizes.to_vec();
-    let mut dealt = Vec::new();
-    while left.iter().any(|left| *left > 0) {
-        for (zone, left) in left.iter_mut().enumerate().filter(|(_, left)| **left > 0) {
-            *left -= 1;
-            dealt.push(zone);
+/// The zone of each ingester. Zones are assigned round-robin, as in the simulator.
+pub(crate) fn assign_zones(sizes: &[usize]) -> Vec<usize> {
+    let mut remaining = sizes.to_vec();
+    let mut assignment = Vec::new();
+    while remaining.iter().any(|count| *count > 0) {
+        for (zone, count) in remaining.iter_mut().enumerate().filter(|(_, count)| **count > 0) {
+            *count -= 1;
+            assignment.push(zone);
         }
     }
-    dealt
+    assignment
 }
 
-/// `6, 3 and 1`, if zones differ in size.
-pub(crate) fn unequal(sizes: &[usize]) -> Option<String> {
-    let (least, most) = (sizes.iter().min()?, sizes.iter().max()?);
-    (most > least).then(|| list(&Vec::from_iter(sizes.iter().map(ToString::to_string))))
+/// Lists the sizes as `6, 3 and 1`, or returns `None` if all are equal.
+pub(crate) fn format_unequal_sizes(sizes: &[usize]) -> Option<String> {
+    let (min, max) = (sizes.iter().min()?, sizes.iter().max()?);
+    (max > min).then(|| format_list(&Vec::from_iter(sizes.iter().map(ToString::to_string))))
 }
 
 #[cfg(test)]
@@ -65,9 +65,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ingesters_are_dealt_out_in_turn_until_a_zone_is_full() {
-        assert_eq!((even(10, 3), even(1, 2), even(5, 0)), (vec![4, 3, 3], vec![1], Vec::new()));
-        assert_eq!(dealt(&even(7, 3)), Vec::from_iter((0..7).map(|place| place % 3)));
-        assert_eq!(dealt(&[3, 1, 1]), [0, 1, 2, 0, 0]);
+    fn zones_are_assigned_round_robin_until_full() {
+        assert_eq!(
+            (even_zone_sizes(10, 3), even_zone_sizes(1, 2), even_zone_sizes(5, 0)),
+            (vec![4, 3, 3], vec![1], Vec::new())
+        );
+        assert_eq!(assign_zones(&even_zone_sizes(7, 3)), Vec::from_iter((0..7).map(|index| index % 3)));
+        assert_eq!(assign_zones(&[3, 1, 1]), [0, 1, 2, 0, 0]);
     }
 }

@@ -1,21 +1,22 @@
-//! The reader's own question: what changes in a scenario if one or two of its settings vary.
+//! The `custom` question: how a scenario's results change when one or two of its settings vary.
 
 use std::time::Duration;
 
 use super::store_outage;
-use super::store_outage::Simulated;
+use super::store_outage::ScenarioJob;
 use crate::base::time::Instant;
 use crate::sim::experiment::catalog;
 use crate::sim::{Scenario, ScenarioError};
 use crate::simulator::setup::settings;
-use crate::simulator::share::Shared;
-use crate::whatif::example_runs::BEGINS;
+use crate::simulator::share::Permalink;
+use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::{
-    Answer, Asked, Choice, Grid, Job, Knob, Offer, Point, Question, Samples, Unit, WhatifError, example_runs,
+    AllowedValues, ChartUnit, DataPoint, Parameter, Question, Samples, SecondAxis, SuggestedValue,
+    WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError, example_runs,
 };
 
-/// Settings that people ask about, with values that show a difference.
-const VARIED: &[(&str, &str)] = &[
+/// Commonly varied settings, each with values that show a difference.
+const SUGGESTED_SETTINGS: &[(&str, &str)] = &[
     ("replication_factor", "1, 3, 5"),
     ("lifecycler.heartbeat_period", "5s, 15s, 45s"),
     ("lifecycler.heartbeat_timeout", "30s, 1m, 5m"),
@@ -27,36 +28,56 @@ const VARIED: &[(&str, &str)] = &[
     ("network.latency_max", "5ms, 100ms, 1s"),
     ("workload.streams_per_push", "1, 20, 100"),
 ];
-/// The most values of a setting.
-const MOST: usize = 12;
+/// The maximum number of values per varied setting.
+const MAX_VALUES: usize = 12;
 
-/// A metric to compare by.
-struct Measure {
+/// The metrics by which the runs are compared, and their unit.
+struct MetricChoice {
     charted: &'static [(&'static str, &'static str)],
-    unit: Unit,
+    unit: ChartUnit,
 }
 
-/// In the order of the setting `metric`.
-const MEASURES: &[Measure] = &[
-    Measure { charted: store_outage::CHARTED, unit: Unit::Share },
-    Measure { charted: &[("seconds_outdated", "outdated ring")], unit: Unit::Seconds },
-    Measure { charted: &[("messages_per_second", "messages")], unit: Unit::PerSecond },
-    Measure { charted: &[("bytes_per_second", "traffic")], unit: Unit::BytesPerSecond },
+/// In the same order as the values of the `metric` parameter.
+const METRIC_CHOICES: &[MetricChoice] = &[
+    MetricChoice { charted: store_outage::FAILURE_SHARE_METRICS, unit: ChartUnit::Share },
+    MetricChoice { charted: &[("seconds_outdated", "outdated ring")], unit: ChartUnit::Seconds },
+    MetricChoice { charted: &[("messages_per_second", "messages")], unit: ChartUnit::PerSecond },
+    MetricChoice { charted: &[("bytes_per_second", "traffic")], unit: ChartUnit::BytesPerSecond },
 ];
 
 pub(crate) static CUSTOM: Question = Question {
     name: "custom",
     title: "something else changes?",
     knobs: &[
-        Knob::new("scenario", "scenario", Choice::Text { offers: scenarios }, "second-ghost"),
-        Knob::new("vary", "vary", Choice::Text { offers: varied_settings }, "replication_factor"),
-        Knob::new("values", "its values", Choice::Text { offers: Vec::new }, "1, 3, 5"),
-        Knob::new("vary_too", "also vary", Choice::Text { offers: varied_besides }, ""),
-        Knob::new("values_too", "its values", Choice::Text { offers: Vec::new }, ""),
-        Knob::new(
+        Parameter::new(
+            "scenario",
+            "scenario",
+            AllowedValues::Text { offers: scenario_suggestions },
+            "second-ghost",
+        ),
+        Parameter::new(
+            "vary",
+            "vary",
+            AllowedValues::Text { offers: setting_suggestions },
+            "replication_factor",
+        ),
+        Parameter::new("values", "its values", AllowedValues::Text { offers: Vec::new }, "1, 3, 5"),
+        Parameter::new(
+            "vary_too",
+            "also vary",
+            AllowedValues::Text { offers: second_setting_suggestions },
+            "",
+        ),
+        Parameter::new("values_too", "its values", AllowedValues::Text { offers: Vec::new }, ""),
+        Parameter::new(
             "metric",
             "measure",
-            Choice::OneOf(&["requests_failed", "rings_outdated", "messages_per_second", "bytes_per_second"]),
+            AllowedValues::OneOf(&[
+                "requests_failed",
+                "rings_outdated",
+                "messages_per_second",
+                "bytes_per_second",
+            ]),
             "requests_failed",
         ),
     ],
@@ -65,38 +86,39 @@ pub(crate) static CUSTOM: Question = Question {
     conclude,
 };
 
-fn scenarios() -> Vec<Offer> {
-    let offer = |scenario: Scenario| Offer { value: scenario.name, words: scenario.title, values: "" };
-    catalog::all().map(offer).collect()
+fn scenario_suggestions() -> Vec<SuggestedValue> {
+    let suggestion =
+        |scenario: Scenario| SuggestedValue { value: scenario.name, words: scenario.title, values: "" };
+    catalog::all().map(suggestion).collect()
 }
 
-fn varied_settings() -> Vec<Offer> {
-    let offer = |(path, values): &(&str, &'static str)| Offer {
+fn setting_suggestions() -> Vec<SuggestedValue> {
+    let suggestion = |(path, values): &(&str, &'static str)| SuggestedValue {
         value: (*path).into(),
-        words: label(path).into(),
+        words: setting_label(path).into(),
         values,
     };
-    VARIED.iter().map(offer).collect()
+    SUGGESTED_SETTINGS.iter().map(suggestion).collect()
 }
 
-fn varied_besides() -> Vec<Offer> {
-    let nothing = Offer { value: String::new(), words: "Nothing".into(), values: "" };
-    std::iter::once(nothing).chain(varied_settings()).collect()
+fn second_setting_suggestions() -> Vec<SuggestedValue> {
+    let nothing = SuggestedValue { value: String::new(), words: "Nothing".into(), values: "" };
+    std::iter::once(nothing).chain(setting_suggestions()).collect()
 }
 
-/// A setting's name for people, or its path.
-fn label(path: &str) -> &str {
+/// The display label of a setting, or its path if it has none.
+fn setting_label(path: &str) -> &str {
     settings::find(path).map_or(path, |setting| setting.label)
 }
 
-fn jobs(asked: &Asked) -> Result<Vec<Job>, WhatifError> {
-    Ok(scenarios_of(asked)?.into_iter().map(Simulated::with_rings).collect())
+fn jobs(query: &WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError> {
+    Ok(point_scenarios(query)?.into_iter().map(ScenarioJob::with_rings).collect())
 }
 
-/// The scenario of each point.
-fn scenarios_of(asked: &Asked) -> Result<Vec<Scenario>, WhatifError> {
-    let Shared { mut scenario, .. } = varied(asked)?;
-    // Its texts may be wrong for other settings.
+/// One scenario for each point of the answer.
+fn point_scenarios(query: &WhatIfQuery) -> Result<Vec<Scenario>, WhatifError> {
+    let Permalink { mut scenario, .. } = base_scenario(query)?;
+    // The scenario's texts and expectations may be wrong under other settings.
     scenario.about.clear();
     scenario.watch.clear();
     scenario.expect.clear();
@@ -104,135 +126,144 @@ fn scenarios_of(asked: &Asked) -> Result<Vec<Scenario>, WhatifError> {
     let workload = &mut scenario.options.workload;
     workload.pushes_per_second = workload.pushes_per_second.max(1);
     workload.queries_per_second = workload.queries_per_second.max(1);
-    let rows = if asked.text("vary_too").is_empty() {
+    let rows = if query.text("vary_too").is_empty() {
         vec![scenario]
     } else {
-        with_each(&scenario, asked, "vary_too", "values_too")?
+        scenario_variants(&scenario, query, "vary_too", "values_too")?
     };
-    let mut all = Vec::new();
+    let mut scenarios = Vec::new();
     for row in rows {
-        all.extend(with_each(&row, asked, "vary", "values")?);
+        scenarios.extend(scenario_variants(&row, query, "vary", "values")?);
     }
-    Ok(all)
+    Ok(scenarios)
 }
 
-/// The scenario with each of the values of a setting.
-fn with_each(
+/// Returns one copy of `scenario` for each value of a varied setting.
+fn scenario_variants(
     scenario: &Scenario,
-    asked: &Asked,
-    vary: &str,
-    list: &str,
+    query: &WhatIfQuery,
+    setting_param: &str,
+    values_param: &str,
 ) -> Result<Vec<Scenario>, WhatifError> {
-    let path = asked.text(vary);
-    let refuse = |allowed: String| WhatifError::Value {
-        name: list.into(),
-        value: asked.text(list).chars().take(40).collect(),
+    let path = query.text(setting_param);
+    let invalid_value = |allowed: String| WhatifError::Value {
+        name: values_param.into(),
+        value: query.text(values_param).chars().take(40).collect(),
         allowed,
     };
-    match values(asked, list).count() {
-        0 => return Err(refuse(format!("values of {path} with commas between them"))),
-        1..=MOST => {}
-        _ => return Err(refuse(format!("at most {MOST} values"))),
+    match listed_values(query, values_param).count() {
+        0 => return Err(invalid_value(format!("values of {path} with commas between them"))),
+        1..=MAX_VALUES => {}
+        _ => return Err(invalid_value(format!("at most {MAX_VALUES} values"))),
     }
-    let change = |value: &str| match settings::set(scenario, path, value) {
-        // Every field of a scenario can vary, even those without a setting in the simulator's panel.
+    let with_value = |value: &str| match settings::set(scenario, path, value) {
+        // Any field of a scenario can vary, even one that the simulator's settings panel doesn't offer.
         Err(ScenarioError::NoSuchSetting { .. }) => scenario.with_settings(&[(path.into(), value.into())]),
         changed => changed,
     };
-    values(asked, list).map(|value| Ok(change(value)?)).collect()
+    listed_values(query, values_param).map(|value| Ok(with_value(value)?)).collect()
 }
 
-fn values<'a>(asked: &'a Asked, list: &str) -> impl Iterator<Item = &'a str> {
-    asked.text(list).split(',').map(str::trim).filter(|value| !value.is_empty())
+fn listed_values<'a>(query: &'a WhatIfQuery, values_param: &str) -> impl Iterator<Item = &'a str> {
+    query.text(values_param).split(',').map(str::trim).filter(|value| !value.is_empty())
 }
 
-/// The scenario that varies: a built-in one by its name, or what a link to the simulator has.
-fn varied(asked: &Asked) -> Result<Shared, WhatifError> {
-    let text = asked.text("scenario");
+/// The scenario to vary: a built-in one given by name, or the one in a link to the simulator.
+fn base_scenario(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
+    let text = query.text("scenario");
     if let Some(scenario) = catalog::find(text) {
-        return Ok(Shared { at: Instant::START + BEGINS + Duration::from_secs(10), ..Shared::new(scenario) });
+        return Ok(Permalink {
+            at: Instant::START + FIRST_STEP_AT + Duration::from_secs(10),
+            ..Permalink::new(scenario)
+        });
     }
-    let query = text.split_once('?').map_or(text, |(_, query)| query);
-    Shared::from_link(query)?.ok_or_else(|| WhatifError::Value {
+    let query_string = text.split_once('?').map_or(text, |(_, query_string)| query_string);
+    Permalink::from_link(query_string)?.ok_or_else(|| WhatifError::Value {
         name: "scenario".into(),
         value: text.chars().take(40).collect(),
         allowed: "the name of a built-in scenario, or a link from Simulate".into(),
     })
 }
 
-fn conclude(asked: &Asked, samples: &[Samples]) -> Answer {
-    let measure = &MEASURES[asked.place("metric")];
-    let columns = Vec::from_iter(values(asked, "values"));
-    let is_grid = !asked.text("vary_too").is_empty();
-    let rows = Vec::from_iter(values(asked, "values_too").filter(|_| is_grid).map(str::to_owned));
-    let at = columns.iter().copied().cycle();
-    let points = crate::whatif::points(at.take(samples.len()), samples, store_outage::metrics_with_rings);
-    let total = |point: &Point| -> f64 { measure.charted.iter().map(|(name, _)| point.get(name)).sum() };
+fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
+    let metric_choice = &METRIC_CHOICES[query.choice_index("metric")];
+    let columns = Vec::from_iter(listed_values(query, "values"));
+    let is_grid = !query.text("vary_too").is_empty();
+    let rows = Vec::from_iter(listed_values(query, "values_too").filter(|_| is_grid).map(str::to_owned));
+    let labels = columns.iter().copied().cycle();
+    let points =
+        crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::metrics_with_rings);
+    let total =
+        |point: &DataPoint| -> f64 { metric_choice.charted.iter().map(|(name, _)| point.value(name)).sum() };
     let marked = (0..points.len()).min_by(|a, b| total(&points[*a]).total_cmp(&total(&points[*b])));
     let marked = marked.unwrap_or_default();
     // Two points differ if the intervals of a metric don't overlap.
-    let differ = |one: &Point, other: &Point| {
-        measure.charted.iter().any(|(name, _)| {
-            let (one, other) = (one.estimate(name), other.estimate(name));
-            one.low > other.high || other.low > one.high
+    let differ = |a: &DataPoint, b: &DataPoint| {
+        metric_choice.charted.iter().any(|(name, _)| {
+            let (a, b) = (a.estimate(name), b.estimate(name));
+            a.low > b.high || b.low > a.high
         })
     };
-    let said = |point: &Point| {
-        let one = point.estimate(measure.charted[0].0);
-        let text = measure.unit.text(one.rounded(one.value));
-        match measure.unit {
-            Unit::Share => store_outage::failed(point),
-            Unit::Seconds if one.rounded(one.value) == 0.0 => "no process has an outdated ring".to_owned(),
-            Unit::Seconds => format!("some process has an outdated ring for {text}"),
+    let describe_result = |point: &DataPoint| {
+        let estimate = point.estimate(metric_choice.charted[0].0);
+        let text = metric_choice.unit.format(estimate.rounded(estimate.value));
+        match metric_choice.unit {
+            ChartUnit::Share => store_outage::describe_failure_shares(point),
+            ChartUnit::Seconds if estimate.rounded(estimate.value) == 0.0 => {
+                "no process has an outdated ring".to_owned()
+            }
+            ChartUnit::Seconds => format!("some process has an outdated ring for {text}"),
             _ => format!("memberlist sends {text}"),
         }
     };
-    let with = |place: usize| {
-        let column = format!("{} {}", label(asked.text("vary")), points[place].at);
-        match rows.get(place / columns.len().max(1)) {
+    let describe_settings = |index: usize| {
+        let column = format!("{} {}", setting_label(query.text("vary")), points[index].at);
+        match rows.get(index / columns.len().max(1)) {
             Some(row) => {
-                format!("{column}, with {row} for \u{201c}{}\u{201d},", label(asked.text("vary_too")))
+                format!("{column}, with {row} for \u{201c}{}\u{201d},", setting_label(query.text("vary_too")))
             }
             None => column,
         }
     };
-    // `jobs` has already refused a question without a scenario.
-    let shared = varied(asked).ok();
-    let title = shared.as_ref().map(|shared| shared.scenario.title.clone()).unwrap_or_default();
+    // `jobs` has already rejected a query without a valid scenario.
+    let permalink = base_scenario(query).ok();
+    let title = permalink.as_ref().map(|permalink| permalink.scenario.title.clone()).unwrap_or_default();
     let headline = match points.get(marked) {
         None => String::new(),
         Some(best) if !points.iter().any(|point| differ(best, point)) => {
-            let what = label(asked.text("vary"));
+            let setting = setting_label(query.text("vary"));
             match is_grid {
                 true => format!(
-                    "Neither \u{201c}{what}\u{201d} nor \u{201c}{}\u{201d} makes a difference: {}.",
-                    label(asked.text("vary_too")),
-                    said(best)
+                    "Neither \u{201c}{setting}\u{201d} nor \u{201c}{}\u{201d} makes a difference: {}.",
+                    setting_label(query.text("vary_too")),
+                    describe_result(best)
                 ),
-                false => format!("\u{201c}{what}\u{201d} makes no difference: {}.", said(best)),
+                false => format!("\u{201c}{setting}\u{201d} makes no difference: {}.", describe_result(best)),
             }
         }
-        Some(best) => format!("{} is best: {}.", with(marked), said(best)),
+        Some(best) => format!("{} is best: {}.", describe_settings(marked), describe_result(best)),
     };
-    let quiet = shared.map_or(0, |shared| shared.at.since(Instant::START).as_secs());
-    let scenario = scenarios_of(asked).ok().and_then(|all| all.into_iter().nth(marked));
-    let link =
-        scenario.and_then(|scenario| example_runs::of_runs(asked, scenario, samples.get(marked)?, quiet));
-    Answer {
+    let quiet_seconds = permalink.map_or(0, |permalink| permalink.at.since(Instant::START).as_secs());
+    let scenario = point_scenarios(query).ok().and_then(|scenarios| scenarios.into_iter().nth(marked));
+    let link = scenario.and_then(|scenario| {
+        example_runs::first_failure_link(query, scenario, samples.get(marked)?, quiet_seconds)
+    });
+    WhatIfAnswer {
         headline,
         detail: format!(
             "The scenario is \u{201c}{title}\u{201d}, run with {} different settings.",
             points.len()
         ),
-        method: store_outage::method(asked),
+        method: store_outage::describe_method(query),
         axis: "value",
-        axis_words: settings::find(asked.text("vary"))
+        axis_words: settings::find(query.text("vary"))
             .map_or("value of the setting", |setting| setting.label),
-        grid: is_grid.then(|| Grid { axis_words: label(asked.text("vary_too")).to_owned(), rows }),
+        grid: is_grid
+            .then(|| SecondAxis { axis_words: setting_label(query.text("vary_too")).to_owned(), rows }),
         points,
         marked,
-        charted: measure.charted,
-        unit: measure.unit,
+        charted: metric_choice.charted,
+        unit: metric_choice.unit,
         link,
     }
 }

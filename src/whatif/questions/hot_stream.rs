@@ -1,4 +1,5 @@
-//! How much each ingester gets when streams are unequal. Every run draws a new ring.
+//! The `hot-stream` question: how much load each ingester gets when streams differ in size. Every run
+//! generates a new random ring.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -10,114 +11,128 @@ use crate::dskit::ring::{
 use crate::whatif::counting::random_ring;
 use crate::whatif::parameter::MEGABYTES;
 use crate::whatif::{
-    Answer, Asked, COPIES, Choice, Estimate, Job, Knob, Question, Samples, Unit, Work, points,
+    AllowedValues, ChartUnit, DEFAULT_REPLICATION_FACTOR, Estimate, JobKind, Parameter, Question, Samples,
+    WhatIfAnswer, WhatIfJob, WhatIfQuery, build_points,
 };
 
 pub(crate) static HOT_STREAM: Question = Question {
     name: "hot-stream",
     title: "one stream is much hotter?",
     knobs: &[
-        Knob::new("shards", "the hottest stream is split into", Choice::Number(1, 64), "1")
-            .offering(&["1", "2", "4", "8", "16", "32", "64"]),
-        Knob::new(
+        Parameter::new("shards", "the hottest stream is split into", AllowedValues::Number(1, 64), "1")
+            .with_suggestions(&["1", "2", "4", "8", "16", "32", "64"]),
+        Parameter::new(
             "split",
             "streams that are split",
-            Choice::OneOf(&[ALL_LARGE, "only_the_hottest"]),
-            ALL_LARGE,
+            AllowedValues::OneOf(&[SPLIT_ALL_LARGE, "only_the_hottest"]),
+            SPLIT_ALL_LARGE,
         ),
-        Knob::new("ingesters", "ingesters", Choice::Number(3, 60), "30").offering(&["9", "30", "60"]),
-        Knob::new(
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 60), "30")
+            .with_suggestions(&["9", "30", "60"]),
+        Parameter::new(
             "tokens",
             "tokens per ingester",
-            Choice::OneOf(&["16", "64", "128", "512", SPREAD_MINIMIZING]),
+            AllowedValues::OneOf(&["16", "64", "128", "512", SPREAD_MINIMIZING]),
             "128",
         ),
         MEGABYTES,
     ],
     runs: 40,
-    jobs: |asked| {
-        let ingesters = asked.number("ingesters");
-        let tokens = match asked.text("tokens") {
-            SPREAD_MINIMIZING => Tokens::SpreadMinimizing(Arc::new(spread_minimizing(ingesters)?)),
-            _ => Tokens::Random(asked.number("tokens")),
+    jobs: |query| {
+        let ingesters = query.number("ingesters");
+        let tokens = match query.text("tokens") {
+            SPREAD_MINIMIZING => {
+                TokenStrategy::SpreadMinimizing(Arc::new(spread_minimizing_ring(ingesters)?))
+            }
+            _ => TokenStrategy::Random(query.number("tokens")),
         };
-        let job = |shards: &String| Job {
-            run: Work::Loaded(Load {
+        let job = |shards: &String| WhatIfJob {
+            kind: JobKind::Load(LoadModel {
                 ingesters,
                 tokens: tokens.clone(),
                 shards: shards.parse().unwrap_or(1),
-                splits_all: asked.text("split") == ALL_LARGE,
+                splits_all: query.text("split") == SPLIT_ALL_LARGE,
             }),
         };
-        Ok(asked.axis("shards").0.iter().map(job).collect())
+        Ok(query.axis_values("shards").0.iter().map(job).collect())
     },
-    conclude: |asked, samples| hot_stream(asked, samples),
+    conclude: |query, samples| hot_stream(query, samples),
 };
 
-/// What `shard_streams` does.
-const ALL_LARGE: &str = "all_large_ones";
-/// dskit gives each ingester 512 of these, so there is no number to choose.
+/// Splits every large stream, as `shard_streams` does.
+const SPLIT_ALL_LARGE: &str = "all_large_ones";
+/// dskit always gives each ingester 512 spread-minimizing tokens, so there is no count to choose.
 const SPREAD_MINIMIZING: &str = "spread-minimizing";
 
-/// A ring with a zone for each copy, under streams whose sizes follow Zipf's law.
+/// A ring with one zone per replica, loaded with streams whose sizes follow Zipf's law.
 #[derive(Debug)]
-pub(crate) struct Load {
+pub(crate) struct LoadModel {
     ingesters: usize,
-    tokens: Tokens,
-    /// Into how many the largest stream is split.
+    tokens: TokenStrategy,
+    /// The number of shards of the largest stream.
     shards: usize,
-    /// Whether others are split as well.
+    /// Whether the other large streams are also split.
     splits_all: bool,
 }
 
 #[derive(Debug, Clone)]
-enum Tokens {
-    /// So many for each ingester, drawn anew for every run.
+enum TokenStrategy {
+    /// This many tokens for each ingester, regenerated for every run.
     Random(usize),
-    /// The same for every run.
+    /// These tokens are deterministic, so all runs share one ring.
     SpreadMinimizing(Arc<Ring>),
 }
 
-fn in_zones(tokens: impl IntoIterator<Item = Vec<u32>>) -> Ring {
-    let config =
-        RingConfig { replication_factor: COPIES, zone_awareness_enabled: true, ..RingConfig::default() };
+fn zone_aware_ring(tokens: impl IntoIterator<Item = Vec<u32>>) -> Ring {
+    let config = RingConfig {
+        replication_factor: DEFAULT_REPLICATION_FACTOR,
+        zone_awareness_enabled: true,
+        ..RingConfig::default()
+    };
     let tokens = Vec::from_iter(tokens);
-    let zones = Vec::from_iter((0..tokens.len()).map(|place| place % COPIES));
-    random_ring::ring(tokens, &zones, config)
+    let zones = Vec::from_iter((0..tokens.len()).map(|index| index % DEFAULT_REPLICATION_FACTOR));
+    random_ring::build_ring(tokens, &zones, config)
 }
 
-fn spread_minimizing(ingesters: usize) -> Result<Ring, SpreadMinimizingError> {
-    const ZONES: [&str; COPIES] = ["zone-0", "zone-1", "zone-2"];
+fn spread_minimizing_ring(ingesters: usize) -> Result<Ring, SpreadMinimizingError> {
+    const ZONES: [&str; DEFAULT_REPLICATION_FACTOR] = ["zone-0", "zone-1", "zone-2"];
 
-    let tokens = |place: usize| {
-        let name = format!("ingester-{}", place / COPIES);
-        let generator = SpreadMinimizingTokenGenerator::new(&name, ZONES[place % COPIES], &ZONES, false)?;
+    let tokens = |index: usize| {
+        let name = format!("ingester-{}", index / DEFAULT_REPLICATION_FACTOR);
+        let generator = SpreadMinimizingTokenGenerator::new(
+            &name,
+            ZONES[index % DEFAULT_REPLICATION_FACTOR],
+            &ZONES,
+            false,
+        )?;
         Ok(generator.generate_tokens(usize::MAX, &BTreeSet::new())?.to_vec())
     };
-    Ok(in_zones((0..ingesters).map(tokens).collect::<Result<Vec<_>, _>>()?))
+    Ok(zone_aware_ring((0..ingesters).map(tokens).collect::<Result<Vec<_>, _>>()?))
 }
 
-impl Load {
-    /// How much more than the mean the largest owner has, and how much more load the busiest one gets.
-    pub(crate) fn draw(&self, seed: u64, run: u32) -> Vec<f64> {
+impl LoadModel {
+    /// Returns two ratios for one run: the largest share of the ring to the mean share, and the highest load
+    /// to the mean load.
+    pub(crate) fn sample(&self, seed: u64, run: u32) -> Vec<f64> {
         const STREAMS: usize = 1000;
 
         let ring = match &self.tokens {
-            Tokens::SpreadMinimizing(ring) => ring.clone(),
-            Tokens::Random(count) => {
+            TokenStrategy::SpreadMinimizing(ring) => ring.clone(),
+            TokenStrategy::Random(count) => {
                 let mut prng = Prng::stream(seed, "tokens", u64::from(run));
                 let tokens =
                     (0..self.ingesters).map(|_| (0..*count).map(|_| prng.next_u64() as u32).collect());
-                Arc::new(in_zones(tokens))
+                Arc::new(zone_aware_ring(tokens))
             }
         };
         let owned = ring.topology().owned_keys().into_iter().map(|keys| keys as f64);
         let mut load = vec![0.0; self.ingesters];
         let mut buffer = LookupBuffer::default();
         for stream in 0..STREAMS {
-            // Its first shards stay where they are, however many there are.
-            let mut keys = Prng::stream(seed, "stream", u64::from(run) << 16 | stream as u64);
-            // Loki makes one for each desired_rate that a stream brings, so the second stream gets half as many.
+            // One generator per stream keeps the first shards on the same keys, whatever the shard count.
+            let mut key_prng = Prng::stream(seed, "stream", u64::from(run) << 16 | stream as u64);
+            // Loki creates one shard for each desired_rate of a stream's traffic, so the second stream gets
+            // half as many.
             let shards = match stream {
                 0 => self.shards,
                 _ if self.splits_all => self.shards.div_ceil(stream + 1),
@@ -125,38 +140,40 @@ impl Load {
             };
             let weight = 1.0 / ((stream + 1) * shards) as f64;
             for _ in 0..shards {
-                let taken = ring.trace(keys.next_u64() as u32, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-                taken.iter().for_each(|owner| load[*owner as usize] += weight);
+                let replicas =
+                    ring.trace(key_prng.next_u64() as u32, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
+                replicas.iter().for_each(|owner| load[*owner as usize] += weight);
             }
         }
-        let peak = |all: &[f64]| {
-            let sum: f64 = all.iter().sum();
-            all.iter().copied().fold(0.0, f64::max) * self.ingesters as f64 / sum.max(1e-12)
+        let peak_to_mean = |values: &[f64]| {
+            let sum: f64 = values.iter().sum();
+            values.iter().copied().fold(0.0, f64::max) * self.ingesters as f64 / sum.max(1e-12)
         };
-        vec![peak(&Vec::from_iter(owned)), peak(&load)]
+        vec![peak_to_mean(&Vec::from_iter(owned)), peak_to_mean(&load)]
     }
 }
 
-fn hot_stream(asked: &Asked, samples: &[Samples]) -> Answer {
-    let all = asked.number(MEGABYTES.name) as f64 * 1e6;
-    // What each ingester would have if all had the same.
-    let fair = all * COPIES as f64 / asked.number("ingesters") as f64;
+fn hot_stream(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
+    let bytes_per_second = query.number(MEGABYTES.name) as f64 * 1e6;
+    // The load of each ingester if the load were spread evenly.
+    let mean_load = bytes_per_second * DEFAULT_REPLICATION_FACTOR as f64 / query.number("ingesters") as f64;
     let metrics = |runs: &Samples| {
-        let of = |metric: usize| Estimate::spread(runs.iter().map(|run| run[metric]));
-        let Estimate { value, low, high, runs } = of(1);
-        let busiest = Estimate { value: value * fair, low: low * fair, high: high * fair, runs };
-        vec![("ownership_peak", of(0)), ("load_peak", of(1)), ("busiest_bytes_per_second", busiest)]
+        let spread = |metric: usize| Estimate::spread(runs.iter().map(|run| run[metric]));
+        let Estimate { value, low, high, runs } = spread(1);
+        let busiest =
+            Estimate { value: value * mean_load, low: low * mean_load, high: high * mean_load, runs };
+        vec![("ownership_peak", spread(0)), ("load_peak", spread(1)), ("busiest_bytes_per_second", busiest)]
     };
-    let (shards, marked) = asked.axis("shards");
-    let points = points(shards.iter().map(String::as_str), samples, metrics);
-    let load = |place: usize| points[place].get("load_peak");
-    let most = points.len() - 1;
+    let (shards, marked) = query.axis_values("shards");
+    let points = build_points(shards.iter().map(String::as_str), samples, metrics);
+    let load = |index: usize| points[index].value("load_peak");
+    let last = points.len() - 1;
     let headline = match marked {
         0 => format!(
             "With one hot stream, the busiest ingester gets {:.1} times the mean load. Split that stream into {} shards, and the busiest gets {:.1} times the mean load.",
             load(0),
-            shards[most],
-            load(most)
+            shards[last],
+            load(last)
         ),
         _ => format!(
             "Split the hot stream into {} shards, and the busiest ingester gets {:.1} times the mean load instead of {:.1} times.",
@@ -165,38 +182,38 @@ fn hot_stream(asked: &Asked, samples: &[Samples]) -> Answer {
             load(0)
         ),
     };
-    let owner = points[marked].get("ownership_peak");
-    let tokens = match asked.text("tokens") {
+    let ownership_peak = points[marked].value("ownership_peak");
+    let tokens_note = match query.text("tokens") {
         SPREAD_MINIMIZING => format!(
             "With spread-minimizing tokens, 512 per ingester, the ingester with the largest share of the ring has \
-             {owner:.2} times the mean share. Loki only has them for partitions, not for ingesters."
+             {ownership_peak:.2} times the mean share. Loki only has them for partitions, not for ingesters."
         ),
         count => format!(
             "No split can even out the ring itself: with {count} random tokens, the ingester with the largest share of \
-             the ring has {owner:.2} times the mean share."
+             the ring has {ownership_peak:.2} times the mean share."
         ),
     };
-    let rate = |value| Unit::BytesPerSecond.text(value);
-    let others = match asked.text("split") {
-        ALL_LARGE => {
+    let format_rate = |value| ChartUnit::BytesPerSecond.format(value);
+    let split_note = match query.text("split") {
+        SPLIT_ALL_LARGE => {
             "This assumes that other large streams are also split, as shard_streams does. If they aren\u{2019}t, the busiest ingester gets \
              more."
         }
         _ => "Only the hottest stream is split here; shard_streams splits all that are above desired_rate.",
     };
-    Answer {
+    WhatIfAnswer {
         headline,
         detail: format!(
             "At {} of new logs, the busiest ingester takes {}, and the mean is {}. A stream always goes to the same 3 ingesters, however many \
              tokens there are. shard_streams splits it into one shard for each desired_rate, and each shard has its own 3 \
-             ingesters. {others} {tokens}",
-            rate(all),
-            rate(points[marked].get("busiest_bytes_per_second")),
-            rate(fair)
+             ingesters. {split_note} {tokens_note}",
+            format_rate(bytes_per_second),
+            format_rate(points[marked].value("busiest_bytes_per_second")),
+            format_rate(mean_load)
         ),
         method: format!(
             "Median of {} runs on rings in 3 zones; 1,000 streams, the second half as large as the first, the third a third, and so on",
-            asked.runs
+            query.runs
         ),
         axis: "shards",
         axis_words: "shards of the hottest stream",
@@ -204,7 +221,7 @@ fn hot_stream(asked: &Asked, samples: &[Samples]) -> Answer {
         marked,
         charted: &[("load_peak", "most load"), ("ownership_peak", "most tokens")],
         grid: None,
-        unit: Unit::Times,
+        unit: ChartUnit::Times,
         link: None,
     }
 }

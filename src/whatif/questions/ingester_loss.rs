@@ -1,75 +1,86 @@
-//! What fails when ingesters are lost, one by one.
+//! The `lose-ingesters` question: what fails as more and more ingesters are lost.
 
 use std::sync::Arc;
 
-use super::store_outage::CHARTED;
-use crate::base::text::{are, plain_plural, short_list};
+use super::store_outage::FAILURE_SHARE_METRICS;
+use crate::base::text::{format_short_list, is_or_are, plain_plural};
 use crate::cluster::endpoints::ring::RingPage;
-use crate::dskit::ring::{ShownState, query_quorum, query_spare_zones};
-use crate::loki::odds::streams_refused_of;
-use crate::whatif::counting::combinations::{bits, by_zone, ways};
-use crate::whatif::counting::loss_cases::{Case, cases, when};
-use crate::whatif::counting::multi_stream_pushes::{OFTEN, STREAMS, any_of, often};
-use crate::whatif::counting::replica_sets::{Holders, TOKENS, none_left};
-use crate::whatif::counting::zone_sizes::{SIZES, ZONES};
+use crate::dskit::ring::{DisplayedState, query_quorum, query_spare_zones};
+use crate::loki::odds::refused_share_with_replicas;
+use crate::whatif::counting::combinations::{loss_combinations, losses_by_zone_count, to_bit_set};
+use crate::whatif::counting::loss_cases::{LossCase, case_condition, group_into_cases};
+use crate::whatif::counting::multi_stream_pushes::{
+    STREAMS_PER_PUSH, TYPICAL_STREAMS, probability_of_any, typical_push_note,
+};
+use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_copies};
+use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::whatif::counting::{loss_cases, zone_sizes};
-use crate::whatif::example_runs::Cluster;
-use crate::whatif::{Answer, Asked, Choice, Estimate, Knob, Point, Question, Unit, WhatifError};
+use crate::whatif::example_runs::LinkedCluster;
+use crate::whatif::{
+    AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
+    WhatifError,
+};
 
-/// The end of the axis.
-const MOST_LOST: usize = 10;
-/// If there are more ways to lose them than this, times parts of the ring, some are sampled.
-const MOST_WORK: usize = 8_000_000;
-/// The same limit for the ring of a page, whose worst loss is named while a reader waits.
-const MOST_WAYS: usize = 1_000_000;
-/// The most names in a sentence.
-const MOST_NAMES: usize = 4;
-/// The metrics if zones count: losses in the same zone are no more than one, so the chart is about the others.
-const APART: &[(&str, &str)] =
+/// The upper end of the chart's axis.
+const MAX_LOST: usize = 10;
+/// If the number of possible losses times the number of replica sets exceeds this, losses are sampled.
+const MAX_WORK: usize = 8_000_000;
+/// Up to this many possible losses are all tried for a real ring, whose worst loss is searched for while the
+/// user waits.
+const MAX_COMBINATIONS: usize = 1_000_000;
+/// The maximum number of ingester names in a sentence.
+const MAX_NAMES: usize = 4;
+/// The charted metrics with zone awareness. Several losses in one zone are no worse than one, so the chart
+/// shows losses in different zones.
+const CROSS_ZONE_METRICS: &[(&str, &str)] =
     &[("queries_failed_apart", "failed queries"), ("pushes_failed_apart", "failed pushes")];
 
-pub(crate) static INGESTERS: Question = Question {
+pub(crate) static LOSE_INGESTERS: Question = Question {
     name: "lose-ingesters",
     title: "I lose ingesters?",
     knobs: &[
-        Knob::new("ingesters", "ingesters", Choice::Number(1, 100), "10"),
-        Knob::new("lost", "lost", Choice::Number(0, MOST_LOST), "2"),
-        Knob::new("replication_factor", "replication factor", Choice::Number(1, 7), "3")
-            .offering(&["1", "3", "5"]),
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, 100), "10"),
+        Parameter::new("lost", "lost", AllowedValues::Number(0, MAX_LOST), "2"),
+        Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3")
+            .with_suggestions(&["1", "3", "5"]),
         ZONES,
-        STREAMS,
-        Knob::new("which", "exactly these ingesters", Choice::Text { offers: Vec::new }, ""),
-        SIZES,
+        STREAMS_PER_PUSH,
+        Parameter::new("which", "exactly these ingesters", AllowedValues::Text { offers: Vec::new }, ""),
+        ZONE_SIZES,
     ],
     runs: 0,
-    jobs: |asked| chosen(asked).and_then(|_| zone_sizes::sizes(asked)).map(|_| Vec::new()),
-    conclude: |asked, _| lose_ingesters(asked),
+    jobs: |query| {
+        chosen_ingesters(query).and_then(|_| zone_sizes::parse_zone_sizes(query)).map(|_| Vec::new())
+    },
+    conclude: |query, _| lose_ingesters(query),
 };
 
-/// The names of the ingesters: those of the page, or those of the run to watch.
-fn names(asked: &Asked) -> Vec<String> {
-    match &asked.ring {
+/// The names from the `/ring` response if there is one, and otherwise the names that the linked simulation
+/// uses.
+fn ingester_names(query: &WhatIfQuery) -> Vec<String> {
+    match &query.ring {
         Some(page) => page.desc.ingesters.keys().map(ToString::to_string).collect(),
-        None => (0..asked.number("ingesters")).map(|one| format!("loki-{one}")).collect(),
+        None => (0..query.number("ingesters")).map(|index| format!("loki-{index}")).collect(),
     }
 }
 
-/// The ingesters to lose, if the question names them: in full, or by the end of their names.
-fn chosen(asked: &Asked) -> Result<Vec<usize>, WhatifError> {
-    let names = names(asked);
+/// The indices of the ingesters that the `which` parameter names, either in full or by a unique suffix.
+fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
+    let names = ingester_names(query);
     let mut chosen = Vec::new();
-    for wanted in asked.text("which").split(',').map(str::trim).filter(|wanted| !wanted.is_empty()) {
-        let ending = format!("-{wanted}");
-        let mut ends = (0..names.len()).filter(|place| names[*place].ends_with(&ending));
-        let only = ends.next().filter(|_| ends.next().is_none());
-        let found =
-            names.iter().position(|name| name == wanted).or(only).ok_or_else(|| WhatifError::Ingester {
+    for wanted in query.text("which").split(',').map(str::trim).filter(|wanted| !wanted.is_empty()) {
+        let suffix = format!("-{wanted}");
+        let mut suffix_matches = (0..names.len()).filter(|index| names[*index].ends_with(&suffix));
+        let unique_match = suffix_matches.next().filter(|_| suffix_matches.next().is_none());
+        let found = names.iter().position(|name| name == wanted).or(unique_match).ok_or_else(|| {
+            WhatifError::Ingester {
                 name: wanted.chars().take(40).collect(),
-                known: match (&asked.ring, names.len() - 1) {
+                known: match (&query.ring, names.len() - 1) {
                     (None, last @ 1..) => format!("0\u{2013}{last} or loki-0\u{2026}loki-{last}"),
-                    _ => short_list(&names, 2 * MOST_NAMES),
+                    _ => format_short_list(&names, 2 * MAX_NAMES),
                 },
-            })?;
+            }
+        })?;
         if !chosen.contains(&found) {
             chosen.push(found);
         }
@@ -77,273 +88,335 @@ fn chosen(asked: &Asked) -> Result<Vec<usize>, WhatifError> {
     Ok(chosen)
 }
 
-/// What comes of losing so many ingesters.
-struct Loss {
-    point: Point,
-    cases: Vec<Case>,
-    /// The share of failed pushes with [`OFTEN`] streams, at worst; only for the loss that the headline is about.
-    often: f64,
-    /// The same without zone awareness, if the ring of a page leaves that open.
-    unaware: Option<Case>,
-    /// The loss that stops the most pushes.
-    worst: u128,
-    /// Whether every way to lose so many was tried.
-    is_complete: bool,
+/// The outcome of losing a given number of ingesters.
+struct LossOutcome {
+    point: DataPoint,
+    cases: Vec<LossCase>,
+    /// The worst-case share of failed pushes with `TYPICAL_STREAMS` streams. Only computed for the loss that
+    /// the headline describes.
+    typical_push_failures: f64,
+    /// The worst case without zone awareness. Only set for a real ring, whose `/ring` response doesn't show
+    /// whether zone awareness is on.
+    zone_unaware_case: Option<LossCase>,
+    /// The set of lost ingesters that makes the most pushes fail.
+    worst_loss: u128,
+    /// Whether all combinations were tried, rather than a sample.
+    is_exhaustive: bool,
 }
 
-fn lose_ingesters(asked: &Asked) -> Answer {
-    let (copies, ingesters) = (asked.number("replication_factor"), asked.number("ingesters"));
-    let (streams, is_aware) = (asked.number(STREAMS.name), asked.number(ZONES.name) > 1);
-    // Invalid sizes and unknown names were refused before.
-    let (sizes, chosen) = (zone_sizes::sizes(asked).unwrap_or_default(), chosen(asked).unwrap_or_default());
-    let holders = match &asked.ring {
-        Some(page) => Holders::of_page(page, copies, is_aware),
-        None => Holders::drawn(ingesters, copies, &sizes, is_aware, asked.seed),
+fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
+    let (replication_factor, ingesters) = (query.number("replication_factor"), query.number("ingesters"));
+    let (streams, is_zone_aware) = (query.number(STREAMS_PER_PUSH.name), query.number(ZONES.name) > 1);
+    // `jobs` has already rejected invalid zone sizes and unknown names.
+    let (zone_sizes, chosen) = (
+        zone_sizes::parse_zone_sizes(query).unwrap_or_default(),
+        chosen_ingesters(query).unwrap_or_default(),
+    );
+    let replica_map = match &query.ring {
+        Some(page) => ReplicaMap::from_page(page, replication_factor, is_zone_aware),
+        None => ReplicaMap::random(ingesters, replication_factor, &zone_sizes, is_zone_aware, query.seed),
     };
-    let unaware = asked.ring.as_ref().filter(|_| is_aware).map(|page| Holders::of_page(page, copies, false));
-    let up = holders.up();
-    let most = if chosen.is_empty() { MOST_LOST.min(up.len()) } else { chosen.len() };
-    let marked = if chosen.is_empty() { asked.number("lost").min(most) } else { most };
-    let any = asked.ring.is_none() && chosen.is_empty();
-    let drawn = (MOST_WORK / holders.copies.len().max(1)).max(200);
-    let lose = |lost: usize| {
-        let (ways, is_complete) = match chosen.get(..lost) {
-            Some(first) if !chosen.is_empty() => (vec![bits(first)], true),
-            _ => ways(&up, lost, if any { drawn } else { MOST_WAYS }, drawn, asked.seed),
+    let zone_unaware_map = query
+        .ring
+        .as_ref()
+        .filter(|_| is_zone_aware)
+        .map(|page| ReplicaMap::from_page(page, replication_factor, false));
+    let live = replica_map.live_ingesters();
+    let max_lost = if chosen.is_empty() { MAX_LOST.min(live.len()) } else { chosen.len() };
+    let marked = if chosen.is_empty() { query.number("lost").min(max_lost) } else { max_lost };
+    let is_generic_loss = query.ring.is_none() && chosen.is_empty();
+    let sample_size = (MAX_WORK / replica_map.replica_sets.len().max(1)).max(200);
+    let evaluate_loss = |lost: usize| {
+        let (loss_sets, is_exhaustive) = match chosen.get(..lost) {
+            Some(first) if !chosen.is_empty() => (vec![to_bit_set(first)], true),
+            _ => loss_combinations(
+                &live,
+                lost,
+                if is_generic_loss { sample_size } else { MAX_COMBINATIONS },
+                sample_size,
+                query.seed,
+            ),
         };
-        let without = Vec::from_iter(ways.iter().map(|lost| holders.without(*lost)));
+        let impacts = Vec::from_iter(loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)));
         let estimate = |samples: &mut dyn Iterator<Item = f64>| {
             let mean = Estimate::mean(&Vec::from_iter(samples));
-            if is_complete { Estimate::exact(mean.value) } else { mean }
+            if is_exhaustive { Estimate::exact(mean.value) } else { mean }
         };
-        let (stream, none_left) = if any {
-            // The mean over all losses is the same for every ring, so it needs no drawing.
-            let none_left = none_left(ingesters, lost, holders.held());
-            let refused = streams_refused_of(ingesters, lost, holders.held(), copies);
-            (Estimate::exact(refused), Estimate::exact(none_left))
+        let (failed_streams, without_copies) = if is_generic_loss {
+            // The mean over all losses is the same for every ring, so no sampling is needed.
+            let without_copies = share_without_copies(ingesters, lost, replica_map.copies_per_stream());
+            let unwritable = refused_share_with_replicas(
+                ingesters,
+                lost,
+                replica_map.copies_per_stream(),
+                replication_factor,
+            );
+            (Estimate::exact(unwritable), Estimate::exact(without_copies))
         } else {
-            let refused = estimate(&mut without.iter().map(|(refused, _)| *refused));
-            (refused, estimate(&mut without.iter().map(|(_, gone)| *gone)))
+            let unwritable = estimate(&mut impacts.iter().map(|(unwritable, _)| *unwritable));
+            (unwritable, estimate(&mut impacts.iter().map(|(_, without_copies)| *without_copies)))
         };
-        let failing = |streams: usize, refused: f64| match streams {
-            1 => refused,
-            _ => any_of(streams, refused),
+        let push_failure_share = |streams: usize, unwritable: f64| match streams {
+            1 => unwritable,
+            _ => probability_of_any(streams, unwritable),
         };
-        let push = match streams {
-            1 => stream,
-            _ => estimate(&mut without.iter().map(|(refused, _)| any_of(streams, *refused))),
+        let failed_pushes = match streams {
+            1 => failed_streams,
+            _ => {
+                estimate(&mut impacts.iter().map(|(unwritable, _)| probability_of_any(streams, *unwritable)))
+            }
         };
-        let rare = if is_complete { Vec::new() } else { by_zone(&up, lost, &holders.zones) };
-        let cases = |streams: usize| {
-            let tried = ways.iter().zip(&without).map(|(lost, (refused, _))| (*lost, *refused));
-            let rare = rare.iter().map(|lost| (*lost, holders.refused(*lost)));
-            cases(&holders, tried.chain(rare).map(|(lost, refused)| (lost, failing(streams, refused))))
+        let rare_losses =
+            if is_exhaustive { Vec::new() } else { losses_by_zone_count(&live, lost, &replica_map.zones) };
+        let cases_for = |streams: usize| {
+            let tried = loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
+            let rare_losses = rare_losses.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
+            group_into_cases(
+                &replica_map,
+                tried
+                    .chain(rare_losses)
+                    .map(|(lost, unwritable)| (lost, push_failure_share(streams, unwritable))),
+            )
         };
-        let mut found = cases(streams);
-        if let [only] = &mut found[..]
-            && holders.zones.is_empty()
+        let mut loss_cases = cases_for(streams);
+        if let [only] = &mut loss_cases[..]
+            && replica_map.zones.is_empty()
         {
-            (only.pushes, only.is_mean) = (Estimate::exact(push.value), any || ways.len() > 1);
+            (only.failed_pushes, only.is_mean) =
+                (Estimate::exact(failed_pushes.value), is_generic_loss || loss_sets.len() > 1);
         }
-        let worst =
-            (0..ways.len()).fold(0, |worst, way| if without[way].0 > without[worst].0 { way } else { worst });
-        let queries = ways.iter().map(|lost| f64::from(u8::from(holders.queries_fail(*lost))));
-        let mut metrics = vec![
-            ("streams_failed", stream),
-            ("pushes_failed", push),
-            ("queries_failed", estimate(&mut queries.into_iter())),
-            ("streams_failed_worst", Estimate::exact(without[worst].0)),
-            ("streams_without_any_copy", none_left),
-        ];
-        if let Some(worst) = found.last().filter(|_| !holders.zones.is_empty()) {
-            let queries = Estimate::exact(f64::from(u8::from(worst.queries_fail)));
-            metrics.extend([("queries_failed_apart", queries), ("pushes_failed_apart", worst.pushes)]);
-        }
-        let is_single = streams == 1 && lost == marked;
-        let often = if is_single { cases(OFTEN).last().map_or(0.0, |worst| worst.pushes.value) } else { 0.0 };
-        let unaware = unaware.as_ref().filter(|_| lost == marked).and_then(|unaware| {
-            let refused = |lost: &u128| (*lost, failing(streams, unaware.refused(*lost)));
-            loss_cases::cases(unaware, ways.iter().map(refused)).pop()
+        let worst_index = (0..loss_sets.len()).fold(0, |worst_index, index| {
+            if impacts[index].0 > impacts[worst_index].0 { index } else { worst_index }
         });
-        Loss {
-            point: Point { at: lost.to_string(), metrics },
-            cases: found,
-            often,
-            unaware,
-            worst: ways[worst],
-            is_complete,
+        let queries = loss_sets.iter().map(|lost| f64::from(u8::from(replica_map.queries_fail(*lost))));
+        let mut metrics = vec![
+            ("streams_failed", failed_streams),
+            ("pushes_failed", failed_pushes),
+            ("queries_failed", estimate(&mut queries.into_iter())),
+            ("streams_failed_worst", Estimate::exact(impacts[worst_index].0)),
+            ("streams_without_any_copy", without_copies),
+        ];
+        if let Some(worst_case) = loss_cases.last().filter(|_| !replica_map.zones.is_empty()) {
+            let queries = Estimate::exact(f64::from(u8::from(worst_case.queries_fail)));
+            metrics.extend([
+                ("queries_failed_apart", queries),
+                ("pushes_failed_apart", worst_case.failed_pushes),
+            ]);
+        }
+        let is_marked_single_stream = streams == 1 && lost == marked;
+        let typical_push_failures = if is_marked_single_stream {
+            cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst_case| worst_case.failed_pushes.value)
+        } else {
+            0.0
+        };
+        let zone_unaware = zone_unaware_map.as_ref().filter(|_| lost == marked).and_then(|zone_unaware| {
+            let with_failure_share =
+                |lost: &u128| (*lost, push_failure_share(streams, zone_unaware.unwritable_share(*lost)));
+            group_into_cases(zone_unaware, loss_sets.iter().map(with_failure_share)).pop()
+        });
+        LossOutcome {
+            point: DataPoint { at: lost.to_string(), metrics },
+            cases: loss_cases,
+            typical_push_failures,
+            zone_unaware_case: zone_unaware,
+            worst_loss: loss_sets[worst_index],
+            is_exhaustive,
         }
     };
-    let losses = Vec::from_iter((0..=most).map(lose));
-    let here = &losses[marked];
-    let names = names(asked);
-    let named =
-        |places: &[usize]| short_list(&Vec::from_iter(places.iter().map(|place| &names[*place])), MOST_NAMES);
-    let mut headline = headline(&holders, &here.cases, marked, streams, &named(&chosen));
-    let mut detail = rules(&holders);
-    let single = here.cases.last().map_or(0.0, |worst| worst.pushes.value);
+    let losses = Vec::from_iter((0..=max_lost).map(evaluate_loss));
+    let marked_loss = &losses[marked];
+    let names = ingester_names(query);
+    let format_names = |indices: &[usize]| {
+        format_short_list(&Vec::from_iter(indices.iter().map(|index| &names[*index])), MAX_NAMES)
+    };
+    let mut headline =
+        loss_headline(&replica_map, &marked_loss.cases, marked, streams, &format_names(&chosen));
+    let mut detail = describe_tolerance(&replica_map);
+    let single_stream_failures =
+        marked_loss.cases.last().map_or(0.0, |worst_case| worst_case.failed_pushes.value);
     let they_are = if marked == 1 { "the lost ingester is" } else { "the lost ingesters are" };
-    detail += &often(here.often, single, when(&here.cases, here.cases.len() - 1, marked, they_are));
-    if let Some(page) = &asked.ring {
-        headline = on_page(page, &holders, &losses[0].cases, marked, streams, &headline);
-        let first = up.iter().find(|one| {
-            let lost = 1 << **one;
-            holders.refused(lost) > holders.refused(0)
-                || holders.queries_fail(lost) && !holders.queries_fail(0)
+    detail += &typical_push_note(
+        marked_loss.typical_push_failures,
+        single_stream_failures,
+        case_condition(&marked_loss.cases, marked_loss.cases.len() - 1, marked, they_are),
+    );
+    if let Some(page) = &query.ring {
+        headline = real_ring_headline(page, &replica_map, &losses[0].cases, marked, streams, &headline);
+        let critical = live.iter().find(|ingester| {
+            let lost = 1 << **ingester;
+            replica_map.unwritable_share(lost) > replica_map.unwritable_share(0)
+                || replica_map.queries_fail(lost) && !replica_map.queries_fail(0)
         });
-        if let Some(first) = first.filter(|_| chosen.is_empty()) {
-            let more = if losses[0].cases.iter().all(Case::is_fine) { "" } else { "more " };
-            headline += &format!(" Losing {} alone is enough to make {more}requests fail.", names[*first]);
+        if let Some(critical) = critical.filter(|_| chosen.is_empty()) {
+            let more = if losses[0].cases.iter().all(LossCase::is_harmless) { "" } else { "more " };
+            headline += &format!(" Losing {} alone is enough to make {more}requests fail.", names[*critical]);
         }
-        let share = here.point.get("streams_failed_worst");
+        let share = marked_loss.point.value("streams_failed_worst");
         if chosen.is_empty() && marked > 0 && share > 0.0 {
-            let lost = Vec::from_iter(up.iter().copied().filter(|one| here.worst >> one & 1 == 1));
-            let worst = if here.is_complete { "The worst loss" } else { "The worst loss found" };
-            let refused = loss_cases::refused(Estimate::exact(share), 1);
-            detail += &format!(" {worst} is {}: {refused}.", named(&lost));
+            let lost = Vec::from_iter(
+                live.iter().copied().filter(|ingester| marked_loss.worst_loss >> ingester & 1 == 1),
+            );
+            let subject = if marked_loss.is_exhaustive { "The worst loss" } else { "The worst loss found" };
+            let failures = loss_cases::describe_push_failures(Estimate::exact(share), 1);
+            detail += &format!(" {subject} is {}: {failures}.", format_names(&lost));
         }
-        let unaware = here.unaware.map(|case| case.says(streams));
-        let is_open =
-            !matches!((&here.cases[..], &unaware), ([only], Some(other)) if only.says(streams) == *other);
-        if let Some(unaware) = unaware.filter(|_| is_open) {
+        let unaware_text = marked_loss.zone_unaware_case.map(|case| case.describe(streams));
+        let zone_awareness_matters = !matches!((&marked_loss.cases[..], &unaware_text), ([only], Some(other)) if only.describe(streams) == *other);
+        if let Some(unaware_text) = unaware_text.filter(|_| zone_awareness_matters) {
             detail += &format!(
-                " This assumes that zone awareness is on, because the ingesters have zones. Without it (zones=0), {unaware}"
+                " This assumes that zone awareness is on, because the ingesters have zones. Without it (zones=0), {unaware_text}"
             );
         }
-        detail += &leaving(page, &chosen);
+        detail += &leaving_note(page, &chosen);
     }
-    let is_exact = losses.iter().all(|loss| loss.is_complete) || any && streams == 1 && !is_aware;
-    let ways = match (chosen.is_empty(), is_exact) {
+    let is_exact =
+        losses.iter().all(|loss| loss.is_exhaustive) || is_generic_loss && streams == 1 && !is_zone_aware;
+    let coverage = match (chosen.is_empty(), is_exact) {
         (false, _) => "exactly this loss",
         (true, true) => "every way to lose them",
         (true, false) => "thousands of ways to lose them",
     };
-    let ring = match &asked.ring {
+    let ring = match &query.ring {
         Some(_) => "the ring of the page".to_owned(),
-        None => format!("a ring with {TOKENS} random tokens each"),
+        None => format!("a ring with {TOKENS_PER_INGESTER} random tokens each"),
     };
-    // The first ones are in different zones, which is the loss that the headline warns of.
+    // The first pods are in different zones, which is the loss that the headline warns about.
     let pods = if chosen.is_empty() { Vec::from_iter(0..marked) } else { chosen };
     let pods = Vec::from_iter(pods.iter().map(|pod| format!("loki-{pod}")));
-    let cluster = Cluster {
+    let cluster = LinkedCluster {
         ingesters,
-        replication_factor: copies,
-        zones: asked.number(ZONES.name),
-        is_aware,
+        replication_factor: replication_factor,
+        zones: query.number(ZONES.name),
+        is_zone_aware,
         streams_per_push: streams,
     };
     let title = format!("Losing {marked} of {ingesters} ingesters");
     // The simulator spreads ingesters evenly.
-    let can_be_run = asked.ring.is_none() && asked.text(SIZES.name).is_empty();
-    Answer {
+    let can_simulate = query.ring.is_none() && query.text(ZONE_SIZES.name).is_empty();
+    WhatIfAnswer {
         headline,
         detail,
-        method: format!("{}: {ways}, on {ring}", if is_exact { "Exact" } else { "Sampled" }),
+        method: format!("{}: {coverage}, on {ring}", if is_exact { "Exact" } else { "Sampled" }),
         axis: "lost",
-        axis_words: if is_aware { "ingesters lost, in different zones" } else { "ingesters lost" },
+        axis_words: if is_zone_aware { "ingesters lost, in different zones" } else { "ingesters lost" },
         points: losses.into_iter().map(|loss| loss.point).collect(),
         marked,
-        charted: if is_aware { APART } else { CHARTED },
+        charted: if is_zone_aware { CROSS_ZONE_METRICS } else { FAILURE_SHARE_METRICS },
         grid: None,
-        unit: Unit::Share,
-        link: can_be_run.then(|| cluster.losing(&title, &pods)).flatten(),
+        unit: ChartUnit::Share,
+        link: can_simulate.then(|| cluster.loss_link(&title, &pods)).flatten(),
     }
 }
 
-fn headline(holders: &Holders, cases: &[Case], lost: usize, streams: usize, names: &str) -> String {
-    let (held, needed, ingesters) = (holders.held(), holders.needed(), holders.ingesters);
-    if held < needed {
-        let holding = match holders.zones.len() {
+fn loss_headline(
+    replica_map: &ReplicaMap,
+    cases: &[LossCase],
+    lost: usize,
+    streams: usize,
+    names: &str,
+) -> String {
+    let (copies, needed, ingesters) =
+        (replica_map.copies_per_stream(), replica_map.copies_needed(), replica_map.ingesters);
+    if copies < needed {
+        let capacity = match replica_map.zones.len() {
             0 => plain_plural(ingesters, "ingester"),
             zones => plain_plural(zones, "zone"),
         };
         return format!(
-            "Every push fails, even if no ingester is lost: replication factor {} needs {needed} copies, and {holding} \
-             can only hold {held}.",
-            holders.replication_factor
+            "Every push fails, even if no ingester is lost: replication factor {} needs {needed} copies, and {capacity} \
+             can only hold {copies}.",
+            replica_map.replication_factor
         );
     }
-    let lose = match (lost, ingesters) {
+    let opening = match (lost, ingesters) {
         (0, _) => return "If no ingester is lost, nothing fails.".to_owned(),
         _ if !names.is_empty() => format!("Lose {names}"),
-        _ if holders.down | holders.closed > 0 => format!("Lose {lost} more"),
+        _ if replica_map.down | replica_map.query_only > 0 => format!("Lose {lost} more"),
         (1, 1) => "Lose the only ingester".to_owned(),
         (2, 2) => "Lose both ingesters".to_owned(),
         (lost, all) if lost == all => format!("Lose all {all} ingesters"),
         _ => format!("Lose {lost} of {ingesters} ingesters"),
     };
-    loss_cases::told(&lose, cases, lost, streams)
+    loss_cases::describe_cases(&opening, cases, lost, streams)
 }
 
-/// What queries and pushes tolerate.
-fn rules(holders: &Holders) -> String {
-    let (held, needed, ingesters) = (holders.held(), holders.needed(), holders.ingesters);
-    let asked = query_quorum(ingesters, holders.replication_factor);
-    let (every, only, may) = match holders.zones.len() {
-        0 => ("ingester", "only ", ingesters.checked_sub(asked)),
-        zones => ("zone", "", Some(query_spare_zones(zones, holders.replication_factor))),
+/// Explains how many losses queries and pushes tolerate.
+fn describe_tolerance(replica_map: &ReplicaMap) -> String {
+    let (copies, needed, ingesters) =
+        (replica_map.copies_per_stream(), replica_map.copies_needed(), replica_map.ingesters);
+    let quorum = query_quorum(ingesters, replica_map.replication_factor);
+    let (noun, only, tolerated) = match replica_map.zones.len() {
+        0 => ("ingester", "only ", ingesters.checked_sub(quorum)),
+        zones => ("zone", "", Some(query_spare_zones(zones, replica_map.replication_factor))),
     };
-    let asks = match may {
+    let query_rule = match tolerated {
         None => format!(
-            "A query for recent logs needs {asked} ingesters, but there {} only {ingesters}.",
-            are(ingesters)
+            "A query for recent logs needs {quorum} ingesters, but there {} only {ingesters}.",
+            is_or_are(ingesters)
         ),
-        Some(0) => format!("A query for recent logs asks every {every}, and needs them all."),
-        Some(may) => {
-            format!("A query for recent logs asks every {every}, and tolerates the loss of {only}{may}.")
+        Some(0) => format!("A query for recent logs asks every {noun}, and needs them all."),
+        Some(tolerated) => {
+            format!("A query for recent logs asks every {noun}, and tolerates the loss of {only}{tolerated}.")
         }
     };
-    match held.checked_sub(needed) {
-        // The headline says it.
-        None => asks,
+    match copies.checked_sub(needed) {
+        // The headline already says that every push fails.
+        None => query_rule,
         Some(0) => {
-            format!("{asks} Pushes to a stream fail as soon as one of its copies is on a lost ingester.")
+            format!(
+                "{query_rule} Pushes to a stream fail as soon as one of its copies is on a lost ingester."
+            )
         }
-        Some(may) => format!(
-            "{asks} Pushes to a stream fail when more than {may} of its {held} copies are on lost ingesters."
+        Some(tolerated) => format!(
+            "{query_rule} Pushes to a stream fail when more than {tolerated} of its {copies} copies are on lost ingesters."
         ),
     }
 }
 
-/// A headline about the ring of a page, which begins with the ingesters that aren't ACTIVE.
-fn on_page(
+/// Prefixes `headline` with a sentence about the ingesters of a real ring that aren't ACTIVE.
+fn real_ring_headline(
     page: &RingPage,
-    holders: &Holders,
-    now: &[Case],
+    replica_map: &ReplicaMap,
+    current_cases: &[LossCase],
     lost: usize,
     streams: usize,
     headline: &str,
 ) -> String {
     let states = page.desc.ingesters.keys().map(|id| page.shown_state(id));
-    let states = Vec::from_iter(states.filter(|state| *state != ShownState::ACTIVE));
+    let states = Vec::from_iter(states.filter(|state| *state != DisplayedState::ACTIVE));
     let Some(first) = states.first() else { return headline.to_owned() };
-    let are = match states.iter().all(|state| state == first) {
-        true => format!("{} {first}", are(states.len())),
+    let state_clause = match states.iter().all(|state| state == first) {
+        true => format!("{} {first}", is_or_are(states.len())),
         false => "aren\u{2019}t ACTIVE".to_owned(),
     };
-    let fails = now.iter().find(|now| !now.is_fine());
-    let fails = fails.map_or_else(|| ".".to_owned(), |now| format!(", and {}", now.says(streams)));
-    let then = if lost > 0 { format!(" {headline}") } else { String::new() };
-    format!("{} of your {} ingesters {are}{fails}{then}", states.len(), holders.ingesters)
+    let failing_case = current_cases.iter().find(|case| !case.is_harmless());
+    let failure_clause =
+        failing_case.map_or_else(|| ".".to_owned(), |case| format!(", and {}", case.describe(streams)));
+    let rest = if lost > 0 { format!(" {headline}") } else { String::new() };
+    format!(
+        "{} of your {} ingesters {state_clause}{failure_clause}{rest}",
+        states.len(),
+        replica_map.ingesters
+    )
 }
 
-/// What is assumed of ingesters that are LEAVING, and what shows whether it is so.
-fn leaving(page: &RingPage, chosen: &[usize]) -> String {
-    let is_leaving = |(place, id): &(usize, &Arc<str>)| {
-        page.shown_state(id) == ShownState::LEAVING && !chosen.contains(place)
+/// Explains what the answer assumes about LEAVING ingesters, and how to check that assumption.
+fn leaving_note(page: &RingPage, chosen: &[usize]) -> String {
+    let is_leaving = |(index, id): &(usize, &Arc<str>)| {
+        page.shown_state(id) == DisplayedState::LEAVING && !chosen.contains(index)
     };
     let leaving = page.desc.ingesters.keys().enumerate().filter(is_leaving);
     match &Vec::from_iter(leaving.map(|(_, id)| id))[..] {
         [] => String::new(),
-        [one] => format!(
-            " {one} is LEAVING: this assumes that it still flushes its logs and answers queries. If `kubectl get pods` shows that \
-             it has stopped, it is lost as well: run this again with which={one}."
+        [id] => format!(
+            " {id} is LEAVING: this assumes that it still flushes its logs and answers queries. If `kubectl get pods` shows that \
+             it has stopped, it is lost as well: run this again with which={id}."
         ),
-        many => format!(
+        ids => format!(
             " {} are LEAVING: this assumes that they still flush their logs and answer queries. If `kubectl get pods` shows that \
              they have stopped, they are lost as well: run this again with which={}.",
-            short_list(many, MOST_NAMES),
-            Vec::from_iter(many.iter().map(|id| &***id)).join(",")
+            format_short_list(ids, MAX_NAMES),
+            Vec::from_iter(ids.iter().map(|id| &***id)).join(",")
         ),
     }
 }

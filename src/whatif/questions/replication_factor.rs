@@ -1,115 +1,134 @@
-//! What another replication factor tolerates, and what it costs.
+//! The `replication-factor` question: how many losses each replication factor tolerates, and what it costs.
 
-use crate::base::text::{are, plain_plural};
-use crate::whatif::counting::independent_failures::Unsteady;
-use crate::whatif::counting::multi_stream_pushes::{OFTEN, STREAMS};
-use crate::whatif::counting::zone_sizes::{ZONES, even};
-use crate::whatif::example_runs::Cluster;
-use crate::whatif::unit::{MONTH, spoken};
-use crate::whatif::{Answer, Asked, Choice, Estimate, Knob, Point, Question, Unit};
+use crate::base::text::{is_or_are, plain_plural};
+use crate::whatif::counting::independent_failures::DowntimeModel;
+use crate::whatif::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAMS};
+use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes};
+use crate::whatif::example_runs::LinkedCluster;
+use crate::whatif::unit::{MINUTES_PER_MONTH, duration_in_words};
+use crate::whatif::{
+    AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
+};
 
 pub(crate) static REPLICATION_FACTOR: Question = Question {
     name: "replication-factor",
     title: "I change the replication factor?",
     knobs: &[
-        Knob::new("replication_factor", "replication factor", Choice::Number(1, 7), "3"),
-        Knob::new("ingesters", "ingesters", Choice::Number(3, 100), "10"),
+        Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3"),
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 100), "10"),
         ZONES,
-        Knob::new("down_minutes", "minutes a month that one ingester is down", Choice::Number(1, 1440), "60")
-            .offering(&["10", "60", "600"]),
-        STREAMS,
+        Parameter::new(
+            "down_minutes",
+            "minutes a month that one ingester is down",
+            AllowedValues::Number(1, 1440),
+            "60",
+        )
+        .with_suggestions(&["10", "60", "600"]),
+        STREAMS_PER_PUSH,
     ],
     runs: 0,
     jobs: |_| Ok(Vec::new()),
-    conclude: |asked, _| conclude(asked),
+    conclude: |query, _| conclude(query),
 };
 
-fn conclude(asked: &Asked) -> Answer {
-    let (ingesters, zones) = (asked.number("ingesters"), asked.number(ZONES.name));
-    let (copies, streams) = (asked.number("replication_factor"), asked.number(STREAMS.name));
-    let sizes = if zones > 1 { even(ingesters, zones) } else { Vec::new() };
-    let with = |copies: usize| Unsteady {
+fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
+    let (ingesters, zones) = (query.number("ingesters"), query.number(ZONES.name));
+    let (replication_factor, streams) =
+        (query.number("replication_factor"), query.number(STREAMS_PER_PUSH.name));
+    let zone_sizes = if zones > 1 { even_zone_sizes(ingesters, zones) } else { Vec::new() };
+    let cluster_with = |replication_factor: usize| DowntimeModel {
         ingesters,
-        zones: &sizes,
-        replication_factor: copies,
-        down: asked.number("down_minutes") as f64 / MONTH,
+        zone_sizes: &zone_sizes,
+        replication_factor: replication_factor,
+        down_probability: query.number("down_minutes") as f64 / MINUTES_PER_MONTH,
     };
-    let point = |copies: usize| {
-        let cluster = with(copies);
+    let point = |replication_factor: usize| {
+        let cluster = cluster_with(replication_factor);
         let exact = |number: Option<usize>| Estimate::exact(number.unwrap_or(0) as f64);
-        Point {
-            at: copies.to_string(),
+        DataPoint {
+            at: replication_factor.to_string(),
             metrics: vec![
-                ("pushes_may_lose", exact(cluster.pushes_may_lose())),
-                ("queries_may_lose", exact(cluster.queries_may_lose())),
-                ("push_minutes", Estimate::exact(cluster.push_fails(streams) * MONTH)),
-                ("query_minutes", Estimate::exact(cluster.query_fails() * MONTH)),
-                ("bytes_stored", exact(Some(cluster.held()))),
+                ("pushes_may_lose", exact(cluster.push_tolerance())),
+                ("queries_may_lose", exact(cluster.query_tolerance())),
+                ("push_minutes", Estimate::exact(cluster.push_failure_rate(streams) * MINUTES_PER_MONTH)),
+                ("query_minutes", Estimate::exact(cluster.query_failure_rate() * MINUTES_PER_MONTH)),
+                ("bytes_stored", exact(Some(cluster.copies_per_stream()))),
             ],
         }
     };
     let points = Vec::from_iter((1..=7).map(point));
-    let (here, cluster) = (&points[copies - 1], with(copies));
-    let is_short = cluster.pushes_may_lose().is_none();
-    let may = cluster.queries_may_lose().min(cluster.pushes_may_lose()).unwrap_or(0);
-    let loss = match (may, sizes.len()) {
-        (_, 0) if is_short => format!("{} {} too few", plain_plural(ingesters, "ingester"), are(ingesters)),
-        (_, zones) if is_short => format!("{} {} too few", plain_plural(zones, "zone"), are(zones)),
+    let (marked_point, cluster) = (&points[replication_factor - 1], cluster_with(replication_factor));
+    let is_too_small = cluster.push_tolerance().is_none();
+    let tolerated = cluster.query_tolerance().min(cluster.push_tolerance()).unwrap_or(0);
+    let loss = match (tolerated, zone_sizes.len()) {
+        (_, 0) if is_too_small => {
+            format!("{} {} too few", plain_plural(ingesters, "ingester"), is_or_are(ingesters))
+        }
+        (_, zones) if is_too_small => format!("{} {} too few", plain_plural(zones, "zone"), is_or_are(zones)),
         // Each ingester has a copy of every stream.
-        (0, _) if cluster.held() == ingesters => "losing 1 ingester makes every push fail".to_owned(),
+        (0, _) if cluster.copies_per_stream() == ingesters => {
+            "losing 1 ingester makes every push fail".to_owned()
+        }
         (0, _) => "losing 1 ingester makes some pushes fail".to_owned(),
-        (may, 0) => format!("you can lose {} and nothing fails", plain_plural(may, "ingester")),
+        (tolerated, 0) => format!("you can lose {} and nothing fails", plain_plural(tolerated, "ingester")),
         (1, _) => "you can lose a whole zone and nothing fails".to_owned(),
-        (may, _) => format!("you can lose {may} whole zones and nothing fails"),
+        (tolerated, _) => format!("you can lose {tolerated} whole zones and nothing fails"),
     };
-    let fail = |minutes: f64| match minutes {
-        MONTH.. => "always fail".to_owned(),
-        0.02.. => format!("fail for {} a month", spoken(minutes * 60.0)),
+    let describe_failure_time = |minutes: f64| match minutes {
+        MINUTES_PER_MONTH.. => "always fail".to_owned(),
+        0.02.. => format!("fail for {} a month", duration_in_words(minutes * 60.0)),
         _ => "practically never fail".to_owned(),
     };
-    let more = cluster.queries_may_lose().map_or(0, |may| may + 1);
-    let queries = match (here.get("query_minutes"), sizes.len()) {
-        (MONTH.., _) => "Queries for recent logs always fail.".to_owned(),
+    let min_failing = cluster.query_tolerance().map_or(0, |tolerated| tolerated + 1);
+    let query_sentence = match (marked_point.value("query_minutes"), zone_sizes.len()) {
+        (MINUTES_PER_MONTH.., _) => "Queries for recent logs always fail.".to_owned(),
         (minutes, zones) => {
             let down = match zones {
-                0 => format!("{more} or more are down"),
-                _ => format!("ingesters are down in {more} or more zones"),
+                0 => format!("{min_failing} or more are down"),
+                _ => format!("ingesters are down in {min_failing} or more zones"),
             };
             let time = match minutes {
-                0.02.. => format!("{} a month", spoken(minutes * 60.0)),
+                0.02.. => format!("{} a month", duration_in_words(minutes * 60.0)),
                 _ => "practically never".to_owned(),
             };
-            match more {
+            match min_failing {
                 1 => format!("Queries fail while any ingester is down: {time}."),
                 _ => format!("Queries fail only while {down}: {time}."),
             }
         }
     };
-    let own = fail(here.get("push_minutes"));
-    let pushes = match (streams, fail(cluster.push_fails(OFTEN) * MONTH)) {
-        (1, often) if often == own => format!("Pushes {own}."),
-        (1, often) => {
-            format!("On average, pushes with 1 stream {own}, and pushes with {OFTEN} streams {often}.")
+    let failure_time = describe_failure_time(marked_point.value("push_minutes"));
+    let push_sentence = match (
+        streams,
+        describe_failure_time(cluster.push_failure_rate(TYPICAL_STREAMS) * MINUTES_PER_MONTH),
+    ) {
+        (1, typical_time) if typical_time == failure_time => format!("Pushes {failure_time}."),
+        (1, typical_time) => {
+            format!(
+                "On average, pushes with 1 stream {failure_time}, and pushes with {TYPICAL_STREAMS} streams {typical_time}."
+            )
         }
-        _ => format!("On average, pushes with {streams} streams {own}."),
+        _ => format!("On average, pushes with {streams} streams {failure_time}."),
     };
-    let to_watch = Cluster {
+    let simulated = LinkedCluster {
         ingesters,
-        replication_factor: copies,
+        replication_factor: replication_factor,
         zones,
-        is_aware: zones > 1,
+        is_zone_aware: zones > 1,
         streams_per_push: streams,
     };
-    // As many as can be lost, or one if even that is too many.
-    let lost = (0..if is_short { 0 } else { may.max(1) }).map(|one| match (may, sizes.len()) {
-        (0, _) | (_, 0) => format!("loki-{one}"),
-        _ => format!("zone:zone-{one}"),
+    // Lose as many ingesters or zones as the cluster tolerates, or one if it tolerates none.
+    let lost = (0..if is_too_small { 0 } else { tolerated.max(1) }).map(|index| {
+        match (tolerated, zone_sizes.len()) {
+            (0, _) | (_, 0) => format!("loki-{index}"),
+            _ => format!("zone:zone-{index}"),
+        }
     });
     let lost = Vec::from_iter(lost);
-    Answer {
-        headline: format!("With replication factor {copies}, {loss}. {queries}"),
+    WhatIfAnswer {
+        headline: format!("With replication factor {replication_factor}, {loss}. {query_sentence}"),
         detail: format!(
-            "{pushes} With an even replication factor, pushes tolerate no more losses than with the odd one below it, but \
+            "{push_sentence} With an even replication factor, pushes tolerate no more losses than with the odd one below it, but \
              you pay for one more copy. These times assume that ingesters fail one by one. A rollout or the loss of a zone \
              stops several at once."
         ),
@@ -117,10 +136,11 @@ fn conclude(asked: &Asked) -> Answer {
         axis: "replication_factor",
         axis_words: "replication factor",
         points,
-        marked: copies - 1,
+        marked: replication_factor - 1,
         charted: &[("query_minutes", "queries fail"), ("push_minutes", "pushes fail")],
         grid: None,
-        unit: Unit::Minutes,
-        link: to_watch.losing(&format!("{} lost with replication factor {copies}", lost.len()), &lost),
+        unit: ChartUnit::Minutes,
+        link: simulated
+            .loss_link(&format!("{} lost with replication factor {replication_factor}", lost.len()), &lost),
     }
 }

@@ -1,153 +1,162 @@
-//! Runs of whole clusters whose requests are counted, and the question that needs only them: a store that fails.
+//! Simulates whole clusters and counts their failed requests. Also holds the `store` question, about an
+//! outage of Consul or etcd, which needs nothing else.
 
 use std::time::Duration;
 
 use crate::base::time::Instant;
-use crate::sim::{JournalEvent, Scenario, ScenarioError, Simulation, Tally};
+use crate::sim::{JournalEvent, RequestTotals, Scenario, ScenarioError, Simulation};
 use crate::simulator::view::snapshot;
-use crate::whatif::example_runs::BEGINS;
+use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::{
-    Answer, Asked, Choice, Estimate, Job, Knob, Point, Question, Samples, Unit, WhatifError, Work,
-    example_runs, points,
+    AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
+    WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
 };
 
-/// Clients start when the cluster is up.
-const CLIENTS: &str = r#"{"at":"40s","do":{"workload":{"pushes_per_second":5,"queries_per_second":2}}}"#;
+/// Clients start once the cluster is up.
+const START_CLIENTS_STEP: &str =
+    r#"{"at":"40s","do":{"workload":{"pushes_per_second":5,"queries_per_second":2}}}"#;
 
-pub(crate) const CHARTED: &[(&str, &str)] =
+pub(crate) const FAILURE_SHARE_METRICS: &[(&str, &str)] =
     &[("queries_failed", "failed queries"), ("pushes_failed", "failed pushes")];
-/// For how many seconds requests fail.
-pub(crate) const FAILING: &[(&str, &str)] =
+/// The metrics for how many seconds requests fail.
+pub(crate) const FAILURE_TIME_METRICS: &[(&str, &str)] =
     &[("queries_fail_for", "queries fail"), ("pushes_fail_for", "pushes fail")];
 
-/// A scenario whose requests are counted from an instant on.
+/// A scenario to simulate, with requests counted from `count_from` on.
 #[derive(Debug)]
-pub(crate) struct Simulated {
+pub(crate) struct ScenarioJob {
     scenario: Scenario,
-    from: Instant,
-    /// Whether every ring is compared with the true one, each second.
+    count_from: Instant,
+    /// Whether each process's ring is compared with the true ring once a second.
     compares_rings: bool,
 }
 
-impl Simulated {
-    fn job(scenario: Scenario) -> Job {
-        Self { scenario, from: Instant::START + BEGINS, compares_rings: false }.into()
+impl ScenarioJob {
+    fn job(scenario: Scenario) -> WhatIfJob {
+        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, compares_rings: false }.into()
     }
 
-    /// A job that compares rings as well.
-    pub(crate) fn with_rings(scenario: Scenario) -> Job {
-        Self { scenario, from: Instant::START + BEGINS, compares_rings: true }.into()
+    /// Creates a job that also checks for outdated rings.
+    pub(crate) fn with_rings(scenario: Scenario) -> WhatIfJob {
+        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, compares_rings: true }.into()
     }
 
-    /// Shares of pushes and queries that failed; after how many seconds the first one did, less than 0 if none; in how many
-    /// seconds pushes and queries failed; for how many some process had an outdated ring; messages and bytes a second.
+    /// Simulates one run and returns, in this order:
+    ///
+    /// - the shares of pushes and of queries that failed;
+    /// - the seconds until the first failure, or a negative number if there was none;
+    /// - the seconds during which pushes failed, and during which queries failed;
+    /// - the seconds during which some process had an outdated ring;
+    /// - messages per second and bytes per second.
     pub(crate) fn run(&self, seed: u64, run: u32) -> Result<Vec<f64>, WhatifError> {
         let seed = seed.wrapping_add(u64::from(run));
-        let mut simulation = Simulation::of(&Scenario { seed, ..self.scenario.clone() })?;
-        simulation.run_until(self.from);
-        let before = simulation.world.ledger.tally;
-        let sent = simulation.world.traffic.total();
+        let mut simulation = Simulation::from_scenario(&Scenario { seed, ..self.scenario.clone() })?;
+        simulation.run_until(self.count_from);
+        let initial_tally = simulation.world.ledger.tally;
+        let initial_traffic = simulation.world.traffic.total();
         let mut outdated = Duration::ZERO;
-        let (mut pushes_for, mut queries_for) = (Duration::ZERO, Duration::ZERO);
-        let mut first = None;
-        let mut seen = simulation.world.journal.written();
+        let (mut push_failure_time, mut query_failure_time) = (Duration::ZERO, Duration::ZERO);
+        let mut first_failure = None;
+        let mut entries_read = simulation.world.journal.total_written();
         let end = Instant::START + self.scenario.until.0;
         while simulation.now() < end {
-            let to = (simulation.now() + Duration::from_secs(1)).min(end);
-            let step = to.since(simulation.now());
-            let known = simulation.world.ledger.tally;
-            simulation.run_until(to);
-            let now = simulation.world.ledger.tally;
-            if now.pushes_failed > known.pushes_failed {
-                pushes_for += step;
+            let step_end = (simulation.now() + Duration::from_secs(1)).min(end);
+            let step = step_end.since(simulation.now());
+            let previous = simulation.world.ledger.tally;
+            simulation.run_until(step_end);
+            let current = simulation.world.ledger.tally;
+            if current.pushes_failed > previous.pushes_failed {
+                push_failure_time += step;
             }
-            if now.queries_failed > known.queries_failed {
-                queries_for += step;
+            if current.queries_failed > previous.queries_failed {
+                query_failure_time += step;
             }
             if self.compares_rings && !snapshot::all_agree(&simulation) {
                 outdated += step;
             }
-            let written = simulation.world.journal.written();
-            let news = simulation.world.journal.entries().rev().take((written - seen) as usize);
-            let failed = |event: &JournalEvent| {
+            let written = simulation.world.journal.total_written();
+            let new_entries =
+                simulation.world.journal.entries().rev().take((written - entries_read) as usize);
+            let is_failure = |event: &JournalEvent| {
                 matches!(
                     event,
                     JournalEvent::Push { error: Some(_), .. } | JournalEvent::Query { error: Some(_), .. }
                 )
             };
-            first = first.or_else(|| news.filter(|entry| failed(&entry.what)).map(|entry| entry.at).min());
-            seen = written;
+            first_failure = first_failure
+                .or_else(|| new_entries.filter(|entry| is_failure(&entry.what)).map(|entry| entry.at).min());
+            entries_read = written;
         }
-        let Tally { pushes_ok, pushes_failed, queries_ok, queries_failed, .. } =
-            simulation.world.ledger.tally.since(before);
+        let RequestTotals { pushes_ok, pushes_failed, queries_ok, queries_failed, .. } =
+            simulation.world.ledger.tally.since(initial_tally);
         let traffic = simulation.world.traffic.total();
-        let seconds = end.since(self.from).as_secs_f64().max(1.0);
+        let seconds = end.since(self.count_from).as_secs_f64().max(1.0);
         let share = |failed: u64, ok: u64| failed as f64 / (failed + ok).max(1) as f64;
         Ok(vec![
             share(pushes_failed, pushes_ok),
             share(queries_failed, queries_ok),
-            first.map_or(-1.0, |at| at.since(self.from).as_secs_f64()),
-            pushes_for.as_secs_f64(),
-            queries_for.as_secs_f64(),
+            first_failure.map_or(-1.0, |at| at.since(self.count_from).as_secs_f64()),
+            push_failure_time.as_secs_f64(),
+            query_failure_time.as_secs_f64(),
             outdated.as_secs_f64(),
-            (traffic.messages - sent.messages) as f64 / seconds,
-            (traffic.bytes - sent.bytes) as f64 / seconds,
+            (traffic.messages - initial_traffic.messages) as f64 / seconds,
+            (traffic.bytes - initial_traffic.bytes) as f64 / seconds,
         ])
     }
 }
 
-impl From<Simulated> for Job {
-    fn from(simulated: Simulated) -> Self {
-        Self { run: Work::Simulated(Box::new(simulated)) }
+impl From<ScenarioJob> for WhatIfJob {
+    fn from(simulated: ScenarioJob) -> Self {
+        Self { kind: JobKind::Scenario(Box::new(simulated)) }
     }
 }
 
-/// The metrics of failed requests.
-pub(crate) fn metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
-    let of = |metric: usize| Vec::from_iter(runs.iter().map(|run| run[metric]));
-    let seconds = |metric: usize| Estimate::spread(of(metric).into_iter());
-    let hit = runs.iter().filter(|run| run[0] > 0.0 || run[1] > 0.0).count();
-    let first = runs.iter().map(|run| run[2]).filter(|first| *first >= 0.0);
+pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
+    let column = |metric: usize| Vec::from_iter(runs.iter().map(|run| run[metric]));
+    let seconds = |metric: usize| Estimate::spread(column(metric).into_iter());
+    let runs_with_failures = runs.iter().filter(|run| run[0] > 0.0 || run[1] > 0.0).count();
+    let first_failures = runs.iter().map(|run| run[2]).filter(|first_failures| *first_failures >= 0.0);
     let mut metrics = vec![
-        ("pushes_failed", Estimate::mean(&of(0))),
-        ("queries_failed", Estimate::mean(&of(1))),
-        ("runs_with_failures", Estimate::share(hit, runs.len())),
+        ("pushes_failed", Estimate::mean(&column(0))),
+        ("queries_failed", Estimate::mean(&column(1))),
+        ("runs_with_failures", Estimate::share(runs_with_failures, runs.len())),
         ("pushes_fail_for", seconds(3)),
         ("queries_fail_for", seconds(4)),
     ];
-    if hit > 0 {
-        metrics.push(("first_failure_after", Estimate::spread(first)));
+    if runs_with_failures > 0 {
+        metrics.push(("first_failure_after", Estimate::spread(first_failures)));
     }
     metrics
 }
 
-/// The same, with rings and traffic.
+/// The failure metrics, plus those for outdated rings and traffic.
 pub(crate) fn metrics_with_rings(runs: &Samples) -> Vec<(&'static str, Estimate)> {
-    let of = |metric: usize| Estimate::mean(&Vec::from_iter(runs.iter().map(|run| run[metric])));
-    let mut metrics = metrics(runs);
+    let mean = |metric: usize| Estimate::mean(&Vec::from_iter(runs.iter().map(|run| run[metric])));
+    let mut metrics = failure_metrics(runs);
     metrics.splice(
         3..3,
-        [("seconds_outdated", of(5)), ("messages_per_second", of(6)), ("bytes_per_second", of(7))],
+        [("seconds_outdated", mean(5)), ("messages_per_second", mean(6)), ("bytes_per_second", mean(7))],
     );
     metrics
 }
 
-pub(crate) fn method(asked: &Asked) -> String {
+pub(crate) fn describe_method(query: &WhatIfQuery) -> String {
     format!(
         "Mean of {} simulated clusters for each point, with continuous requests; lines show the 95\u{202f}% interval",
-        asked.runs
+        query.runs
     )
 }
 
-/// `nothing fails`, `12 % of the pushes fail`.
-pub(crate) fn failed(point: &Point) -> String {
-    let part = |metric: &str, word: &str| {
+/// For example, `nothing fails` or `12 % of the pushes fail`.
+pub(crate) fn describe_failure_shares(point: &DataPoint) -> String {
+    let describe_share = |metric: &str, noun: &str| {
         let share = point.estimate(metric);
-        (share.value > 0.0).then(|| format!("{} of the {word}", Unit::Share.text(share.rounded(share.value))))
+        (share.value > 0.0)
+            .then(|| format!("{} of the {noun}", ChartUnit::Share.format(share.rounded(share.value))))
     };
-    match (part("pushes_failed", "pushes"), part("queries_failed", "queries")) {
+    match (describe_share("pushes_failed", "pushes"), describe_share("queries_failed", "queries")) {
         (None, None) => "nothing fails".into(),
-        (Some(part), None) | (None, Some(part)) => format!("{part} fail"),
+        (Some(share), None) | (None, Some(share)) => format!("{share} fail"),
         (Some(pushes), Some(queries)) => format!("{pushes} and {queries} fail"),
     }
 }
@@ -156,42 +165,49 @@ pub(crate) static STORE: Question = Question {
     name: "store",
     title: "the ring is in Consul or etcd?",
     knobs: &[
-        Knob::new("store", "the ring is in", Choice::OneOf(&["consul", "etcd", "memberlist"]), "consul"),
-        Knob::new("outage", "seconds that the store is down", Choice::Number(1, 3600), "90")
-            .offering(&["20", "40", "60", "90", "180"]),
-        Knob::new("ingesters", "ingesters", Choice::Number(3, 30), "3").offering(&["3", "6", "12"]),
+        Parameter::new(
+            "store",
+            "the ring is in",
+            AllowedValues::OneOf(&["consul", "etcd", "memberlist"]),
+            "consul",
+        ),
+        Parameter::new("outage", "seconds that the store is down", AllowedValues::Number(1, 3600), "90")
+            .with_suggestions(&["20", "40", "60", "90", "180"]),
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 30), "3")
+            .with_suggestions(&["3", "6", "12"]),
     ],
     runs: 5,
-    jobs: |asked| {
-        let job = |outage: &String| Ok(Simulated::job(store_outage(asked, outage)?));
-        asked.axis("outage").0.iter().map(job).collect()
+    jobs: |query| {
+        let job = |outage: &String| Ok(ScenarioJob::job(store_outage_scenario(query, outage)?));
+        query.axis_values("outage").0.iter().map(job).collect()
     },
-    conclude: |asked, samples| {
-        let (outages, marked) = asked.axis("outage");
-        let points = points(outages.iter().map(String::as_str), samples, metrics);
-        let (store, here) = (asked.text("store"), &points[marked]);
+    conclude: |query, samples| {
+        let (outages, marked) = query.axis_values("outage");
+        let points = build_points(outages.iter().map(String::as_str), samples, failure_metrics);
+        let (store, marked_point) = (query.text("store"), &points[marked]);
         let name = match store {
             "consul" => "Consul",
             store => store,
         };
-        let headline = match (store, here.get("runs_with_failures")) {
+        let headline = match (store, marked_point.value("runs_with_failures")) {
             ("memberlist", _) => {
                 "With memberlist there is no central store that can go down. Nothing fails.".to_owned()
             }
-            (_, 0.0) => format!("{name} is down for {} seconds, and nothing fails.", here.at),
+            (_, 0.0) => format!("{name} is down for {} seconds, and nothing fails.", marked_point.at),
             _ => format!(
                 "{name} is down for {} seconds. After {:.0} seconds, pushes and queries fail, for {:.0} seconds.",
-                here.at,
-                here.get("first_failure_after"),
-                here.get("queries_fail_for")
+                marked_point.at,
+                marked_point.value("first_failure_after"),
+                marked_point.value("queries_fail_for")
             ),
         };
-        // Just before the store is back.
-        let still_down = BEGINS.as_secs() + here.at.parse().unwrap_or(60) - 2;
-        let scenario = store_outage(asked, &here.at).ok();
-        let link = scenario
-            .and_then(|scenario| example_runs::of_runs(asked, scenario, &samples[marked], still_down));
-        Answer {
+        // Just before the store comes back.
+        let link_time = FIRST_STEP_AT.as_secs() + marked_point.at.parse().unwrap_or(60) - 2;
+        let scenario = store_outage_scenario(query, &marked_point.at).ok();
+        let link = scenario.and_then(|scenario| {
+            example_runs::first_failure_link(query, scenario, &samples[marked], link_time)
+        });
+        WhatIfAnswer {
             headline,
             detail: if store == "memberlist" {
                 "Every process has its own copy of the ring, and they tell each other about changes."
@@ -201,26 +217,26 @@ pub(crate) static STORE: Question = Question {
                  store is back, everything works again."
             }
             .into(),
-            method: method(asked),
+            method: describe_method(query),
             axis: "outage",
             axis_words: "seconds that the store is down",
             points,
             marked,
-            charted: FAILING,
+            charted: FAILURE_TIME_METRICS,
             grid: None,
-            unit: Unit::Seconds,
+            unit: ChartUnit::Seconds,
             link,
         }
     },
 };
 
-fn store_outage(asked: &Asked, seconds: &str) -> Result<Scenario, ScenarioError> {
-    let (ingesters, store) = (asked.number("ingesters"), asked.text("store"));
+fn store_outage_scenario(query: &WhatIfQuery, seconds: &str) -> Result<Scenario, ScenarioError> {
+    let (ingesters, store) = (query.number("ingesters"), query.text("store"));
     let outage: u64 = seconds.parse().unwrap_or(60);
     Scenario::parse(&format!(
         r#"{{"name":"store-outage","title":"{store} is down for {outage} s","until":"{}s",
             "options":{{"groups":[{{"name":"loki","count":{ingesters}}}],"store":"{store}"}},
-            "steps":[{CLIENTS},{{"at":"60s","do":{{"store":{{"down":true}}}}}},{{"at":"{}s","do":{{"store":{{"down":false}}}}}}]}}"#,
+            "steps":[{START_CLIENTS_STEP},{{"at":"60s","do":{{"store":{{"down":true}}}}}},{{"at":"{}s","do":{{"store":{{"down":false}}}}}}]}}"#,
         60 + outage + 10,
         60 + outage
     ))

@@ -1,89 +1,102 @@
-//! Timeouts and cluster sizes: how long until a dead process is noticed, and until all others know.
+//! The `heartbeats` and `size` questions: how long it takes until a dead process is noticed, and until all
+//! others know about it.
 
 use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::base::text::short_percent;
+use crate::base::text::format_short_percent;
 use crate::dskit::memberlist::Config;
 use crate::sim::experiment::convergence::{self, Metric};
-use crate::whatif::unit::spoken;
+use crate::whatif::unit::duration_in_words;
 use crate::whatif::{
-    Answer, Asked, Choice, Estimate, Job, Knob, Point, Question, Samples, Unit, Work, example_runs, points,
+    AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
+    WhatIfJob, WhatIfQuery, build_points, example_runs,
 };
 
 pub(crate) static HEARTBEATS: Question = Question {
     name: "heartbeats",
     title: "I change heartbeat_timeout?",
     knobs: &[
-        Knob::new("heartbeat_timeout", "heartbeat_timeout in seconds", Choice::Number(1, 3600), "60")
-            .offering(&["15", "30", "60", "120", "300"]),
-        Knob::new("heartbeat_period", "heartbeat_period in seconds", Choice::Number(1, 300), "5")
-            .offering(&["5", "15", "60"]),
-        Knob::new("pause", "a live ingester hangs for (seconds)", Choice::Number(0, 600), "30")
-            .offering(&["10", "30", "90"]),
+        Parameter::new(
+            "heartbeat_timeout",
+            "heartbeat_timeout in seconds",
+            AllowedValues::Number(1, 3600),
+            "60",
+        )
+        .with_suggestions(&["15", "30", "60", "120", "300"]),
+        Parameter::new("heartbeat_period", "heartbeat_period in seconds", AllowedValues::Number(1, 300), "5")
+            .with_suggestions(&["5", "15", "60"]),
+        Parameter::new("pause", "a live ingester hangs for (seconds)", AllowedValues::Number(0, 600), "30")
+            .with_suggestions(&["10", "30", "90"]),
     ],
     runs: 0,
     jobs: |_| Ok(Vec::new()),
-    conclude: |asked, _| heartbeats(asked),
+    conclude: |query, _| answer_heartbeats(query),
 };
 
-pub(crate) static SIZE: Question = Question {
+pub(crate) static CLUSTER_SIZE: Question = Question {
     name: "size",
     title: "the cluster has hundreds of nodes?",
-    knobs: &[Knob::new("nodes", "nodes", Choice::Number(3, 1000), "200")
-        .offering(&["3", "10", "30", "100", "200", "1000"])],
+    knobs: &[Parameter::new("nodes", "nodes", AllowedValues::Number(3, 1000), "200")
+        .with_suggestions(&["3", "10", "30", "100", "200", "1000"])],
     runs: 20,
-    jobs: |asked| {
-        let job = |nodes: &String| Job { run: Work::Spread { nodes: nodes.parse().unwrap_or(3) } };
-        Ok(asked.axis("nodes").0.iter().map(job).collect())
+    jobs: |query| {
+        let job =
+            |nodes: &String| WhatIfJob { kind: JobKind::GossipSpread { nodes: nodes.parse().unwrap_or(3) } };
+        Ok(query.axis_values("nodes").0.iter().map(job).collect())
     },
-    conclude: |asked, samples| size(asked, samples),
+    conclude: |query, samples| answer_cluster_size(query, samples),
 };
 
-fn heartbeats(asked: &Asked) -> Answer {
-    let (period, pause) = (asked.number("heartbeat_period") as f64, asked.number("pause") as f64);
+fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
+    let (period, pause) = (query.number("heartbeat_period") as f64, query.number("pause") as f64);
     let point = |timeout: &String| {
-        let limit: f64 = timeout.parse().unwrap_or_default();
-        let comes_too_late = period >= limit;
-        // It dies at any moment between two heartbeats, and the last one has to be older than the timeout.
-        let first = (limit - period).max(0.0);
-        let mean = if comes_too_late { limit * limit / (2.0 * period) } else { limit - period / 2.0 };
-        let noticed = Estimate { value: mean, low: first, high: limit, runs: 0 };
+        let timeout_secs: f64 = timeout.parse().unwrap_or_default();
+        let period_exceeds_timeout = period >= timeout_secs;
+        // The process can die at any time between two heartbeats, and is marked once its last heartbeat is
+        // older than the timeout.
+        let earliest = (timeout_secs - period).max(0.0);
+        let mean = if period_exceeds_timeout {
+            timeout_secs * timeout_secs / (2.0 * period)
+        } else {
+            timeout_secs - period / 2.0
+        };
+        let detection_time = Estimate { value: mean, low: earliest, high: timeout_secs, runs: 0 };
         // The process sends a heartbeat as soon as it resumes, so the gap is the pause plus the time before it.
-        let alarm = if comes_too_late { 1.0 } else { ((pause - first) / period).clamp(0.0, 1.0) };
-        Point {
+        let false_alarm =
+            if period_exceeds_timeout { 1.0 } else { ((pause - earliest) / period).clamp(0.0, 1.0) };
+        DataPoint {
             at: timeout.clone(),
             metrics: vec![
-                ("noticed_after", noticed),
-                ("pause_unnoticed", Estimate::exact(first)),
-                ("false_alarm", Estimate::exact(alarm)),
+                ("noticed_after", detection_time),
+                ("pause_unnoticed", Estimate::exact(earliest)),
+                ("false_alarm", Estimate::exact(false_alarm)),
             ],
         }
     };
-    let (timeouts, marked) = asked.axis("heartbeat_timeout");
+    let (timeouts, marked) = query.axis_values("heartbeat_timeout");
     let points = Vec::from_iter(timeouts.iter().map(point));
-    let here = &points[marked];
-    let bears = match here.get("pause_unnoticed") {
+    let marked_point = &points[marked];
+    let pause_note = match marked_point.value("pause_unnoticed") {
         0.0 => "Live ones are also marked, again and again, because heartbeats are too far apart for that timeout"
             .to_owned(),
-        unnoticed => {
-            let alarm = match here.get("false_alarm") {
+        tolerated_pause => {
+            let false_alarm_note = match marked_point.value("false_alarm") {
                 0.0 => String::new(),
-                1.0.. => format!(". If it hangs for {}, it is always marked", spoken(pause)),
+                1.0.. => format!(". If it hangs for {}, it is always marked", duration_in_words(pause)),
                 share => {
-                    let share = short_percent(share * 100.0);
-                    format!(". If it hangs for {}, it is marked in {share} of the cases", spoken(pause))
+                    let share = format_short_percent(share * 100.0);
+                    format!(". If it hangs for {}, it is marked in {share} of the cases", duration_in_words(pause))
                 }
             };
-            format!("A live one can hang for {} before it is marked{alarm}", spoken(unnoticed))
+            format!("A live one can hang for {} before it is marked{false_alarm_note}", duration_in_words(tolerated_pause))
         }
     };
-    let lifecycler =
-        json!({ "heartbeat_period": format!("{period}s"), "heartbeat_timeout": format!("{}s", here.at) });
-    let link = watch_death(3, lifecycler, here.estimate("noticed_after").high);
-    Answer {
-        headline: format!("A dead ingester is marked UNHEALTHY after {}. {bears}.", spoken(here.get("noticed_after"))),
+    let lifecycler = json!({ "heartbeat_period": format!("{period}s"), "heartbeat_timeout": format!("{}s", marked_point.at) });
+    let link = node_death_link(3, lifecycler, marked_point.estimate("noticed_after").high);
+    WhatIfAnswer {
+        headline: format!("A dead ingester is marked UNHEALTHY after {}. {pause_note}.", duration_in_words(marked_point.value("noticed_after"))),
         detail: "A longer timeout tolerates longer pauses, but also detects a dead ingester later. Until then, \
                  requests still go to it and fail: at once if the connection is refused, after a timeout if the \
                  machine is gone."
@@ -98,65 +111,66 @@ fn heartbeats(asked: &Asked) -> Answer {
             ("pause_unnoticed", "pause tolerated"),
         ],
         grid: None,
-        unit: Unit::Seconds,
+        unit: ChartUnit::Seconds,
         link,
     }
 }
 
-/// A run in which one of `nodes` dies, up to `seconds` later, when others have noticed.
-fn watch_death(nodes: usize, lifecycler: Value, seconds: f64) -> Option<String> {
+/// A link to a simulation in which one of `nodes` dies. It opens just over `seconds` later, when the others
+/// have noticed.
+fn node_death_link(nodes: usize, lifecycler: Value, seconds: f64) -> Option<String> {
     let options = json!({ "groups": [{ "name": "loki", "count": nodes }], "lifecycler": lifecycler });
     let kill = json!({ "kill": { "pod": "loki-1" } });
-    example_runs::run(&format!("One of {nodes} dies"), options, &[(0, kill)], seconds as u64 + 2)
+    example_runs::steps_link(&format!("One of {nodes} dies"), options, &[(0, kill)], seconds as u64 + 2)
 }
 
-/// One cluster of this size: seconds until half and until all have a message, then until a death is suspected, first known,
-/// known to all.
-pub(crate) fn spread(nodes: usize, seed: u64, run: u32) -> Vec<f64> {
-    /// Larger clusters begin settled.
-    const MOST_JOINING: usize = 200;
+/// Simulates one cluster. Returns the seconds until a message reaches half of the nodes and all of them,
+/// followed by the seconds until a dead node is suspected, first declared dead, and known as dead everywhere.
+pub(crate) fn measure_gossip_spread(nodes: usize, seed: u64, run: u32) -> Vec<f64> {
+    /// Larger clusters start in a settled state instead of joining.
+    const MAX_JOINING_NODES: usize = 200;
 
-    let measure = if nodes <= MOST_JOINING { convergence::run } else { convergence::run_settled };
+    let measure = if nodes <= MAX_JOINING_NODES { convergence::run } else { convergence::run_settled };
     let samples = measure(&Config::dskit(), nodes, seed, run..run + 1);
-    let seconds = |metric| samples.of(metric).first().map_or(0.0, Duration::as_secs_f64);
+    let seconds = |metric| samples.get(metric).first().map_or(0.0, Duration::as_secs_f64);
     Metric::ALL.map(seconds).to_vec()
 }
 
-fn size(asked: &Asked, samples: &[Samples]) -> Answer {
+fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let metrics = |runs: &Samples| {
-        let of = |metric: Metric| Estimate::spread(runs.iter().map(|run| run[metric as usize]));
+        let spread = |metric: Metric| Estimate::spread(runs.iter().map(|run| run[metric as usize]));
         vec![
-            ("message_to_half", of(Metric::MessageToHalf)),
-            ("message_to_all", of(Metric::MessageToAll)),
-            ("death_known_first", of(Metric::KillToFirstDead)),
-            ("death_known_everywhere", of(Metric::KillToDeadEverywhere)),
+            ("message_to_half", spread(Metric::MessageToHalf)),
+            ("message_to_all", spread(Metric::MessageToAll)),
+            ("death_known_first", spread(Metric::KillToFirstDead)),
+            ("death_known_everywhere", spread(Metric::KillToDeadEverywhere)),
         ]
     };
-    let (sizes, marked) = asked.axis("nodes");
-    let points = points(sizes.iter().map(String::as_str), samples, metrics);
-    let here = &points[marked];
-    let (nodes, dead) = (asked.number("nodes"), here.get("death_known_everywhere"));
-    Answer {
+    let (sizes, marked) = query.axis_values("nodes");
+    let points = build_points(sizes.iter().map(String::as_str), samples, metrics);
+    let marked_point = &points[marked];
+    let (nodes, death_known_secs) = (query.number("nodes"), marked_point.value("death_known_everywhere"));
+    WhatIfAnswer {
         headline: format!(
             "In a {}-node cluster, an update reaches every node in {:.1} s. When a node dies, all \
-             others know after {dead:.0} s. Independently of that, the ring marks it UNHEALTHY once its heartbeat is too old.",
-            here.at,
-            here.get("message_to_all"),
+             others know after {death_known_secs:.0} s. Independently of that, the ring marks it UNHEALTHY once its heartbeat is too old.",
+            marked_point.at,
+            marked_point.value("message_to_all"),
         ),
         detail: "Each node that hears something new tells 3 others every 200 ms, so a cluster of 10 times the size \
                  takes only a little longer. A dead node first misses a probe, and is then suspect for a while. \
                  The ring marks an ingester UNHEALTHY for another reason: its heartbeat is older than \
                  heartbeat_timeout."
             .into(),
-        method: format!("Median of {} simulated clusters for each size; lines show 90\u{202f}% of the runs", asked.runs),
+        method: format!("Median of {} simulated clusters for each size; lines show 90\u{202f}% of the runs", query.runs),
         axis: "nodes",
         axis_words: "nodes",
         points,
         marked,
         charted: &[("death_known_everywhere", "dead node"), ("message_to_all", "update")],
         grid: None,
-        unit: Unit::Seconds,
-        // A larger run takes longer than people wait.
-        link: (nodes <= 100).then(|| watch_death(nodes, json!({ "num_tokens": 16 }), dead)).flatten(),
+        unit: ChartUnit::Seconds,
+        // Simulating a larger cluster takes longer than users will wait.
+        link: (nodes <= 100).then(|| node_death_link(nodes, json!({ "num_tokens": 16 }), death_known_secs)).flatten(),
     }
 }

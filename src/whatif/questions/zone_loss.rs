@@ -1,130 +1,165 @@
-//! What fails when a whole zone goes down.
+//! The `lose-a-zone` question: what fails when a whole zone goes down.
 
-use super::store_outage::CHARTED;
-use crate::loki::odds::streams_refused;
-use crate::whatif::counting::combinations::{bits, ways};
-use crate::whatif::counting::loss_cases::{Case, cases, told};
-use crate::whatif::counting::multi_stream_pushes::{OFTEN, STREAMS, any_of, often};
-use crate::whatif::counting::replica_sets::{Holders, TOKENS};
+use super::store_outage::FAILURE_SHARE_METRICS;
+use crate::loki::odds::refused_share;
+use crate::whatif::counting::combinations::{loss_combinations, to_bit_set};
+use crate::whatif::counting::loss_cases::{LossCase, describe_cases, group_into_cases};
+use crate::whatif::counting::multi_stream_pushes::{
+    STREAMS_PER_PUSH, TYPICAL_STREAMS, probability_of_any, typical_push_note,
+};
+use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
 use crate::whatif::counting::zone_sizes;
-use crate::whatif::counting::zone_sizes::{SIZES, ZONES};
-use crate::whatif::example_runs::Cluster;
-use crate::whatif::{Answer, Asked, COPIES, Choice, Estimate, Knob, Point, Question, Unit};
+use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
+use crate::whatif::example_runs::LinkedCluster;
+use crate::whatif::{
+    AllowedValues, ChartUnit, DEFAULT_REPLICATION_FACTOR, DataPoint, Estimate, Parameter, Question,
+    WhatIfAnswer, WhatIfQuery,
+};
 
-pub(crate) static ZONE: Question = Question {
+pub(crate) static LOSE_A_ZONE: Question = Question {
     name: "lose-a-zone",
     title: "a zone goes down?",
     knobs: &[
-        Knob::new("ingesters", "ingesters", Choice::Number(3, 60), "9").offering(&["3", "6", "9", "30"]),
-        Knob::new("zone_awareness", "zone awareness", Choice::OneOf(&["on", "off"]), "on"),
-        Knob::new(ZONES.name, "zones", Choice::Number(2, 7), "3").offering(&["2", "3"]),
-        Knob::new("more", "plus pods lost in other zones", Choice::Number(0, 2), "0")
-            .offering(&["0", "1", "2"]),
-        STREAMS,
-        SIZES,
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 60), "9")
+            .with_suggestions(&["3", "6", "9", "30"]),
+        Parameter::new("zone_awareness", "zone awareness", AllowedValues::OneOf(&["on", "off"]), "on"),
+        Parameter::new(ZONES.name, "zones", AllowedValues::Number(2, 7), "3").with_suggestions(&["2", "3"]),
+        Parameter::new("more", "plus pods lost in other zones", AllowedValues::Number(0, 2), "0")
+            .with_suggestions(&["0", "1", "2"]),
+        STREAMS_PER_PUSH,
+        ZONE_SIZES,
     ],
     runs: 0,
-    jobs: |asked| zone_sizes::sizes(asked).map(|_| Vec::new()),
-    conclude: |asked, _| lose_a_zone(asked),
+    jobs: |query| zone_sizes::parse_zone_sizes(query).map(|_| Vec::new()),
+    conclude: |query, _| lose_a_zone(query),
 };
 
-fn lose_a_zone(asked: &Asked) -> Answer {
-    let (ingesters, streams) = (asked.number("ingesters"), asked.number(STREAMS.name));
-    let aware = asked.text("zone_awareness") == "on";
-    // Invalid sizes were refused before.
-    let sizes = zone_sizes::sizes(asked).unwrap_or_default();
-    let holders = Holders::drawn(ingesters, COPIES, &sizes, aware, asked.seed);
-    let zone_of = zone_sizes::dealt(&sizes);
-    let (zone, others): (Vec<_>, Vec<_>) = (0..ingesters).partition(|one| zone_of[*one] == 0);
-    let zone = bits(&zone);
-    let lose = |number: usize| {
-        let more = number.min(others.len());
-        let (elsewhere, _) = ways(&others, more, usize::MAX, 0, asked.seed);
-        let losses = Vec::from_iter(elsewhere.iter().map(|lost| (lost | zone, holders.refused(lost | zone))));
-        let cases = |streams: usize| {
-            let failing = |refused| if streams == 1 { refused } else { any_of(streams, refused) };
-            cases(&holders, losses.iter().map(|(lost, refused)| (*lost, failing(*refused))))
+fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
+    let (ingesters, streams) = (query.number("ingesters"), query.number(STREAMS_PER_PUSH.name));
+    let is_zone_aware = query.text("zone_awareness") == "on";
+    // `jobs` has already rejected invalid zone sizes.
+    let sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
+    let replica_map =
+        ReplicaMap::random(ingesters, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
+    let zone_of = zone_sizes::assign_zones(&sizes);
+    let (lost_zone, others): (Vec<_>, Vec<_>) = (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
+    let lost_zone = to_bit_set(&lost_zone);
+    let evaluate_loss = |requested: usize| {
+        let extra_pods = requested.min(others.len());
+        let (extra_losses, _) = loss_combinations(&others, extra_pods, usize::MAX, 0, query.seed);
+        let losses = Vec::from_iter(
+            extra_losses
+                .iter()
+                .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone))),
+        );
+        let cases_for = |streams: usize| {
+            let push_failure_share =
+                |unwritable| if streams == 1 { unwritable } else { probability_of_any(streams, unwritable) };
+            group_into_cases(
+                &replica_map,
+                losses.iter().map(|(lost, unwritable)| (*lost, push_failure_share(*unwritable))),
+            )
         };
         let mean = |measure: &dyn Fn(u128, f64) -> f64| {
-            let all = losses.iter().map(|(lost, refused)| measure(*lost, *refused));
-            Estimate::exact(all.sum::<f64>() / losses.len().max(1) as f64)
+            let values = losses.iter().map(|(lost, unwritable)| measure(*lost, *unwritable));
+            Estimate::exact(values.sum::<f64>() / losses.len().max(1) as f64)
         };
-        // Without zone awareness, a zone is just some ingesters, and the mean over all rings can be counted.
-        let stream = match aware {
-            true => mean(&|_, refused| refused),
-            false => Estimate::exact(streams_refused(ingesters, zone.count_ones() as usize + more, COPIES)),
+        // Without zone awareness, a zone is an arbitrary set of ingesters, so the mean over all rings has a
+        // closed form.
+        let failed_streams = match is_zone_aware {
+            true => mean(&|_, unwritable| unwritable),
+            false => Estimate::exact(refused_share(
+                ingesters,
+                lost_zone.count_ones() as usize + extra_pods,
+                DEFAULT_REPLICATION_FACTOR,
+            )),
         };
-        let mut found = cases(streams);
-        let push = match &mut found[..] {
-            [only] if aware => only.pushes,
-            all => {
-                let push = if streams == 1 { stream } else { mean(&|_, refused| any_of(streams, refused)) };
-                all.iter_mut().for_each(|case| (case.pushes, case.is_mean) = (push, true));
-                push
+        let mut loss_cases = cases_for(streams);
+        let failed_pushes = match &mut loss_cases[..] {
+            [only] if is_zone_aware => only.failed_pushes,
+            all_cases => {
+                let failed_pushes = if streams == 1 {
+                    failed_streams
+                } else {
+                    mean(&|_, unwritable| probability_of_any(streams, unwritable))
+                };
+                all_cases
+                    .iter_mut()
+                    .for_each(|case| (case.failed_pushes, case.is_mean) = (failed_pushes, true));
+                failed_pushes
             }
         };
-        let many = cases(OFTEN).last().map_or(0.0, |worst| worst.pushes.value);
+        let typical_share = cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst| worst.failed_pushes.value);
         let metrics = vec![
-            ("streams_failed", stream),
-            ("pushes_failed", push),
-            ("queries_failed", mean(&|lost, _| f64::from(u8::from(holders.queries_fail(lost))))),
+            ("streams_failed", failed_streams),
+            ("pushes_failed", failed_pushes),
+            ("queries_failed", mean(&|lost, _| f64::from(u8::from(replica_map.queries_fail(lost))))),
         ];
-        (Point { at: number.to_string(), metrics }, found, many)
+        (DataPoint { at: requested.to_string(), metrics }, loss_cases, typical_share)
     };
-    let (points, told_of): (Vec<_>, Vec<_>) =
-        (0..=2).map(lose).map(|(point, cases, many)| (point, (cases, many))).unzip();
-    let marked = asked.number("more");
-    let (here, many) = &told_of[marked];
-    let then = match marked {
+    let (points, outcomes): (Vec<_>, Vec<_>) = (0..=2)
+        .map(evaluate_loss)
+        .map(|(point, cases, typical_share)| (point, (cases, typical_share)))
+        .unzip();
+    let marked = query.number("more");
+    let (marked_cases, typical_share) = &outcomes[marked];
+    let extra_clause = match marked {
         0 => String::new(),
         1 => " and one more pod".to_owned(),
-        more => format!(" and {more} more pods"),
+        count => format!(" and {count} more pods"),
     };
-    let mut headline = told(&format!("Lose a zone{then}"), here, marked, streams);
-    let breaks = |cases: &[Case]| cases.iter().any(|case| case.queries_fail);
-    if !breaks(here) && told_of.get(marked + 1).is_some_and(|(next, _)| breaks(next)) {
+    let mut headline = describe_cases(&format!("Lose a zone{extra_clause}"), marked_cases, marked, streams);
+    let breaks_queries = |cases: &[LossCase]| cases.iter().any(|case| case.queries_fail);
+    if !breaks_queries(marked_cases) && outcomes.get(marked + 1).is_some_and(|(next, _)| breaks_queries(next))
+    {
         headline += " Lose one more pod, and every query for recent logs fails.";
     }
-    let mut detail = match (aware, sizes.len()) {
+    let mut detail = match (is_zone_aware, sizes.len()) {
         (true, 2) => "With zone awareness, a stream has only 1 copy in each zone. Pushes need 2, so both zones have to work; \
                       queries need one of them."
             .to_owned(),
         (true, zones) => format!(
-            "With zone awareness, the {COPIES} copies of a stream are in {COPIES}{} zones, and a whole zone counts as one loss.",
-            if zones > COPIES { " different" } else { "" }
+            "With zone awareness, the {DEFAULT_REPLICATION_FACTOR} copies of a stream are in {DEFAULT_REPLICATION_FACTOR}{} zones, and a whole zone counts as one loss.",
+            if zones > DEFAULT_REPLICATION_FACTOR { " different" } else { "" }
         ),
         (false, _) => "Without zone awareness, 2 copies of a stream may be in one zone, and each ingester in a lost zone counts as a separate loss."
             .to_owned(),
     };
-    if let (Some(all), Some(first)) = (zone_sizes::unequal(&sizes), sizes.first()) {
-        let is_only = sizes.iter().filter(|size| *size == first).count() == 1;
-        let one = if is_only { "the one" } else { "one" };
-        detail += &format!(" The zones have {all} ingesters; {one} with {first} goes down.");
+    if let (Some(size_list), Some(lost_size)) = (zone_sizes::format_unequal_sizes(&sizes), sizes.first()) {
+        let is_unique = sizes.iter().filter(|size| *size == lost_size).count() == 1;
+        let article = if is_unique { "the one" } else { "one" };
+        detail += &format!(" The zones have {size_list} ingesters; {article} with {lost_size} goes down.");
     }
     if streams == 1 {
-        detail += &often(*many, here.last().map_or(0.0, |worst| worst.pushes.value), None);
+        detail += &typical_push_note(
+            *typical_share,
+            marked_cases.last().map_or(0.0, |worst| worst.failed_pushes.value),
+            None,
+        );
     }
-    let cluster = Cluster {
+    let cluster = LinkedCluster {
         ingesters,
-        replication_factor: COPIES,
-        zones: asked.number(ZONES.name),
-        is_aware: aware,
+        replication_factor: DEFAULT_REPLICATION_FACTOR,
+        zones: query.number(ZONES.name),
+        is_zone_aware: is_zone_aware,
         streams_per_push: streams,
     };
     let lost = std::iter::once("zone:zone-0".to_owned()).chain((1..=marked).map(|pod| format!("loki-{pod}")));
     // The simulator spreads ingesters evenly.
-    let can_be_run = asked.text(SIZES.name).is_empty();
-    Answer {
+    let can_simulate = query.text(ZONE_SIZES.name).is_empty();
+    WhatIfAnswer {
         headline,
         detail,
-        method: format!("Exact: every choice of the other pods, on a ring with {TOKENS} random tokens each"),
+        method: format!(
+            "Exact: every choice of the other pods, on a ring with {TOKENS_PER_INGESTER} random tokens each"
+        ),
         axis: "more",
         axis_words: "pods lost in other zones",
         points,
         marked,
-        charted: CHARTED,
+        charted: FAILURE_SHARE_METRICS,
         grid: None,
-        unit: Unit::Share,
-        link: can_be_run.then(|| cluster.losing("A zone goes down", &Vec::from_iter(lost))).flatten(),
+        unit: ChartUnit::Share,
+        link: can_simulate.then(|| cluster.loss_link("A zone goes down", &Vec::from_iter(lost))).flatten(),
     }
 }

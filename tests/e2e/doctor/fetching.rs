@@ -1,4 +1,5 @@
-//! A ring from an address: whom it asks, with which header, and what happens meanwhile. `live/failures.rs` has every way to fail.
+//! Tests fetching a ring from an address: which host is contacted, with which header, and how the web UI
+//! behaves meanwhile. `live/failures.rs` covers the failures.
 
 use std::sync::{Arc, Mutex};
 
@@ -7,114 +8,114 @@ use axum::http::header::{ACCEPT, ACCESS_CONTROL_ALLOW_ORIGIN, CONTENT_TYPE};
 use axum::http::{HeaderName, Request, StatusCode};
 use tokio::sync::Notify;
 
-use super::reader::{Reader, captured, read};
+use super::reader::{ClusterPage, from_json, read_capture};
 use crate::server::{Site, listen};
 
 const RING: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.json.http";
 
-/// A host that answers each path in its own way, and keeps a list of what it was asked.
-struct Host {
-    /// Without a slash at the end.
+/// A mock server that serves a ring and records the requests it gets.
+struct MockHost {
+    /// Has no trailing slash.
     address: String,
-    /// `GET /ring application/json`
-    asked: Arc<Mutex<Vec<String>>>,
-    /// Lets `/slow/ring` answer.
-    go: Arc<Notify>,
+    /// Each request has the form `GET /ring application/json`.
+    requests: Arc<Mutex<Vec<String>>>,
+    /// `/slow/ring` only responds once this is notified.
+    release: Arc<Notify>,
 }
 
-impl Host {
+impl MockHost {
     fn start() -> Self {
-        let saved = captured(RING);
+        let saved = read_capture(RING);
         let ring = saved[saved.find('{').unwrap()..].to_owned();
-        let (asked, go) = (Arc::new(Mutex::new(Vec::new())), Arc::new(Notify::new()));
-        let (list, wait) = (Arc::clone(&asked), Arc::clone(&go));
+        let (requests, release) = (Arc::new(Mutex::new(Vec::new())), Arc::new(Notify::new()));
+        let (log, gate) = (Arc::clone(&requests), Arc::clone(&release));
         let router = Router::new().fallback(move |request: Request<axum::body::Body>| {
             let accept =
                 request.headers().get(ACCEPT).map(|accept| accept.to_str().unwrap()).unwrap_or_default();
             let path = request.uri().path().to_owned();
-            list.lock().unwrap().push(format!("{} {path} {accept}", request.method()));
-            let (ring, wait) = (ring.clone(), Arc::clone(&wait));
+            log.lock().unwrap().push(format!("{} {path} {accept}", request.method()));
+            let (ring, gate) = (ring.clone(), Arc::clone(&gate));
             async move {
                 if path == "/slow/ring" {
-                    wait.notified().await;
+                    gate.notified().await;
                 }
-                answer(&path, ring)
+                respond(&path, ring)
             }
         });
-        Self { address: listen(router), asked, go }
+        Self { address: listen(router), requests, release }
     }
 
-    /// What it was asked since the last look.
-    fn asked(&self) -> Vec<String> {
-        std::mem::take(&mut *self.asked.lock().unwrap())
+    /// Returns the requests since the last call.
+    fn take_requests(&self) -> Vec<String> {
+        std::mem::take(&mut *self.requests.lock().unwrap())
     }
 }
 
-type Answer = (StatusCode, [(HeaderName, &'static str); 2], String);
+type MockResponse = (StatusCode, [(HeaderName, &'static str); 2], String);
 
-fn answer(path: &str, ring: String) -> Answer {
+fn respond(path: &str, ring: String) -> MockResponse {
     const JSON: &str = "application/json";
-    const OPEN: &str = "*";
-    let (status, kind, origins, body) = match path {
-        "/ring" | "/slow/ring" => (StatusCode::OK, JSON, OPEN, ring),
-        _ => (StatusCode::NOT_FOUND, "text/plain", OPEN, "404 page not found".to_owned()),
+    const ANY_ORIGIN: &str = "*";
+    let (status, content_type, origins, body) = match path {
+        "/ring" | "/slow/ring" => (StatusCode::OK, JSON, ANY_ORIGIN, ring),
+        _ => (StatusCode::NOT_FOUND, "text/plain", ANY_ORIGIN, "404 page not found".to_owned()),
     };
-    (status, [(CONTENT_TYPE, kind), (ACCESS_CONTROL_ALLOW_ORIGIN, origins)], body)
+    (status, [(CONTENT_TYPE, content_type), (ACCESS_CONTROL_ALLOW_ORIGIN, origins)], body)
 }
 
 #[test]
 fn an_address_is_asked_for_its_ring_as_json_and_no_other_host_is_contacted() {
-    let (site, host) = (Site::start(), Host::start());
-    let at = Reader::open(&site);
-    // Scheme and path are filled in; Enter is as good as the button.
-    at.fill("#given", host.address.strip_prefix("http://").unwrap());
-    at.press("Enter");
-    at.says("no-spare");
-    assert_eq!(at.states(), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
-    assert_eq!(at.texts("#source"), [""; 0], "the example is gone");
-    assert_eq!(host.asked()[0], "GET /ring application/json");
+    let (site, host) = (Site::start(), MockHost::start());
+    let page = ClusterPage::open(&site);
+    // The scheme and the path are filled in, and Enter works like the button.
+    page.fill("#given", host.address.strip_prefix("http://").unwrap());
+    page.press("Enter");
+    page.wait_for_verdict("no-spare");
+    assert_eq!(page.states(), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
+    assert_eq!(page.texts("#source"), [""; 0], "the example is gone");
+    assert_eq!(host.take_requests()[0], "GET /ring application/json");
 
-    let asked = "return performance.getEntriesByType('resource').map(entry => entry.name)";
-    let mut foreign = read::<Vec<String>>(at.eval(asked, &[]));
-    foreign.retain(|it| !it.starts_with(&site.address));
-    assert!(foreign.iter().all(|it| *it == format!("{}/ring", host.address)), "{foreign:?}");
-    at.assert_console_is_clean();
+    let requests_script = "return performance.getEntriesByType('resource').map(entry => entry.name)";
+    let mut external = from_json::<Vec<String>>(page.eval(requests_script, &[]));
+    external.retain(|url| !url.starts_with(&site.address));
+    assert!(external.iter().all(|url| *url == format!("{}/ring", host.address)), "{external:?}");
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn a_slow_answer_is_announced_and_the_page_stays_usable() {
-    let (site, host) = (Site::start(), Host::start());
-    let at = Reader::open(&site);
-    at.paste(&captured("02_healthy/loki-1.ring.json.http"));
-    at.fill("#given", &format!("{}/slow/ring", host.address));
-    at.press("Enter");
-    let is = |status: &str| format!("[data-testid=source][data-status={status}]");
-    at.wait_until("it is being asked", |at| at.count(&is("asking")) == 1);
-    at.wait_until("the host is asked", |_| !host.asked().is_empty());
-    at.fill("#setting-rf", "4");
-    at.sees("#trace-write", "replication factor is 4");
-    at.fill("#setting-rf", "3");
-    assert_eq!(at.states(), ["ACTIVE"; 3]);
-    host.go.notify_one();
-    at.wait_until("it has answered", |at| at.count(&is("fine")) == 1);
-    at.assert_console_is_clean();
+    let (site, host) = (Site::start(), MockHost::start());
+    let page = ClusterPage::open(&site);
+    page.paste(&read_capture("02_healthy/loki-1.ring.json.http"));
+    page.fill("#given", &format!("{}/slow/ring", host.address));
+    page.press("Enter");
+    let with_status = |status: &str| format!("[data-testid=source][data-status={status}]");
+    page.wait_until("it is being asked", |page| page.count(&with_status("asking")) == 1);
+    page.wait_until("the host is asked", |_| !host.take_requests().is_empty());
+    page.fill("#setting-rf", "4");
+    page.wait_for_text("#trace-write", "replication factor is 4");
+    page.fill("#setting-rf", "3");
+    assert_eq!(page.states(), ["ACTIVE"; 3]);
+    host.release.notify_one();
+    page.wait_until("it has answered", |page| page.count(&with_status("fine")) == 1);
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn a_bad_address_is_refused_and_nothing_is_requested() {
-    let (site, host) = (Site::start(), Host::start());
-    let at = Reader::open(&site);
-    let before = at.ring();
-    let host_alone = host.address.strip_prefix("http://").unwrap();
+    let (site, host) = (Site::start(), MockHost::start());
+    let page = ClusterPage::open(&site);
+    let before = page.ring_snapshot();
+    let bare_host = host.address.strip_prefix("http://").unwrap();
     let mut errors = Vec::new();
-    for typed in [format!("http://bob:secret@{host_alone}/ring"), format!("http://{host_alone}/'ring")] {
-        at.put("#given", &typed);
-        at.click("#take");
-        at.wait_until("another error", |at| !errors.contains(&at.says_something("#given-error")));
-        errors.push(at.text("#given-error"));
+    for typed in [format!("http://bob:secret@{bare_host}/ring"), format!("http://{bare_host}/'ring")] {
+        page.set_value("#given", &typed);
+        page.click("#take");
+        page.wait_until("another error", |page| !errors.contains(&page.wait_for_any_text("#given-error")));
+        errors.push(page.text("#given-error"));
     }
     assert!(!errors[0].contains("secret"), "{errors:?}");
-    assert_eq!(host.asked(), [""; 0]);
-    assert_eq!(at.ring(), before);
-    at.assert_console_is_clean();
+    assert_eq!(host.take_requests(), [""; 0]);
+    assert_eq!(page.ring_snapshot(), before);
+    page.assert_console_is_clean();
 }

@@ -1,4 +1,4 @@
-//! What a reader of rings does and sees at My cluster, and what the library has to say on the same rings.
+//! A page object for My cluster, and helpers that load the same rings with the library.
 
 use std::fs;
 use std::ops::Deref;
@@ -16,115 +16,117 @@ use serde_json::{Value, json};
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-/// Resolves when all that was asked for has been painted.
-pub(crate) const PAINTED: &str =
+/// A script that resolves once all pending changes have been painted.
+pub(crate) const WAIT_FOR_PAINT: &str =
     "return new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done())))";
 
-/// An example of three healthy ingesters.
-pub(crate) const FIRST: &str = "#/cluster?sample=three-healthy";
+/// The route of an example with three healthy ingesters.
+pub(crate) const HEALTHY_EXAMPLE: &str = "#/cluster?sample=three-healthy";
 
-/// My cluster with a ring, in a browser of its own. It is a [`Page`] with more words.
-pub(crate) struct Reader(Page);
+/// My cluster in its own browser: a [`Page`] with additional helpers.
+pub(crate) struct ClusterPage(Page);
 
 /// A row of the table of instances.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-pub(crate) struct Row {
+pub(crate) struct InstanceRow {
     pub(crate) id: String,
     pub(crate) state: String,
     /// The text of each cell, from left to right.
     pub(crate) cells: Vec<String>,
 }
 
-impl Reader {
-    /// Opens the first example.
+impl ClusterPage {
+    /// Opens the example with three healthy ingesters.
     #[track_caller]
     pub(crate) fn open(site: &Site) -> Self {
-        Self::open_at(site, FIRST, Screen::DESK)
+        Self::open_at(site, HEALTHY_EXAMPLE, Screen::DESKTOP)
     }
 
-    /// Opens an address of My cluster, once it shows a ring.
+    /// Opens a route of My cluster, and waits until it shows a ring.
     #[track_caller]
     pub(crate) fn open_at(site: &Site, route: &str, screen: Screen) -> Self {
-        let at = Self::visit(site, route, screen);
-        at.wait_until("a ring and a verdict", |at| at.count("#verdict-word, #ring-canvas") == 2);
-        at
+        let page = Self::visit(site, route, screen);
+        page.wait_until("a ring and a verdict", |page| page.count("#verdict-word, #ring-canvas") == 2);
+        page
     }
 
-    /// Opens any address of a site, with or without a ring.
+    /// Opens any route of the site, without waiting for a ring.
     #[track_caller]
     pub(crate) fn visit(site: &Site, route: &str, screen: Screen) -> Self {
         Self(Page::open(&format!("{}{route}", site.address), screen))
     }
 
-    /// Opens My cluster with nothing in it, which asks every second what it is to watch.
+    /// Opens My cluster without any input, and with a polling interval of one second.
     #[track_caller]
-    pub(crate) fn empty(site: &Site) -> Self {
-        let at = Self::visit(site, "#/cluster?every=1s", Screen::DESK);
-        at.wait_until("the field", |at| at.count("#take") == 1);
-        at
+    pub(crate) fn open_empty(site: &Site) -> Self {
+        let page = Self::visit(site, "#/cluster?every=1s", Screen::DESKTOP);
+        page.wait_until("the field", |page| page.count("#take") == 1);
+        page
     }
 
-    /// Waits until a condition holds; `what` is it in words.
+    /// Waits until `condition` holds. `description` is for the failure message.
     #[track_caller]
-    pub(crate) fn wait_until(&self, what: &str, mut condition: impl FnMut(&Self) -> bool) {
-        self.0.wait_until(what, |_| condition(self));
+    pub(crate) fn wait_until(&self, description: &str, mut condition: impl FnMut(&Self) -> bool) {
+        self.0.wait_until(description, |_| condition(self));
     }
 
-    /// Waits until everything that was asked for is on the screen, and opens the tables.
+    /// Expands the tables, and waits until all pending changes have been painted.
     #[track_caller]
     pub(crate) fn settle(&self) {
         self.eval("document.querySelector('#closer')?.setAttribute('open', '')", &[]);
-        self.painted();
+        self.wait_for_paint();
     }
 
-    /// Waits until everything that was asked for is on the screen.
     #[track_caller]
-    pub(crate) fn painted(&self) {
-        self.eval(PAINTED, &[]);
+    pub(crate) fn wait_for_paint(&self) {
+        self.eval(WAIT_FOR_PAINT, &[]);
     }
 
-    /// Puts a text of any length into a field, as if it had been typed at once.
+    /// Sets a field's value in a single input event, which is fast for a text of any length.
     #[track_caller]
-    pub(crate) fn put(&self, selector: &str, text: &str) {
+    pub(crate) fn set_value(&self, selector: &str, text: &str) {
         let script = "const field = document.querySelector(arguments[0]);
             field.value = arguments[1];
             field.dispatchEvent(new InputEvent('input', { bubbles: true }));";
         self.eval(script, &[json!(selector), json!(text)]);
     }
 
-    /// Clicks also what is on a card that is closed.
+    /// Clicks an element, and first opens its card if that is closed.
     #[track_caller]
     pub(crate) fn click(&self, selector: &str) {
-        self.uncover(selector);
+        self.open_card_of(selector);
         self.0.click(selector);
     }
 
-    /// Fills also what is on a card that is closed.
+    /// Fills a field, and first opens its card if that is closed.
     #[track_caller]
     pub(crate) fn fill(&self, selector: &str, text: &str) {
-        self.uncover(selector);
+        self.open_card_of(selector);
         self.0.fill(selector, text);
     }
 
-    /// Types an address and watches it.
+    /// Enters an address and starts polling it.
     #[track_caller]
     pub(crate) fn watch(&self, address: &str) {
         self.fill("#given", address);
         self.click("#take");
     }
 
-    /// The same with a name, and other pages of the same pod.
+    /// Like `watch`, with a name for the pod. `with_other_pages` also polls the pod's other pages.
     #[track_caller]
-    pub(crate) fn watch_pod(&self, name: &str, address: &str, others: bool) {
+    pub(crate) fn watch_pod(&self, name: &str, address: &str, with_other_pages: bool) {
         self.fill("#live-name", name);
-        self.eval("document.querySelector('#live-others').checked = arguments[0]", &[json!(others)]);
+        self.eval(
+            "document.querySelector('#live-others').checked = arguments[0]",
+            &[json!(with_other_pages)],
+        );
         self.watch(address);
     }
 
-    /// Drops files of any bytes at once.
+    /// Drops several binary files at once.
     #[track_caller]
     pub(crate) fn drop_bytes(&self, files: &[(&str, &[u8])]) {
-        self.wait_until("the field", |at| at.count("#take") == 1);
+        self.wait_until("the field", |page| page.count("#take") == 1);
         let script = "const dataTransfer = new DataTransfer();
             for (const [name, content] of arguments[0])
                 dataTransfer.items.add(new File([Uint8Array.from(atob(content), c => c.charCodeAt(0))], name));
@@ -138,130 +140,128 @@ impl Reader {
     /// Pastes a text and waits for its chip.
     #[track_caller]
     pub(crate) fn paste(&self, text: &str) {
-        self.wait_until("the field", |at| at.count("#take") == 1);
-        self.taken(|| {
-            self.put("#given", text);
+        self.wait_until("the field", |page| page.count("#take") == 1);
+        self.add_input(|| {
+            self.set_value("#given", text);
             self.eval("document.querySelector('#take').click()", &[]);
         });
     }
 
-    /// Does something that gives the page something, and waits for its chip.
+    /// Runs an action that adds an input, and waits for the input's chip.
     #[track_caller]
-    pub(crate) fn taken(&self, give: impl Fn()) {
-        let mark = "document.querySelectorAll('#sources > li').forEach(chip => chip.dataset.old = '')";
-        self.eval(mark, &[]);
-        give();
-        self.wait_until("a new chip", |at| at.count("#sources > [data-testid]:not([data-old])") > 0);
+    pub(crate) fn add_input(&self, action: impl Fn()) {
+        let mark_script = "document.querySelectorAll('#sources > li').forEach(chip => chip.dataset.old = '')";
+        self.eval(mark_script, &[]);
+        action();
+        self.wait_until("a new chip", |page| page.count("#sources > [data-testid]:not([data-old])") > 0);
         self.settle();
     }
 
-    /// Clicks on an example and waits for its ring.
+    /// Clicks an example and waits for its ring.
     #[track_caller]
     pub(crate) fn show_sample(&self, key: &str, instances: usize) {
         self.click(&format!("#example-{key}"));
-        self.sees("#table-count", &format!("of {instances}"));
+        self.wait_for_text("#table-count", &format!("of {instances}"));
         self.settle();
     }
 
-    /// The text of every element that matches.
+    /// The text of every matching element.
     #[track_caller]
     pub(crate) fn texts(&self, selector: &str) -> Vec<String> {
         let script = "return [...document.querySelectorAll(arguments[0])].map(it => it.textContent)";
-        read(self.eval(script, &[json!(selector)]))
+        from_json(self.eval(script, &[json!(selector)]))
     }
 
-    /// How many elements match.
     #[track_caller]
     pub(crate) fn count(&self, selector: &str) -> usize {
         self.texts(selector).len()
     }
 
-    /// An attribute of the first element that matches; empty when it has none.
+    /// An attribute of the first matching element. Empty if the element doesn't have it.
     #[track_caller]
     pub(crate) fn attribute(&self, selector: &str, name: &str) -> String {
         let script = "return document.querySelector(arguments[0]).getAttribute(arguments[1]) ?? ''";
-        read(self.eval(script, &[json!(selector), json!(name)]))
+        from_json(self.eval(script, &[json!(selector), json!(name)]))
     }
 
-    /// An attribute of every element that matches.
+    /// An attribute of every matching element.
     #[track_caller]
     pub(crate) fn attributes(&self, selector: &str, name: &str) -> Vec<String> {
         let script = "return [...document.querySelectorAll(arguments[0])].map(it => it.getAttribute(arguments[1]) ?? '')";
-        read(self.eval(script, &[json!(selector), json!(name)]))
+        from_json(self.eval(script, &[json!(selector), json!(name)]))
     }
 
-    /// Waits for this verdict.
     #[track_caller]
-    pub(crate) fn says(&self, verdict: &str) {
-        self.wait_until(&format!("the verdict {verdict}"), |at| {
-            at.attributes("#verdict-word", "data-verdict") == [verdict]
+    pub(crate) fn wait_for_verdict(&self, verdict: &str) {
+        self.wait_until(&format!("the verdict {verdict}"), |page| {
+            page.attributes("#verdict-word", "data-verdict") == [verdict]
         });
     }
 
-    /// Waits until the headline is a finding of this kind.
+    /// Waits until the headline comes from the finding with this key.
     #[track_caller]
-    pub(crate) fn finds(&self, key: &str) {
-        self.wait_until(&format!("the finding {key}"), |at| {
-            at.attributes("#verdict-headline", "data-key") == [key]
+    pub(crate) fn wait_for_finding(&self, key: &str) {
+        self.wait_until(&format!("the finding {key}"), |page| {
+            page.attributes("#verdict-headline", "data-key") == [key]
         });
     }
 
     /// Waits until an element has any text, such as an error, and returns it.
     #[track_caller]
-    pub(crate) fn says_something(&self, selector: &str) -> String {
-        self.wait_until(&format!("a text in {selector}"), |at| {
-            at.texts(selector).iter().any(|text| !text.is_empty())
+    pub(crate) fn wait_for_any_text(&self, selector: &str) -> String {
+        self.wait_until(&format!("a text in {selector}"), |page| {
+            page.texts(selector).iter().any(|text| !text.is_empty())
         });
         self.texts(selector).concat()
     }
 
     /// Whether there are several copies of the ring, and no difference between them.
     #[track_caller]
-    pub(crate) fn agree(&self) -> bool {
+    pub(crate) fn do_rings_agree(&self) -> bool {
         self.count("#disagreements") == 1 && self.count("[data-testid=disagreement]") == 0
     }
 
-    /// Asks a source again that has recovered. The page also does so by itself, and the button is gone if it came first.
+    /// Retries a source that has recovered. The web UI also retries by itself, in which case the button may
+    /// already be gone.
     #[track_caller]
-    pub(crate) fn ask_again(&self) {
+    pub(crate) fn retry_source(&self) {
         self.eval("document.querySelector('[data-testid=failure-again]')?.click()", &[]);
     }
 
-    /// Waits until the only source is in this condition.
+    /// Waits until the only source has this status.
     #[track_caller]
-    pub(crate) fn source_is(&self, status: &str) {
-        self.wait_until(&format!("the source is {status}"), |at| {
-            at.attributes("[data-testid=source]", "data-status") == [status]
+    pub(crate) fn wait_for_source_status(&self, status: &str) {
+        self.wait_until(&format!("the source is {status}"), |page| {
+            page.attributes("[data-testid=source]", "data-status") == [status]
         });
     }
 
-    /// What each log and configuration was taken for.
+    /// The detected kind of each log and config.
     #[track_caller]
-    pub(crate) fn kinds(&self) -> Vec<String> {
+    pub(crate) fn input_kinds(&self) -> Vec<String> {
         self.attributes("[data-testid=input]", "data-kind")
     }
 
-    /// What was seen to change, newest first, without times.
+    /// The observed changes, newest first, without their times.
     #[track_caller]
     pub(crate) fn changes(&self) -> Vec<String> {
         let script = "return [...document.querySelectorAll('#changes-table [data-testid=change]')]
             .map(row => row.querySelector('th').textContent + ' ' + row.lastElementChild.textContent)";
-        read(self.eval(script, &[]))
+        from_json(self.eval(script, &[]))
     }
 
-    /// The part of the address after `#`, with it.
+    /// The URL's fragment, including the `#`.
     #[track_caller]
     pub(crate) fn hash(&self) -> String {
-        read(self.eval("return location.hash", &[]))
+        from_json(self.eval("return location.hash", &[]))
     }
 
-    /// What a field holds.
     #[track_caller]
     pub(crate) fn value(&self, selector: &str) -> String {
-        read(self.eval("return document.querySelector(arguments[0]).value", &[json!(selector)]))
+        from_json(self.eval("return document.querySelector(arguments[0]).value", &[json!(selector)]))
     }
 
-    /// The verdict's word.
+    /// The key of the current verdict.
     #[track_caller]
     pub(crate) fn verdict(&self) -> String {
         self.attribute("#verdict-word", "data-verdict")
@@ -269,15 +269,15 @@ impl Reader {
 
     /// The rows of the table of instances that are in the document.
     #[track_caller]
-    pub(crate) fn rows(&self) -> Vec<Row> {
+    pub(crate) fn rows(&self) -> Vec<InstanceRow> {
         let script = "return [...document.querySelectorAll('[data-testid=ring-row]')].map(row => ({
             id: row.dataset.instance, state: row.dataset.state,
             cells: [...row.cells].map(cell => cell.textContent.trim()),
         }))";
-        read(self.eval(script, &[]))
+        from_json(self.eval(script, &[]))
     }
 
-    /// The states of the instances, in the order of their names.
+    /// The states of the instances, sorted by name.
     #[track_caller]
     pub(crate) fn states(&self) -> Vec<String> {
         let mut rows = self.rows();
@@ -285,9 +285,10 @@ impl Reader {
         rows.into_iter().map(|row| row.state).collect()
     }
 
-    /// All that the page tells of the ring that it shows, but not whose it is: verdict, reasons, table, picture.
+    /// Everything that the web UI shows about the current ring, apart from its source: verdict, reasons,
+    /// table and diagram.
     #[track_caller]
-    pub(crate) fn ring(&self) -> Value {
+    pub(crate) fn ring_snapshot(&self) -> Value {
         self.settle();
         let script = "const all = selector => [...document.querySelectorAll(selector)];
             return {
@@ -299,15 +300,15 @@ impl Reader {
         self.eval(script, &[])
     }
 
-    /// The picture on a canvas, as a text that is equal for equal pictures.
+    /// A canvas's content as a data URL, for comparing images.
     #[track_caller]
-    pub(crate) fn picture(&self, canvas: &str) -> String {
-        read(self.eval("return document.querySelector(arguments[0]).toDataURL()", &[json!(canvas)]))
+    pub(crate) fn canvas_image(&self, canvas: &str) -> String {
+        from_json(self.eval("return document.querySelector(arguments[0]).toDataURL()", &[json!(canvas)]))
     }
 
-    /// Which part of a canvas has another colour than its corner, from 0 to 1.
+    /// The share of a canvas's pixels that differ from its corner pixel, from 0 to 1.
     #[track_caller]
-    pub(crate) fn ink(&self, canvas: &str) -> f64 {
+    pub(crate) fn painted_share(&self, canvas: &str) -> f64 {
         let script = "const canvas = document.querySelector(arguments[0]);
             const copy = new OffscreenCanvas(canvas.width, canvas.height);
             const context = copy.getContext('2d', { willReadFrequently: true });
@@ -315,36 +316,36 @@ impl Reader {
             const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
             const pixels = new Uint32Array(data.buffer);
             return pixels.filter(pixel => pixel !== pixels[0]).length / pixels.length";
-        read(self.eval(script, &[json!(canvas)]))
+        from_json(self.eval(script, &[json!(canvas)]))
     }
 
-    /// Nothing was logged but that requests failed, as a browser does by itself.
+    /// Fails if anything was logged other than the browser's own messages about failed requests.
     #[track_caller]
-    pub(crate) fn assert_console_tells_of_requests_only(&self) {
-        let of_requests = ["Failed to load resource", "blocked by CORS policy", "net::ERR"];
+    pub(crate) fn assert_only_network_errors(&self) {
+        let network_errors = ["Failed to load resource", "blocked by CORS policy", "net::ERR"];
         let mut lines = self.console();
         lines.retain(|line| {
-            !line.starts_with("INFO") && !of_requests.iter().any(|words| line.contains(words))
+            !line.starts_with("INFO") && !network_errors.iter().any(|phrase| line.contains(phrase))
         });
         assert!(lines.is_empty(), "the console has {lines:#?}");
     }
 
-    /// The id of the element that has the keyboard, or its test id, or else its text.
+    /// The ID of the focused element, or else its test ID, or else its text.
     #[track_caller]
     pub(crate) fn focused(&self) -> String {
         let script =
             "const at = document.activeElement; return at.id || at.dataset.testid || at.textContent.trim()";
-        read(self.eval(script, &[]))
+        from_json(self.eval(script, &[]))
     }
 }
 
-impl From<Page> for Reader {
+impl From<Page> for ClusterPage {
     fn from(page: Page) -> Self {
         Self(page)
     }
 }
 
-impl Deref for Reader {
+impl Deref for ClusterPage {
     type Target = Page;
 
     fn deref(&self) -> &Page {
@@ -352,27 +353,25 @@ impl Deref for Reader {
     }
 }
 
-/// What the page answered, as what it ought to be.
+/// Deserializes the result of a script.
 #[track_caller]
-pub(crate) fn read<T: DeserializeOwned>(answer: Value) -> T {
-    serde_json::from_value(answer).unwrap()
+pub(crate) fn from_json<T: DeserializeOwned>(value: Value) -> T {
+    serde_json::from_value(value).unwrap()
 }
 
-/// A page of a real Loki, such as `02_healthy/loki-1.ring.json.http`.
+/// Reads a page that was captured from a real Loki, such as `02_healthy/loki-1.ring.json.http`.
 #[track_caller]
-pub(crate) fn captured(name: &str) -> String {
-    let path = captures().join(name);
+pub(crate) fn read_capture(name: &str) -> String {
+    let path = captures_dir().join(name);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Where they are.
-pub(crate) fn captures() -> PathBuf {
+pub(crate) fn captures_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/pages")
 }
 
-/// The ring on a page.
 #[track_caller]
-pub(crate) fn ring_of(text: &str, config: RingConfig) -> (RingPage, Ring) {
+pub(crate) fn parse_ring(text: &str, config: RingConfig) -> (RingPage, Ring) {
     let page = ring::parse(text).unwrap();
     let ring = Ring::new(&page.desc, config);
     (page, ring)

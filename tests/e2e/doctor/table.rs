@@ -1,4 +1,4 @@
-//! The table of instances, the picture's twin: sorted, filtered, scrolled, and linked with the picture.
+//! Tests the table of instances: sorting, filtering, scrolling, and its link with the diagram.
 
 use std::cmp::Reverse;
 use std::fs;
@@ -6,20 +6,20 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use super::reader::{Reader, read};
+use super::reader::{ClusterPage, from_json};
 use crate::server::Site;
 
 /// A heartbeat five minutes before the others.
-const LATE: &str = "2026-11-22T09:55:00Z";
+const STALE_HEARTBEAT: &str = "2026-11-22T09:55:00Z";
 
-/// Twelve instances, no two alike.
-fn twelve() -> Vec<Value> {
+/// Twelve instances that all differ from each other.
+fn twelve_instances() -> Vec<Value> {
     let shard = |i: usize| {
         let state = ["ACTIVE", "LEAVING", "PENDING", "JOINING"][i % 4];
         let zone = ["zone-b", "zone-a", "zone-c"][i % 3];
         let token = |n: usize| i * 350_000_000 + n * 1_000_000;
         let timestamp = match i {
-            6 => LATE.to_owned(),
+            6 => STALE_HEARTBEAT.to_owned(),
             _ => format!("2026-11-22T09:59:{}Z", i * 5 % 12 + 40),
         };
         json!({
@@ -36,11 +36,11 @@ fn twelve() -> Vec<Value> {
     (0..12).map(shard).collect()
 }
 
-/// What a column is sorted by, so that it can be compared.
-fn sorting(column: &str, shard: &Value) -> (i64, String) {
+/// The value by which a column is expected to sort.
+fn sort_key(column: &str, shard: &Value) -> (i64, String) {
     let text = |name: &str| shard[name].as_str().unwrap().to_owned();
     let number = |text: &str| text.parse::<i64>().unwrap();
-    let is_late = text("timestamp") == LATE;
+    let is_late = text("timestamp") == STALE_HEARTBEAT;
     match column {
         "instance" => (number(text("id").strip_prefix("ingester-").unwrap()), String::new()),
         "state" if is_late => (0, String::new()),
@@ -61,18 +61,18 @@ fn sorting(column: &str, shard: &Value) -> (i64, String) {
 }
 
 #[test]
-fn a_click_on_a_heading_sorts_and_another_turns_the_order_round() {
+fn click_on_a_heading_sorts_and_a_second_click_reverses() {
     let site = Site::start();
-    let at = Reader::open(&site);
-    let mut shards = twelve();
-    at.paste(&json!({ "shards": shards, "now": "2026-11-22T10:00:00Z" }).to_string());
-    shards.sort_by_key(|shard| sorting("instance", shard));
-    assert_eq!(at.texts("#table-count"), ["12 of 12"]);
-    let headings = "return [...document.querySelectorAll('#ring-table th[aria-sort]')]
+    let page = ClusterPage::open(&site);
+    let mut shards = twelve_instances();
+    page.paste(&json!({ "shards": shards, "now": "2026-11-22T10:00:00Z" }).to_string());
+    shards.sort_by_key(|shard| sort_key("instance", shard));
+    assert_eq!(page.texts("#table-count"), ["12 of 12"]);
+    let sort_state_script = "return [...document.querySelectorAll('#ring-table th[aria-sort]')]
         .filter(th => th.ariaSort !== 'none').map(th => [th.querySelector('button').dataset.testid, th.ariaSort])";
-    assert_eq!(at.eval(headings, &[]), json!([]));
-    let ids = || Vec::from_iter(at.rows().into_iter().map(|row| row.id));
-    assert_eq!(ids(), sorted_ids(&shards, false, |shard| sorting("state", shard)), "problems first");
+    assert_eq!(page.eval(sort_state_script, &[]), json!([]));
+    let ids = || Vec::from_iter(page.rows().into_iter().map(|row| row.id));
+    assert_eq!(ids(), sorted_ids(&shards, false, |shard| sort_key("state", shard)), "problems first");
 
     let columns = [
         "state",
@@ -89,24 +89,23 @@ fn a_click_on_a_heading_sorts_and_another_turns_the_order_round() {
     for column in columns {
         for order in ["ascending", "descending"] {
             let descending = order == "descending";
-            at.eval(&format!("document.querySelector('[data-testid=sort-{column}]').click()"), &[]);
-            at.settle();
-            assert_eq!(at.eval(headings, &[]), json!([[format!("sort-{column}"), order]]));
+            page.eval(&format!("document.querySelector('[data-testid=sort-{column}]').click()"), &[]);
+            page.settle();
+            assert_eq!(page.eval(sort_state_script, &[]), json!([[format!("sort-{column}"), order]]));
             if let "ownership" | "expected" = column {
                 let cell = if column == "ownership" { 5 } else { 6 };
-                let numbers = Vec::from_iter(at.rows().iter().map(|row| percent(&row.cells[cell])));
+                let numbers = Vec::from_iter(page.rows().iter().map(|row| parse_percent(&row.cells[cell])));
                 assert!(numbers.is_sorted_by(|a, b| if descending { a >= b } else { a <= b }), "{numbers:?}");
                 assert!(numbers[0] != numbers[11], "{numbers:?}");
                 continue;
             }
-            let expected = sorted_ids(&shards, descending, |shard| sorting(column, shard));
+            let expected = sorted_ids(&shards, descending, |shard| sort_key(column, shard));
             assert_eq!(ids(), expected, "{column}, {order}");
         }
     }
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }
 
-/// The names of the instances in the order of a key.
 fn sorted_ids<K: Ord>(shards: &[Value], descending: bool, key: impl Fn(&Value) -> K) -> Vec<String> {
     let mut sorted = shards.to_vec();
     match descending {
@@ -116,19 +115,19 @@ fn sorted_ids<K: Ord>(shards: &[Value], descending: bool, key: impl Fn(&Value) -
     sorted.iter().map(|shard| shard["id"].as_str().unwrap().to_owned()).collect()
 }
 
-/// The number that a cell begins with.
-fn percent(cell: &str) -> f64 {
+/// Parses the number at the start of a cell.
+fn parse_percent(cell: &str) -> f64 {
     cell.split('\u{202f}').next().unwrap().replace('\u{2212}', "-").parse().unwrap()
 }
 
 #[test]
-fn a_filter_leaves_the_rows_that_have_every_word() {
+fn filter_keeps_the_rows_that_contain_every_word() {
     let site = Site::start();
-    let at = Reader::open(&site);
-    at.show_sample("thirty-in-three-zones", 30);
+    let page = ClusterPage::open(&site);
+    page.show_sample("thirty-in-three-zones", 30);
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("public/samples/thirty-in-three-zones.json");
     let sample: Value = serde_json::from_str(&fs::read_to_string(file).unwrap()).unwrap();
-    let matching = |zone: &str, state: &str| {
+    let matching_ids = |zone: &str, state: &str| {
         let shards = sample["shards"].as_array().unwrap().iter();
         let matching = shards.filter(|shard| shard["zone"] == zone && shard["state"] == state);
         let mut ids = Vec::from_iter(matching.map(|shard| shard["id"].as_str().unwrap().to_owned()));
@@ -137,83 +136,84 @@ fn a_filter_leaves_the_rows_that_have_every_word() {
     };
     let zone = sample["shards"][0]["zone"].as_str().unwrap();
     for state in ["ACTIVE", "LEAVING"] {
-        let expected = matching(zone, state);
-        at.fill("#table-filter", &format!("{} {zone}", state.to_lowercase()));
-        at.sees("#table-count", &format!("{} of 30", expected.len()));
-        at.settle();
-        let mut shown = Vec::from_iter(at.rows().into_iter().map(|row| row.id));
-        shown.sort();
-        assert_eq!(shown, expected, "{state}");
+        let expected = matching_ids(zone, state);
+        page.fill("#table-filter", &format!("{} {zone}", state.to_lowercase()));
+        page.wait_for_text("#table-count", &format!("{} of 30", expected.len()));
+        page.settle();
+        let mut visible = Vec::from_iter(page.rows().into_iter().map(|row| row.id));
+        visible.sort();
+        assert_eq!(visible, expected, "{state}");
     }
-    at.fill("#table-filter", "no such instance");
-    at.sees("#table-count", "0 of 30");
-    assert!(at.rows().is_empty());
-    at.sees("#no-match", "No instance matches \u{201c}no such instance\u{201d}");
-    at.click("#filter-clear");
-    at.sees("#table-count", "30 of 30");
-    assert_eq!((at.focused(), at.value("#table-filter")), ("table-filter".to_owned(), String::new()));
+    page.fill("#table-filter", "no such instance");
+    page.wait_for_text("#table-count", "0 of 30");
+    assert!(page.rows().is_empty());
+    page.wait_for_text("#no-match", "No instance matches \u{201c}no such instance\u{201d}");
+    page.click("#filter-clear");
+    page.wait_for_text("#table-count", "30 of 30");
+    assert_eq!((page.focused(), page.value("#table-filter")), ("table-filter".to_owned(), String::new()));
 
-    // Only rows in view are made; scrolling makes the rest.
+    // Only visible rows are rendered, and scrolling renders the rest.
     let last = "[data-testid=ring-row][aria-rowindex='31']";
-    assert_eq!(at.attribute("#ring-table", "aria-rowcount"), "31");
-    at.eval("const box = document.querySelector('#ring-table-box'); box.scrollTop = box.scrollHeight", &[]);
-    at.wait_until("the last row", |at| {
-        at.eval("return !!document.querySelector(arguments[0])", &[json!(last)]) == true
+    assert_eq!(page.attribute("#ring-table", "aria-rowcount"), "31");
+    page.eval("const box = document.querySelector('#ring-table-box'); box.scrollTop = box.scrollHeight", &[]);
+    page.wait_until("the last row", |page| {
+        page.eval("return !!document.querySelector(arguments[0])", &[json!(last)]) == true
     });
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }
 
 #[test]
-fn no_number_and_no_state_is_cut() {
+fn no_number_or_state_is_truncated() {
     let site = Site::start();
-    let at = Reader::open(&site);
-    let cut = "return [...document.querySelectorAll('#ring-table .number, #ring-table .state')]
+    let page = ClusterPage::open(&site);
+    let truncated_script = "return [...document.querySelectorAll('#ring-table .number, #ring-table .state')]
         .filter(cell => cell.scrollWidth > cell.clientWidth).map(cell => cell.textContent)";
     for (sample, instances) in [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)] {
-        at.show_sample(sample, instances);
-        assert_eq!(read::<Vec<String>>(at.eval(cut, &[])), [""; 0], "{sample}");
+        page.show_sample(sample, instances);
+        assert_eq!(from_json::<Vec<String>>(page.eval(truncated_script, &[])), [""; 0], "{sample}");
     }
-    // Hours and days after.
-    at.put("#setting-now", "2026-11-29T23:59:59.1Z");
-    at.wait_until("all are old", |at| at.states().iter().all(|state| state == "UNHEALTHY"));
-    at.settle();
-    assert_eq!(read::<Vec<String>>(at.eval(cut, &[])), [""; 0], "{:?}", at.rows()[0]);
-    at.assert_console_is_clean();
+    // Ages of several days have the longest texts.
+    page.set_value("#setting-now", "2026-11-29T23:59:59.1Z");
+    page.wait_until("all are old", |page| page.states().iter().all(|state| state == "UNHEALTHY"));
+    page.settle();
+    assert_eq!(from_json::<Vec<String>>(page.eval(truncated_script, &[])), [""; 0], "{:?}", page.rows()[0]);
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn a_row_selects_its_instance_in_the_picture_and_lists_its_tokens() {
     let site = Site::start();
-    let at = Reader::open(&site);
-    at.settle();
-    let nothing = (at.text("#readout"), at.picture("#ring-canvas"));
+    let page = ClusterPage::open(&site);
+    page.settle();
+    let unselected = (page.text("#readout"), page.canvas_image("#ring-canvas"));
     let row = "[data-testid=ring-row][data-instance=loki-2]";
-    at.click(&format!("{row} td:nth-child(4)"));
-    at.sees("#readout", "loki-2 ACTIVE");
-    at.settle();
-    assert_eq!(at.attribute(&format!("{row} button"), "aria-pressed"), "true");
-    assert_eq!(at.texts("[data-testid=ring-row] [aria-pressed=true]"), ["loki-2"]);
-    assert!(at.texts("#readout")[0].contains(&at.rows()[1].cells[5]), "{:?}", at.texts("#readout"));
-    let instance = at.picture("#ring-canvas");
-    assert_ne!(instance, nothing.1);
+    page.click(&format!("{row} td:nth-child(4)"));
+    page.wait_for_text("#readout", "loki-2 ACTIVE");
+    page.settle();
+    assert_eq!(page.attribute(&format!("{row} button"), "aria-pressed"), "true");
+    assert_eq!(page.texts("[data-testid=ring-row] [aria-pressed=true]"), ["loki-2"]);
+    assert!(page.texts("#readout")[0].contains(&page.rows()[1].cells[5]), "{:?}", page.texts("#readout"));
+    let selected_image = page.canvas_image("#ring-canvas");
+    assert_ne!(selected_image, unselected.1);
 
-    assert_eq!(at.text("#tokens-details summary"), "Tokens of loki-2 (128)");
-    at.click("#tokens-details summary");
+    assert_eq!(page.text("#tokens-details summary"), "Tokens of loki-2 (128)");
+    page.click("#tokens-details summary");
     let token = "[data-testid=token-row]:nth-child(3)";
-    let text = at.text(&format!("{token} th"));
-    at.click(&format!("{token} button"));
-    at.sees("#readout", &format!("token {text}"));
-    at.sees("#readout", &at.text(&format!("{token} td:nth-child(2)")));
-    at.eval("document.activeElement.blur(); document.querySelector('main').scrollIntoView()", &[]);
-    at.settle();
-    assert_ne!(at.picture("#ring-canvas"), instance);
-    let tokens =
-        Vec::from_iter(at.texts("[data-testid=token-row] th").iter().map(|it| it.parse::<u32>().unwrap()));
+    let text = page.text(&format!("{token} th"));
+    page.click(&format!("{token} button"));
+    page.wait_for_text("#readout", &format!("token {text}"));
+    page.wait_for_text("#readout", &page.text(&format!("{token} td:nth-child(2)")));
+    page.eval("document.activeElement.blur(); document.querySelector('main').scrollIntoView()", &[]);
+    page.settle();
+    assert_ne!(page.canvas_image("#ring-canvas"), selected_image);
+    let tokens = Vec::from_iter(
+        page.texts("[data-testid=token-row] th").iter().map(|cell| cell.parse::<u32>().unwrap()),
+    );
     assert!(tokens.len() > 5 && tokens.is_sorted(), "{tokens:?}");
 
-    at.click(&format!("{row} button"));
-    at.wait_until("nothing is selected", |at| {
-        at.texts("[data-testid=ring-row] [aria-pressed=true]").is_empty()
+    page.click(&format!("{row} button"));
+    page.wait_until("nothing is selected", |page| {
+        page.texts("[data-testid=ring-row] [aria-pressed=true]").is_empty()
     });
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }

@@ -1,21 +1,22 @@
-//! A traced stream: what the page says is what the library says, and the library is held to Go elsewhere.
+//! Tests that the web UI traces a stream exactly as the library does. Other tests compare the library with
+//! Go.
 
 use std::fs;
 use std::path::Path;
 
-use ringside::dskit::ring::{InstanceState, ReplicationStrategy, Ring, RingConfig, RingError, Skip};
-use ringside::loki::trace::{Candidate, Replicas, StreamTrace, Unhealthy, trace_stream};
+use ringside::dskit::ring::{InstanceState, ReplicationStrategy, Ring, RingConfig, RingError, SkipReason};
+use ringside::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_stream};
 use ringside::loki::{Labels, with_service_name};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::reader::{Reader, captured, read, ring_of};
+use super::reader::{ClusterPage, from_json, parse_ring, read_capture};
 use crate::server::Site;
 
 #[test]
-fn a_trace_tells_key_walk_replicas_and_outcome_as_the_library_does() {
+fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
     let site = Site::start();
-    let at = Reader::open(&site);
+    let page = ClusterPage::open(&site);
     let streams = [
         ("fake", "{app=\"checkout\", env=\"prod\"}"),
         ("tenant-7", "{namespace=\"shop\", container=\"cart\"}"),
@@ -30,27 +31,31 @@ fn a_trace_tells_key_walk_replicas_and_outcome_as_the_library_does() {
         "01_healthy/loki-1.indexgateway_ring.json.http",
     ];
     for name in rings {
-        let text = captured(name);
+        let text = read_capture(name);
         let strategy = match name.contains("indexgateway") {
             true => ReplicationStrategy::IgnoreUnhealthy,
             false => ReplicationStrategy::Default,
         };
-        let (page, ring) = ring_of(&text, RingConfig { strategy, ..RingConfig::default() });
-        at.paste(&text);
+        let (parsed_page, ring) = parse_ring(&text, RingConfig { strategy, ..RingConfig::default() });
+        page.paste(&text);
         for (tenant, labels) in streams {
             let parsed = Labels::parse(labels).unwrap();
             for (service_name, hashed) in [(true, with_service_name(&parsed)), (false, parsed)] {
-                let told = Told::of(&ring, &trace_stream(&ring, tenant, &hashed, page.now.unwrap()));
-                let seen: Told = read(at.eval(SEE, &[json!(tenant), json!(labels), json!(service_name)]));
-                assert_eq!(seen, told, "{name}, {tenant}, {labels}, {service_name}");
+                let expected = TraceTexts::expected(
+                    &ring,
+                    &trace_stream(&ring, tenant, &hashed, parsed_page.now.unwrap()),
+                );
+                let actual: TraceTexts =
+                    from_json(page.eval(TRACE_SCRIPT, &[json!(tenant), json!(labels), json!(service_name)]));
+                assert_eq!(actual, expected, "{name}, {tenant}, {labels}, {service_name}");
             }
         }
     }
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }
 
-/// Traces a stream and gives what the page says of it.
-const SEE: &str = "const [tenant, labels, service_name] = arguments;
+/// A script that traces a stream and returns the texts that the web UI shows for it.
+const TRACE_SCRIPT: &str = "const [tenant, labels, service_name] = arguments;
     const find = id => document.getElementById(id);
     for (const [id, text] of [['trace-tenant', tenant], ['trace-labels', labels]]) {
         find(id).value = text;
@@ -65,51 +70,54 @@ const SEE: &str = "const [tenant, labels, service_name] = arguments;
         read: find('trace-read') && outcome('trace-read'),
     })))";
 
-/// All texts of a trace.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
-struct Told {
-    /// What is wrong with the labels, the labels as hashed, the key, the key again.
+struct TraceTexts {
+    /// The error for the labels, the canonical labels, the key in decimal, and the key in hex.
     key: [String; 4],
     steps: Vec<String>,
     write: Option<Vec<String>>,
     read: Option<Vec<String>>,
 }
 
-impl Told {
-    fn of(ring: &Ring, trace: &StreamTrace) -> Self {
+impl TraceTexts {
+    fn expected(ring: &Ring, trace: &StreamTrace) -> Self {
         let mut candidates = trace.write.candidates.iter();
         let mut number = 0;
         let steps = trace.write.walk.steps.iter().map(|step| {
             let name = format!("{} {}", ring.id(step.instance), ring.topology().tokens()[step.position]);
             match step.outcome {
-                Err(Skip::SameInstance) => format!("{name}skipped: same instance"),
-                Err(Skip::ZoneHasReplica) => {
+                Err(SkipReason::SameInstance) => format!("{name}skipped: same instance"),
+                Err(SkipReason::ZoneHasReplica) => {
                     format!("{name}skipped: zone {} already has a replica", ring.instance(step.instance).zone)
                 }
-                Ok(taken) => {
+                Ok(replica) => {
                     number += 1;
                     let reason = match candidates.next() {
-                        Some(Candidate { health: Err(Unhealthy::State(InstanceState::Leaving)), .. }) => {
-                            "LEAVING: gets no pushes, still answers queries".to_owned()
+                        Some(Candidate {
+                            health: Err(UnhealthyReason::State(InstanceState::Leaving)),
+                            ..
+                        }) => "LEAVING: gets no pushes, still answers queries".to_owned(),
+                        Some(Candidate { health: Err(error), .. }) => {
+                            format!("chosen, but not healthy: {error}")
                         }
-                        Some(Candidate { health: Err(why), .. }) => format!("chosen, but not healthy: {why}"),
-                        _ if taken.extends => format!("replica {number}; its state adds one more replica"),
+                        _ if replica.extends => format!("replica {number}; its state adds one more replica"),
                         _ => format!("replica {number}"),
                     };
                     format!("{number}{name}{reason}")
                 }
             }
         });
-        let outcome = |title: &str, outcome: &Result<Replicas, RingError>, arithmetic: &String| match outcome
-        {
+        let outcome_texts = |title: &str,
+                             outcome_texts: &Result<Replicas, RingError>,
+                             arithmetic: &String| match outcome_texts {
             Ok(Replicas { instances, max_errors, .. }) => {
                 let may_fail = if *max_errors == 0 { "none".to_owned() } else { max_errors.to_string() };
                 let slack = format!("{} instances asked; {may_fail} of them may fail", instances.len());
-                let word = match max_errors {
+                let status = match max_errors {
                     0 => format!("!{title} works, without a spare"),
                     _ => format!("\u{2713}{title} works"),
                 };
-                vec!["ok".to_owned(), word, slack, arithmetic.clone()]
+                vec!["ok".to_owned(), status, slack, arithmetic.clone()]
             }
             Err(error) => {
                 vec![
@@ -128,19 +136,19 @@ impl Told {
                 format!("0x{:08x}", trace.key),
             ],
             steps: steps.collect(),
-            write: Some(outcome("Push", &trace.write.outcome, &trace.write.arithmetic)),
-            read: Some(outcome("Query", &trace.read.outcome, &trace.read.arithmetic)),
+            write: Some(outcome_texts("Push", &trace.write.outcome, &trace.write.arithmetic)),
+            read: Some(outcome_texts("Query", &trace.read.outcome, &trace.read.arithmetic)),
         }
     }
 }
 
 #[derive(Deserialize)]
 struct Vectors {
-    cases: Vec<Case>,
+    cases: Vec<VectorCase>,
 }
 
 #[derive(Deserialize)]
-struct Case {
+struct VectorCase {
     kind: String,
     tenant: Option<String>,
     raw: Option<String>,
@@ -154,16 +162,16 @@ fn keys_and_parse_errors_are_those_of_the_real_loki() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/vectors/token_for.json");
     let vectors: Vectors = serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap();
     let site = Site::start();
-    let at = Reader::open(&site);
+    let page = ClusterPage::open(&site);
     let (mut keys, mut errors) = (0, 0);
     for case in vectors.cases.iter().filter(|case| case.kind == "parse") {
         let (Some(tenant), Some(raw)) = (&case.tenant, &case.raw) else { continue };
-        // A field of one line drops what would break it.
+        // A single-line input strips line breaks.
         if raw.contains(['\n', '\r']) {
             continue;
         }
-        let Told { key: [error, canonical, key, _], .. } =
-            read(at.eval(SEE, &[json!(tenant), json!(raw), json!(false)]));
+        let TraceTexts { key: [error, canonical, key, _], .. } =
+            from_json(page.eval(TRACE_SCRIPT, &[json!(tenant), json!(raw), json!(false)]));
         match &case.error {
             Some(expected) => {
                 errors += 1;
@@ -177,23 +185,23 @@ fn keys_and_parse_errors_are_those_of_the_real_loki() {
         }
     }
     assert!(keys > 10 && errors > 5, "{keys} keys, {errors} errors");
-    assert_eq!(at.attribute("#trace-labels", "aria-describedby"), "trace-error");
-    at.assert_console_is_clean();
+    assert_eq!(page.attribute("#trace-labels", "aria-describedby"), "trace-error");
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn a_step_of_the_walk_leads_to_its_token() {
     let site = Site::start();
-    let at = Reader::open(&site);
-    at.settle();
-    let (picture, steps) = (at.picture("#ring-canvas"), at.texts("[data-testid=trace-step] button"));
+    let page = ClusterPage::open(&site);
+    page.settle();
+    let (picture, steps) = (page.canvas_image("#ring-canvas"), page.texts("[data-testid=trace-step] button"));
     let (name, token) = steps[0].split_once(' ').unwrap();
-    at.click("[data-testid=trace-step] button");
-    at.sees("#readout", &format!("token {token}"));
-    at.sees("#readout", name);
-    at.settle();
-    assert_ne!(at.picture("#ring-canvas"), picture);
+    page.click("[data-testid=trace-step] button");
+    page.wait_for_text("#readout", &format!("token {token}"));
+    page.wait_for_text("#readout", name);
+    page.settle();
+    assert_ne!(page.canvas_image("#ring-canvas"), picture);
     let pressed = format!("[data-testid=ring-row][data-instance={name}] [aria-pressed=true]");
-    assert_eq!(at.texts(&pressed).len(), 1);
-    at.assert_console_is_clean();
+    assert_eq!(page.texts(&pressed).len(), 1);
+    page.assert_console_is_clean();
 }

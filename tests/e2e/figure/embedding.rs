@@ -1,4 +1,5 @@
-//! Figures in pages of other people: as an element, in a frame, in one file; whatever tool wrote the page.
+//! Tests figures embedded in third-party pages: as an element, in an iframe or in a single file, and with
+//! various documentation tools.
 
 use std::fs;
 use std::path::Path;
@@ -10,12 +11,13 @@ use axum::http::header::{CONTENT_SECURITY_POLICY, CONTENT_TYPE};
 use axum::routing::get;
 use serde_json::{Value, json};
 
-use crate::page::{Page, Screen, artefacts};
-use crate::server::{Site, dist, first_release, listen};
-use crate::simulator::sharing::value;
+use crate::page::{Page, Screen, artefact_dir};
+use crate::server::{Site, dist_dir, listen, serve_first_release};
+use crate::simulator::sharing::field_value;
 
-/// Asks the figure in the first frame of a page, and gives its answer and its error.
-const ASK: &str = "const frame = document.querySelector('iframe'), id = Math.random();
+/// A script that posts a request to the figure in the page's first iframe, and returns its value and its
+/// error.
+const POST_TO_FRAME: &str = "const frame = document.querySelector('iframe'), id = Math.random();
     return new Promise(done => {
         const ask = () => frame.contentWindow.postMessage({ ringside: 1, id, ...arguments[0] }, '*');
         ask();
@@ -28,8 +30,9 @@ const ASK: &str = "const frame = document.querySelector('iframe'), id = Math.ran
         });
     })";
 
-/// A page at another origin, with an address for what it embeds and a policy of its own.
-fn page_of_others(site: &Site, html: &str, policy: &str) -> String {
+/// Serves `html` from another origin with its own content security policy. `RINGSIDE/` in both is replaced by
+/// the site's address.
+fn serve_host_page(site: &Site, html: &str, policy: &str) -> String {
     let html = html.replace("RINGSIDE/", &site.address);
     let policy = policy.replace("RINGSIDE/", &site.address);
     let headers = [(CONTENT_TYPE, "text/html; charset=utf-8".to_owned()), (CONTENT_SECURITY_POLICY, policy)];
@@ -37,8 +40,8 @@ fn page_of_others(site: &Site, html: &str, policy: &str) -> String {
     listen(Router::new().route("/", get(|| async { (headers, html) })).route("/favicon.ico", icon))
 }
 
-/// The pages that a documentation tool wrote, see the fixtures' README.
-fn handbook(site: &Site, tool: &str) -> String {
+/// Serves the pages that a documentation tool generated. See the README of the fixtures.
+fn serve_handbook(site: &Site, tool: &str) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/handbooks").join(tool);
     let mut router = Router::new();
     let mut folders = vec![root.clone()];
@@ -49,7 +52,7 @@ fn handbook(site: &Site, tool: &str) -> String {
                 folders.push(path);
                 continue;
             }
-            let kind = match path.extension().and_then(|kind| kind.to_str()) {
+            let content_type = match path.extension().and_then(|content_type| content_type.to_str()) {
                 Some("html") => "text/html; charset=utf-8",
                 Some("js") => "text/javascript",
                 Some("css") => "text/css",
@@ -58,40 +61,40 @@ fn handbook(site: &Site, tool: &str) -> String {
             let content =
                 String::from_utf8_lossy(&fs::read(&path).unwrap()).replace("RINGSIDE/", &site.address);
             let name = format!("/{}", path.strip_prefix(&root).unwrap().display());
-            let answer = move || async move { ([(CONTENT_TYPE, kind)], content) };
-            router = router.route(name.strip_suffix("index.html").unwrap_or(&name), get(answer.clone()));
+            let handler = move || async move { ([(CONTENT_TYPE, content_type)], content) };
+            router = router.route(name.strip_suffix("index.html").unwrap_or(&name), get(handler.clone()));
         }
     }
     listen(router)
 }
 
-/// That the figure of a page runs, and the one in its frame does as it is told.
-fn works(page: &Page) {
-    page.sees("ringside-figure >> .figure-sentence", "3 ingesters");
+/// Asserts that the page's figure runs, and that the figure in its iframe accepts commands.
+fn assert_figures_work(page: &Page) {
+    page.wait_for_text("ringside-figure >> .figure-sentence", "3 ingesters");
     page.eval("document.querySelector('iframe').scrollIntoView()", &[]);
-    page.eval(ASK, &[json!({ "do": "apply", "with": { "kill": { "pod": "loki-1" } } })]);
-    let seen = page.eval(ASK, &[json!({ "do": "snapshot" })]);
-    assert_eq!(seen[0]["verdicts"][1]["service"], "works, no spare", "{seen}");
-    let refused = page.eval(ASK, &[json!({ "do": "remove" })]);
+    page.eval(POST_TO_FRAME, &[json!({ "do": "apply", "with": { "kill": { "pod": "loki-1" } } })]);
+    let reply = page.eval(POST_TO_FRAME, &[json!({ "do": "snapshot" })]);
+    assert_eq!(reply[0]["verdicts"][1]["service"], "works, no spare", "{reply}");
+    let refused = page.eval(POST_TO_FRAME, &[json!({ "do": "remove" })]);
     assert!(refused[1].as_str().unwrap().contains("there is no verb"), "{refused}");
 }
 
 #[test]
-fn a_handbook_made_by_mkdocs_has_figures_even_where_its_pages_change_without_loading() {
+fn mkdocs_handbook_has_figures_after_instant_navigation() {
     let site = Site::start();
-    let address = handbook(&site, "mkdocs");
-    for page in [Page::open(&address, Screen::DESK), Page::open_in_firefox(&address)] {
+    let address = serve_handbook(&site, "mkdocs");
+    for page in [Page::open(&address, Screen::DESKTOP), Page::open_in_firefox(&address)] {
         page.click(".md-content a[href*=dies]");
-        works(&page);
+        assert_figures_work(&page);
     }
 }
 
 #[test]
 fn a_handbook_made_by_docusaurus_has_figures() {
     let site = Site::start();
-    let address = handbook(&site, "docusaurus");
-    for page in [Page::open(&address, Screen::DESK), Page::open_in_firefox(&address)] {
-        works(&page);
+    let address = serve_handbook(&site, "docusaurus");
+    for page in [Page::open(&address, Screen::DESKTOP), Page::open_in_firefox(&address)] {
+        assert_figures_work(&page);
     }
 }
 
@@ -99,33 +102,33 @@ fn a_handbook_made_by_docusaurus_has_figures() {
 fn a_frame_works_where_the_page_allows_no_script_at_all() {
     let site = Site::start();
     let frame = "<iframe src=\"RINGSIDE/embed.html?scenario=second-ghost&amp;t=4m30s&amp;theme=dark\" width=360 height=300></iframe>";
-    let address = page_of_others(&site, frame, "default-src 'none'; frame-src RINGSIDE/");
-    for page in [Page::open(&address, Screen::DESK), Page::open_in_firefox(&address)] {
-        let seen = page.eval(ASK, &[json!({ "do": "ask", "with": "queries" })]);
-        assert_eq!(seen[0], "fails", "{seen}");
+    let address = serve_host_page(&site, frame, "default-src 'none'; frame-src RINGSIDE/");
+    for page in [Page::open(&address, Screen::DESKTOP), Page::open_in_firefox(&address)] {
+        let reply = page.eval(POST_TO_FRAME, &[json!({ "do": "ask", "with": "queries" })]);
+        assert_eq!(reply[0], "fails", "{reply}");
     }
 }
 
 #[test]
-fn three_figures_share_a_program_and_leave_the_page_as_it_was() {
+fn three_figures_share_a_wasm_module_and_leave_the_host_page_unchanged() {
     let site = Site::start();
     let figure = "<ringside-figure scenario=healthy-3 t=1m height=400></ringside-figure>";
     let html = format!(
         "<!doctype html><title>x</title><link rel=icon href=RINGSIDE/preview.png><p id=own>Mine</p>{figure}{figure}{figure}<script type=module src=RINGSIDE/ringside.js></script>"
     );
     let page = Page::open(
-        &page_of_others(&site, &html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
-        Screen::DESK,
+        &serve_host_page(&site, &html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
+        Screen::DESKTOP,
     );
-    let looks = "const { color, font, margin } = getComputedStyle(document.querySelector('#own')); return [color, font, margin]";
-    let before = page.eval(looks, &[]);
+    let style_script = "const { color, font, margin } = getComputedStyle(document.querySelector('#own')); return [color, font, margin]";
+    let before = page.eval(style_script, &[]);
     page.eval("document.querySelector('ringside-figure:last-of-type').scrollIntoView()", &[]);
-    page.sees("ringside-figure:last-of-type >> .figure-verdicts", "pushes work");
-    assert_eq!(page.eval(looks, &[]), before);
+    page.wait_for_text("ringside-figure:last-of-type >> .figure-verdicts", "pushes work");
+    assert_eq!(page.eval(style_script, &[]), before);
     assert_eq!(page.eval("return document.querySelector('ringside-figure').offsetHeight", &[]), 400);
-    let programs =
+    let wasm_count_script =
         "return performance.getEntriesByType('resource').filter(one => one.name.endsWith('_bg.wasm')).length";
-    assert_eq!(page.eval(programs, &[]), 1);
+    assert_eq!(page.eval(wasm_count_script, &[]), 1);
     page.assert_console_is_clean();
 }
 
@@ -134,31 +137,34 @@ fn a_page_written_for_the_first_release_still_works() {
     let site = Site::start();
     let html = include_str!("../../fixtures/handbooks/released.html");
     let page = Page::open(
-        &page_of_others(&site, html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
-        Screen::DESK,
+        &serve_host_page(&site, html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
+        Screen::DESKTOP,
     );
-    let told = page.eval("return told", &[]);
+    let results = page.eval("return told", &[]);
     let expected = json!({
         "begun": 60, "state": "UNHEALTHY", "service": "works, no spare", "knows": [true, true, true], "height": 500,
         "heard": ["milestone", "ready", "verdict"], "loaded": true, "shared": "works, no spare",
-        "frames": [["fails", true, 2], ["works, no spare", true, 2]], "found": told["found"],
+        "frames": [["fails", true, 2], ["works, no spare", true, 2]], "found": results["found"],
     });
-    assert_eq!(told, expected);
-    assert!(told["found"].as_str().is_some_and(|why| why.contains("sees loki-1 as UNHEALTHY")), "{told}");
+    assert_eq!(results, expected);
+    assert!(
+        results["found"].as_str().is_some_and(|reason| reason.contains("sees loki-1 as UNHEALTHY")),
+        "{results}"
+    );
 }
 
 #[test]
 fn the_first_release_and_this_build_run_side_by_side_and_agree() {
     let site = Site::start();
-    // The script that loads first serves the elements of a page.
+    // The script that loads first defines the custom element for the whole page.
     let html = format!(
         "<!doctype html><title>x</title><script type=module src={}/ringside.js></script>
         <script type=module src=RINGSIDE/ringside.js></script><iframe width=600 height=300></iframe>
         <ringside-figure scenario=six-ingesters seed=5 t=1m play=click></ringside-figure>",
-        first_release()
+        serve_first_release()
     );
     let policy = "default-src * 'unsafe-inline' 'wasm-unsafe-eval'";
-    let page = Page::open(&page_of_others(&site, &html, policy), Screen::DESK);
+    let page = Page::open(&serve_host_page(&site, &html, policy), Screen::DESKTOP);
     let script = "const old = document.querySelector('ringside-figure');
         return (async () => {
             for (const pod of ['ingester-1', 'ingester-4']) await old.apply({ kill: { pod } });
@@ -169,19 +175,23 @@ fn the_first_release_and_this_build_run_side_by_side_and_agree() {
         })()";
     let old = page.eval(script, &[json!(site.address)]);
     assert_eq!(old["knowsGoals"], false, "the element is not that of the first release");
-    let new = page.eval(ASK, &[json!({ "do": "snapshot" })]);
+    let new = page.eval(POST_TO_FRAME, &[json!({ "do": "snapshot" })]);
     assert_eq!(new[0]["at"], old["at"], "{new}");
     for question in ["state ingester-4", "state ingester-0", "pushes", "queries"] {
         let old = page
             .eval("return document.querySelector('ringside-figure').ask(arguments[0])", &[json!(question)]);
         assert!(old.is_string(), "{question}");
-        assert_eq!(page.eval(ASK, &[json!({ "do": "ask", "with": question })])[0], old, "{question}");
+        assert_eq!(
+            page.eval(POST_TO_FRAME, &[json!({ "do": "ask", "with": question })])[0],
+            old,
+            "{question}"
+        );
     }
     page.assert_console_is_clean();
 }
 
 #[test]
-fn fenced_blocks_of_a_handbook_become_figures_and_a_goal_is_reached_when_the_run_says_so() {
+fn fenced_blocks_become_figures_and_report_their_goals() {
     let site = Site::start();
     let html = "<!doctype html><title>x</title><script type=module src=RINGSIDE/blocks.js></script>
         <pre><code class=language-ringside>scenario: healthy-3\nt: 1m\nhint: Kill &lt;b&gt;2&lt;/b&gt;.\ngoal: queries fail</code></pre>
@@ -189,22 +199,22 @@ fn fenced_blocks_of_a_handbook_become_figures_and_a_goal_is_reached_when_the_run
         <div class='language-ringside-log highlight'><pre><code>scenario: healthy-3\nt: 10s\npod: loki-1\nonly: fast-join</code></pre></div>
         <pre><code class=language-ringside>scenari: healthy-3</code></pre>";
     let page = Page::open(
-        &page_of_others(&site, html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
-        Screen::DESK,
+        &serve_host_page(&site, html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
+        Screen::DESKTOP,
     );
-    page.sees("ringside-figure >> .figure-hint", "Kill <b>2</b>.");
-    page.sees("p[role=alert]", "There is no key \"scenari\"");
+    page.wait_for_text("ringside-figure >> .figure-hint", "Kill <b>2</b>.");
+    page.wait_for_text("p[role=alert]", "There is no key \"scenari\"");
     page.eval("document.querySelector('ol').scrollIntoView()", &[]);
-    page.sees("ol.ringside-made", "The quick first join reached no other pod");
+    page.wait_for_text("ol.ringside-made", "The quick first join reached no other pod");
     page.click("form label");
     page.click("form button");
-    page.sees("form [role=status]", "You were right.");
-    page.sees("ringside-figure >> .figure-goal", "Goal: queries fail");
-    let reached = "const figure = document.querySelector('ringside-figure');
+    page.wait_for_text("form [role=status]", "You were right.");
+    page.wait_for_text("ringside-figure >> .figure-goal", "Goal: queries fail");
+    let goal_script = "const figure = document.querySelector('ringside-figure');
         const goal = new Promise(done => figure.addEventListener('goal', ({ detail }) => done(detail.text)));
         return figure.apply({ kill: { pod: 'loki-1' } }).then(() => goal)";
-    assert_eq!(page.eval(reached, &[]), "queries fail");
-    page.sees("ringside-figure >> .figure-goal", "Goal reached in 2 steps: queries fail.");
+    assert_eq!(page.eval(goal_script, &[]), "queries fail");
+    page.wait_for_text("ringside-figure >> .figure-goal", "Goal reached in 2 steps: queries fail.");
     page.assert_console_is_clean();
 }
 
@@ -212,12 +222,12 @@ fn fenced_blocks_of_a_handbook_become_figures_and_a_goal_is_reached_when_the_run
 fn a_ring_with_its_verdict_fits_into_a_frame() {
     let site = Site::start();
     for address in ["?embed=1#/ring?sample=one-unhealthy&rf=3", "#/cluster?embed=1&sample=one-unhealthy"] {
-        let small = Screen { width: 600, height: 700, ..Screen::DESK };
+        let small = Screen { width: 600, height: 700, ..Screen::DESKTOP };
         let page = Page::open(&format!("{}{address}", site.address), small);
-        page.sees("#verdict-headline", "loki-3");
-        page.sees("#source", "not your cluster");
-        let there = "return ['#ring-canvas', '#given', '#copy-report'].map(it => document.querySelector(it) !== null)";
-        assert_eq!(page.eval(there, &[]), json!([true, false, false]));
+        page.wait_for_text("#verdict-headline", "loki-3");
+        page.wait_for_text("#source", "not your cluster");
+        let presence_script = "return ['#ring-canvas', '#given', '#copy-report'].map(it => document.querySelector(it) !== null)";
+        assert_eq!(page.eval(presence_script, &[]), json!([true, false, false]));
         let link = page.eval("return document.querySelector('.guest a').getAttribute('href')", &[]);
         assert!(link.as_str().is_some_and(|link| link.contains("sample=one-unhealthy")), "{link}");
         page.assert_console_is_clean();
@@ -227,60 +237,60 @@ fn a_ring_with_its_verdict_fits_into_a_frame() {
 #[test]
 fn nothing_is_cut_off_in_small_frames() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
+    let page = Page::open(&site.address, Screen::DESKTOP);
     for (width, height) in [(800, 600), (600, 400), (360, 300)] {
-        page.show_on(Screen { width, height, ..Screen::DESK });
-        page.go("embed.html?scenario=healthy-3&t=1m");
-        page.sees("ringside-figure >> .figure-verdicts", "pushes work");
-        let fits = "const figure = document.querySelector('ringside-figure').shadowRoot.querySelector('.figure');
+        page.set_screen(Screen { width, height, ..Screen::DESKTOP });
+        page.navigate("embed.html?scenario=healthy-3&t=1m");
+        page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
+        let fits_script = "const figure = document.querySelector('ringside-figure').shadowRoot.querySelector('.figure');
             const all = [...figure.querySelectorAll('canvas, .figure-chip, button')].filter(one => one.offsetParent);
             return all.map(one => one.getBoundingClientRect()).every(({ left, right, top, bottom }) =>
                 left >= 0 && top >= 0 && right <= innerWidth && bottom <= innerHeight) && document.documentElement.scrollHeight <= innerHeight";
-        assert_eq!(page.eval(fits, &[]), true, "{width} by {height}");
+        assert_eq!(page.eval(fits_script, &[]), true, "{width} by {height}");
     }
 }
 
 #[test]
 fn one_file_holds_everything_and_runs_from_a_disk() {
-    let file = artefacts("e2e").join("single.html");
-    let tool = Command::new(env!("CARGO_BIN_EXE_ringside-site"))
+    let file = artefact_dir("e2e").join("single.html");
+    let status = Command::new(env!("CARGO_BIN_EXE_ringside-site"))
         .arg("single")
-        .args([&dist(), &file])
+        .args([&dist_dir(), &file])
         .args(["scenario=second-ghost", "t=4m30s"])
         .status();
-    assert!(tool.expect("it starts").success());
-    let page = Page::open(&format!("file://{}", file.display()), Screen::DESK);
-    page.sees("ringside-figure >> .figure-sentence", "ingester-5 was killed");
-    let asked = page.eval(
+    assert!(status.expect("it starts").success());
+    let page = Page::open(&format!("file://{}", file.display()), Screen::DESKTOP);
+    page.wait_for_text("ringside-figure >> .figure-sentence", "ingester-5 was killed");
+    let request_count = page.eval(
         "return performance.getEntriesByType('resource').filter(one => one.name.startsWith('http')).length",
         &[],
     );
-    assert_eq!(asked, Value::from(0));
+    assert_eq!(request_count, Value::from(0));
     page.assert_console_is_clean();
 }
 
 #[test]
-fn what_the_simulator_gives_to_copy_works_where_it_is_pasted() {
+fn share_snippets_work_in_a_host_page() {
     let site = Site::start();
     let page = Page::open(
         &format!("{}#/simulate?scenario=sigkill-one-of-three&t=1m15s", site.address),
-        Screen::DESK,
+        Screen::DESKTOP,
     );
     page.click("[data-testid=share-button]");
     page.fill("[data-testid=share-hint]", "Kill <b>another</b>.");
-    page.sees("[data-testid=share-preview] ringside-figure >> .figure-hint", "Kill <b>another</b>.");
-    let copied = |form: &str| {
+    page.wait_for_text("[data-testid=share-preview] ringside-figure >> .figure-hint", "Kill <b>another</b>.");
+    let snippet = |form: &str| {
         page.click(&format!("[data-testid=share-{form}]"));
-        value(&page, "[data-testid=share-snippet]")
+        field_value(&page, "[data-testid=share-snippet]")
     };
-    let html = format!("<!doctype html><title>x</title>{}{}", copied("element"), copied("frame"));
-    assert!(copied("picture").contains("](sigkill-one-of-three.svg)]("));
-    let there = Page::open(
-        &page_of_others(&site, &html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
-        Screen::DESK,
+    let html = format!("<!doctype html><title>x</title>{}{}", snippet("element"), snippet("frame"));
+    assert!(snippet("picture").contains("](sigkill-one-of-three.svg)]("));
+    let host_page = Page::open(
+        &serve_host_page(&site, &html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
+        Screen::DESKTOP,
     );
-    there.sees("ringside-figure >> .figure-sentence", "loki-2 was killed");
-    there.sees("ringside-figure >> .figure-hint", "Kill <b>another</b>.");
-    let seen = there.eval(ASK, &[json!({ "do": "ask", "with": "state loki-2" })]);
-    assert_eq!(seen[0], "ACTIVE", "{seen}");
+    host_page.wait_for_text("ringside-figure >> .figure-sentence", "loki-2 was killed");
+    host_page.wait_for_text("ringside-figure >> .figure-hint", "Kill <b>another</b>.");
+    let reply = host_page.eval(POST_TO_FRAME, &[json!({ "do": "ask", "with": "state loki-2" })]);
+    assert_eq!(reply[0], "ACTIVE", "{reply}");
 }

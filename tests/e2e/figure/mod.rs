@@ -1,4 +1,4 @@
-//! The element that runs a cluster in any page.
+//! Tests the `<ringside-figure>` element, which runs a cluster in any page.
 
 mod embedding;
 
@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-/// Puts a figure with these attributes at the top of the page, and waits until it runs or cannot.
-fn put(page: &Page, attributes: Value) {
+/// Adds a figure with these attributes at the top of the page, and waits until it is ready or reports an
+/// error.
+fn add_figure(page: &Page, attributes: Value) {
     let script = "const figure = document.createElement('ringside-figure');
         for (const [name, value] of Object.entries(arguments[0])) figure.setAttribute(name, value);
         figure.id = 'under-test';
@@ -25,73 +26,73 @@ fn put(page: &Page, attributes: Value) {
     page.eval(script, &[attributes]);
 }
 
-/// Runs a script with the figure at hand.
-fn ask(page: &Page, script: &str) -> Value {
+/// Evaluates an expression in which `figure` is the figure under test.
+fn eval_on_figure(page: &Page, script: &str) -> Value {
     page.eval(&format!("const figure = document.querySelector('#under-test'); return {script}"), &[])
 }
 
 #[test]
-fn attributes_say_where_it_begins_and_scripts_go_on_from_there() {
+fn attributes_set_the_start_and_scripts_continue_from_there() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    put(
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    add_figure(
         &page,
         json!({ "scenario": "healthy-3", "t": "1m", "play": "click", "controls": "full", "caption": "Three" }),
     );
-    let before = ask(&page, "figure.snapshot()");
+    let before = eval_on_figure(&page, "figure.snapshot()");
     assert_eq!(before["at"], 60.0);
     assert_eq!(before["verdicts"][0], json!({ "service": "works", "text": "pushes work" }));
-    ask(&page, "figure.apply({ kill: { pod: 'loki-1' } })");
-    let found = ask(&page, "figure.until('unhealthy:loki-1')");
+    eval_on_figure(&page, "figure.apply({ kill: { pod: 'loki-1' } })");
+    let found = eval_on_figure(&page, "figure.until('unhealthy:loki-1')");
     assert!((115.0..126.0).contains(&found["at"].as_f64().unwrap()), "{found}");
-    assert_eq!(ask(&page, "figure.snapshot()")["verdicts"][1]["service"], "works, no spare");
-    let heard = ask(&page, "heard.map(([name]) => name)");
+    assert_eq!(eval_on_figure(&page, "figure.snapshot()")["verdicts"][1]["service"], "works, no spare");
+    let events = eval_on_figure(&page, "heard.map(([name]) => name)");
     for name in ["ready", "verdict", "milestone"] {
-        assert!(heard.as_array().unwrap().contains(&json!(name)), "{heard}");
+        assert!(events.as_array().unwrap().contains(&json!(name)), "{events}");
     }
-    page.sees("#under-test >> .figure-caption", "Three");
-    // The same run goes on in the simulator.
-    let aimed = "(link => (link.dispatchEvent(new Event('pointerenter')), link.href))(figure.shadowRoot.querySelector('a'))";
-    let link = ask(&page, aimed);
+    page.wait_for_text("#under-test >> .figure-caption", "Three");
+    // The link continues the same run in the simulator.
+    let link_script = "(link => (link.dispatchEvent(new Event('pointerenter')), link.href))(figure.shadowRoot.querySelector('a'))";
+    let link = eval_on_figure(&page, link_script);
     page.eval("location.href = arguments[0]", &[link]);
-    page.sees("[data-testid=verdict-1]", "queries work, no spare");
+    page.wait_for_text("[data-testid=verdict-1]", "queries work, no spare");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn figures_share_one_program_and_one_out_of_sight_does_nothing() {
+fn figures_share_one_wasm_module_and_pause_when_off_screen() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    put(&page, json!({ "scenario": "healthy-3", "t": "1m" }));
-    let programs =
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    add_figure(&page, json!({ "scenario": "healthy-3", "t": "1m" }));
+    let wasm_count_script =
         "performance.getEntriesByType('resource').filter(one => /figure.*_bg.wasm$/.test(one.name)).length";
-    assert_eq!(ask(&page, programs), 1);
-    ask(&page, "(figure.style.position = 'absolute', figure.style.top = '9000px')");
-    let frames = "new Promise(done => { let left = 20; const next = () => (left -= 1) > 0 ? requestAnimationFrame(next) : done(); next(); })";
-    ask(&page, frames);
-    let at = ask(&page, "figure.snapshot()")["at"].clone();
-    ask(&page, frames);
-    assert_eq!(ask(&page, "figure.snapshot()")["at"], at);
+    assert_eq!(eval_on_figure(&page, wasm_count_script), 1);
+    eval_on_figure(&page, "(figure.style.position = 'absolute', figure.style.top = '9000px')");
+    let wait_frames_script = "new Promise(done => { let left = 20; const next = () => (left -= 1) > 0 ? requestAnimationFrame(next) : done(); next(); })";
+    eval_on_figure(&page, wait_frames_script);
+    let time = eval_on_figure(&page, "figure.snapshot()")["at"].clone();
+    eval_on_figure(&page, wait_frames_script);
+    assert_eq!(eval_on_figure(&page, "figure.snapshot()")["at"], time);
 }
 
 #[test]
-fn what_cannot_run_says_why_and_leaves_what_stood_there() {
+fn invalid_scenario_shows_an_escaped_error_and_can_be_replaced() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    put(&page, json!({ "scenario": "<img src=x onerror=pwned()>" }));
-    page.sees("#under-test >> [role=alert]", "there is no scenario \"<img src=x onerror=pwned()>\"");
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    add_figure(&page, json!({ "scenario": "<img src=x onerror=pwned()>" }));
+    page.wait_for_text("#under-test >> [role=alert]", "there is no scenario \"<img src=x onerror=pwned()>\"");
     assert_eq!(
-        ask(&page, "[heard.at(-1)[0], figure.shadowRoot.querySelectorAll('img').length]"),
+        eval_on_figure(&page, "[heard.at(-1)[0], figure.shadowRoot.querySelectorAll('img').length]"),
         json!(["error", 0])
     );
-    ask(&page, "figure.setAttribute('scenario', 'healthy-3')");
-    page.sees("#under-test >> .figure-sentence", "3 ingesters");
+    eval_on_figure(&page, "figure.setAttribute('scenario', 'healthy-3')");
+    page.wait_for_text("#under-test >> .figure-sentence", "3 ingesters");
 }
 
 #[test]
-fn what_is_asked_at_once_waits_for_the_beginning_and_every_search_gets_an_answer() {
+fn early_calls_wait_for_the_start_and_every_search_resolves() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
+    let page = Page::open(&site.address, Screen::DESKTOP);
     let script = "const figure = document.querySelector('ringside-figure');
         figure.setAttribute('scenario', 'healthy-3');
         figure.setAttribute('t', '1m');
@@ -101,29 +102,29 @@ fn what_is_asked_at_once_waits_for_the_beginning_and_every_search_gets_an_answer
         figure.setAttribute('t', '2m');
         await figure.apply({ kill: { pod: 'loki-1' } });
         return [...found, await figure.snapshot()]";
-    let answers = page.eval(&format!("return (async () => {{ {script} }})()"), &[]);
-    assert_eq!((&answers[0], &answers[1]["at"]), (&Value::Null, &json!(90)));
-    assert!(answers[2]["at"].as_f64().unwrap() >= 120.0, "{answers}");
-    assert_eq!(answers[2]["verdicts"][1]["service"], "works, no spare");
+    let results = page.eval(&format!("return (async () => {{ {script} }})()"), &[]);
+    assert_eq!((&results[0], &results[1]["at"]), (&Value::Null, &json!(90)));
+    assert!(results[2]["at"].as_f64().unwrap() >= 120.0, "{results}");
+    assert_eq!(results[2]["verdicts"][1]["service"], "works, no spare");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_figure_goes_back_to_before_its_ring_and_lives_on_when_all_ingesters_are_gone() {
+fn figure_survives_seeking_to_zero_and_losing_all_ingesters() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    put(&page, json!({ "scenario": "scale-3-to-6", "t": "2m", "play": "click", "controls": "full" }));
-    ask(&page, "figure.seek(0)");
-    page.sees("#under-test >> .figure-clock", "0:00");
-    ask(&page, "(figure.removeAttribute('t'), figure.setAttribute('scenario', 'second-ghost'))");
-    page.sees("#under-test >> [data-action=kill]", "ingester-0");
-    ask(&page, "figure.seek(50)");
-    page.sees("#under-test >> .figure-clock", "0:50");
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    add_figure(&page, json!({ "scenario": "scale-3-to-6", "t": "2m", "play": "click", "controls": "full" }));
+    eval_on_figure(&page, "figure.seek(0)");
+    page.wait_for_text("#under-test >> .figure-clock", "0:00");
+    eval_on_figure(&page, "(figure.removeAttribute('t'), figure.setAttribute('scenario', 'second-ghost'))");
+    page.wait_for_text("#under-test >> [data-action=kill]", "ingester-0");
+    eval_on_figure(&page, "figure.seek(50)");
+    page.wait_for_text("#under-test >> .figure-clock", "0:50");
     let kill =
         "Promise.all([0, 1, 2, 3, 4, 5].map(one => figure.apply({ kill: { pod: `ingester-${one}` } })))";
-    ask(&page, &format!("{kill}.then(() => null)"));
-    page.sees("#under-test >> .figure-sentence", "6 ingesters were killed");
-    let seen = ask(&page, "figure.snapshot()");
-    assert_eq!(seen["verdicts"][1]["service"], "fails", "{seen}");
+    eval_on_figure(&page, &format!("{kill}.then(() => null)"));
+    page.wait_for_text("#under-test >> .figure-sentence", "6 ingesters were killed");
+    let snapshot = eval_on_figure(&page, "figure.snapshot()");
+    assert_eq!(snapshot["verdicts"][1]["service"], "fails", "{snapshot}");
     page.assert_console_is_clean();
 }

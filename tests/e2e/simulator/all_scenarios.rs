@@ -1,52 +1,52 @@
-//! Opens every scenario and does to it what readers do, all in one page that is never reloaded.
+//! Opens every scenario and applies typical user actions to it, all in one page that is never reloaded.
 
-use super::controls::LabPage;
-use crate::doctor::reader::read;
+use super::controls::SimulatorPage;
+use crate::doctor::reader::from_json;
 use crate::server::Site;
 
-/// Kills every node of the table, one by one.
+/// A script that kills every node in the table, one by one.
 const KILL_ALL: &str = "for (const row of document.querySelectorAll('[data-testid=node-row]')) {
         row.click();
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'k', bubbles: true }));
     }";
 
-/// Changes how many pods the first group has.
+/// A script that sets the number of pods in the first group.
 const SCALE: &str = "const field = document.querySelector('[data-testid=\"field-groups.0.count\"] input');
     if (!field) return;
     field.value = arguments[0];
     field.dispatchEvent(new Event('change', { bubbles: true }));";
 
 #[test]
-fn every_scenario_is_scaled_left_changed_undone_and_run_on_without_a_fault() {
+fn every_scenario_survives_scaling_branching_killing_and_undo() {
     let site = Site::start();
-    let at = LabPage::open(&site);
-    // The panels are made when they are first opened.
-    at.click("[data-testid=side-scenario]");
-    at.click("[data-testid=side-settings]");
-    let mut names: Vec<String> = read(at.eval(
+    let page = SimulatorPage::open(&site);
+    // The panels are only rendered when they are first opened.
+    page.click("[data-testid=side-scenario]");
+    page.click("[data-testid=side-settings]");
+    let mut names: Vec<String> = from_json(page.eval(
         "return [...document.querySelector('[data-testid=scenario]').options].map(one => one.value)",
         &[],
     ));
     assert!(names.len() > 20, "{names:?}");
-    // To kill a thousand, one by one, takes longer than all the rest.
+    // Killing 1,000 pods one by one takes longer than all other scenarios together.
     names.retain(|name| name != "healthy-1000");
     for name in names {
-        at.choose("[data-testid=scenario]", &name);
-        at.scrub(50.0);
-        at.eval(SCALE, &["0".into()]);
-        at.scrub(55.0);
-        at.eval(SCALE, &["4".into()]);
-        at.scrub(20.0);
-        at.press("b");
-        at.wait_until("another run", |at| at.count("[data-testid=run] option") > 1);
-        at.eval(KILL_ALL, &[]);
-        at.scrub(40.0);
-        at.press("Home");
-        at.wait_until("the beginning", |at| at.now() == 0.0);
-        at.press("u");
-        at.press("u");
-        at.scrub(60.0);
-        assert_eq!(at.count("#stopped"), 0, "{name}");
-        at.assert_console_is_clean();
+        page.choose("[data-testid=scenario]", &name);
+        page.scrub(50.0);
+        page.eval(SCALE, &["0".into()]);
+        page.scrub(55.0);
+        page.eval(SCALE, &["4".into()]);
+        page.scrub(20.0);
+        page.press("b");
+        page.wait_until("another run", |page| page.count("[data-testid=run] option") > 1);
+        page.eval(KILL_ALL, &[]);
+        page.scrub(40.0);
+        page.press("Home");
+        page.wait_until("the beginning", |page| page.now() == 0.0);
+        page.press("u");
+        page.press("u");
+        page.scrub(60.0);
+        assert_eq!(page.count("#stopped"), 0, "{name}");
+        page.assert_console_is_clean();
     }
 }

@@ -1,4 +1,4 @@
-//! What a reader does and sees in the laboratory.
+//! A page object for the simulator.
 
 use std::ops::Deref;
 use std::time::Duration;
@@ -9,55 +9,53 @@ use ringside::draw::scene::Scene;
 use ringside::draw::{Hover, Interaction};
 use ringside::loki::Labels;
 use ringside::sim::experiment::catalog;
-use ringside::simulator::Laboratory;
-use ringside::simulator::story::STREAM;
-use ringside::simulator::view::cluster_picture::ClusterPicture;
-use ringside::simulator::view::ring_view::Traced;
+use ringside::simulator::Simulator;
+use ringside::simulator::story::DEFAULT_STREAM;
+use ringside::simulator::view::cluster_picture::ClusterDiagram;
+use ringside::simulator::view::ring_view::StreamSelection;
 use serde_json::json;
 
-use crate::doctor::reader::read;
+use crate::doctor::reader::from_json;
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-/// The laboratory in a browser of its own. It is a [`Page`] with more words.
-pub(crate) struct LabPage(Page);
+/// The simulator in its own browser: a [`Page`] with additional helpers.
+pub(crate) struct SimulatorPage(Page);
 
-impl LabPage {
-    /// Opens the laboratory with three healthy ingesters, which stand still at their beginning, and the table of them.
+impl SimulatorPage {
+    /// Opens the simulator with three healthy ingesters, paused at the start, and shows the table of nodes.
     #[track_caller]
     pub(crate) fn open(site: &Site) -> Self {
-        let at = Self::open_at(&site.address, "#/simulate?scenario=healthy-3&t=0s", Screen::DESK);
-        // As if by hand, but the keyboard stays where it was.
-        at.eval("document.querySelector('[data-testid=show-nodes]').click()", &[]);
-        at
+        let page = Self::open_at(&site.address, "#/simulate?scenario=healthy-3&t=0s", Screen::DESKTOP);
+        // Click from a script, so that the focus doesn't move.
+        page.eval("document.querySelector('[data-testid=show-nodes]').click()", &[]);
+        page
     }
 
-    /// Opens an address of the laboratory.
     #[track_caller]
     pub(crate) fn open_at(address: &str, route: &str, screen: Screen) -> Self {
-        let at = Self(Page::open(&format!("{address}{route}"), screen));
-        at.wait_until("a clock", |at| at.count("[data-testid=now]") == 1);
-        at
+        let page = Self(Page::open(&format!("{address}{route}"), screen));
+        page.wait_until("a clock", |page| page.count("[data-testid=now]") == 1);
+        page
     }
 
-    /// Waits until a condition holds; `what` is it in words.
+    /// Waits until `condition` holds. `description` is for the failure message.
     #[track_caller]
-    pub(crate) fn wait_until(&self, what: &str, mut condition: impl FnMut(&Self) -> bool) {
-        self.0.wait_until(what, |_| condition(self));
+    pub(crate) fn wait_until(&self, description: &str, mut condition: impl FnMut(&Self) -> bool) {
+        self.0.wait_until(description, |_| condition(self));
     }
 
-    /// How many elements match.
     pub(crate) fn count(&self, selector: &str) -> usize {
-        read(self.eval("return document.querySelectorAll(arguments[0]).length", &[selector.into()]))
+        from_json(self.eval("return document.querySelectorAll(arguments[0]).length", &[selector.into()]))
     }
 
-    /// The cursor, in seconds.
+    /// The position of the time cursor, in seconds.
     pub(crate) fn now(&self) -> f64 {
         let text = self.text("[data-testid=now]");
         text.split(':').fold(0.0, |sum, part| sum * 60.0 + part.parse::<f64>().unwrap_or(f64::NAN))
     }
 
-    /// Drags the cursor to a second and waits until it is there.
+    /// Drags the time cursor to `seconds` and waits until it arrives.
     #[track_caller]
     pub(crate) fn scrub(&self, seconds: f64) {
         self.eval(
@@ -65,36 +63,37 @@ impl LabPage {
              bar.value = arguments[0]; bar.dispatchEvent(new Event('input', { bubbles: true }))",
             &[(seconds * 1000.0).into()],
         );
-        self.wait_until("the cursor is there", |at| (at.now() - seconds).abs() < 0.002);
+        self.wait_until("the cursor is there", |page| (page.now() - seconds).abs() < 0.002);
     }
 
-    /// What the table of nodes says of one, from left to right.
+    /// The cells of a node's row in the table of nodes, from left to right.
     pub(crate) fn row(&self, node: &str) -> Vec<String> {
         let script = "const row = [...document.querySelectorAll('[data-testid=nodes] tbody tr')]
             .find(row => row.querySelector('th').innerText.trim() === arguments[0]);
             return row ? [...row.cells].map(cell => cell.innerText.trim()) : []";
-        read(self.eval(script, &[node.into()]))
+        from_json(self.eval(script, &[node.into()]))
     }
 
-    /// Waits until the table says a word of a node.
+    /// Waits until a node's row contains `text`.
     #[track_caller]
-    pub(crate) fn sees_of(&self, node: &str, word: &str) {
-        self.wait_until(&format!("{node} is {word}"), |at| {
-            at.row(node).iter().any(|cell| cell.contains(word))
+    pub(crate) fn wait_for_node_text(&self, node: &str, text: &str) {
+        self.wait_until(&format!("{node} is {text}"), |page| {
+            page.row(node).iter().any(|cell| cell.contains(text))
         });
     }
 
-    /// Clicks on an ingester where the library paints it on a canvas of this size; on a phone a finger does.
+    /// Clicks an ingester at the position where the library paints it on a canvas of this size. On a phone,
+    /// taps it instead.
     #[track_caller]
     pub(crate) fn click_node(&self, scenario: &str, node: u32) {
         let canvas = "[data-testid=pane-cluster] canvas";
-        let [x, y, width, height]: [f64; 4] = read(self.eval(
+        let [x, y, width, height]: [f64; 4] = from_json(self.eval(
             "const canvas = document.querySelector(arguments[0]); canvas.scrollIntoView({ block: 'center' });
              const { x, y, width, height } = canvas.getBoundingClientRect(); return [x, y, width, height]",
             &[canvas.into()],
         ));
-        let place = place_of(scenario, node, Size { width, height });
-        let (x, y) = (x + place.x, y + place.y);
+        let position = node_position(scenario, node, Size { width, height });
+        let (x, y) = (x + position.x, y + position.y);
         if width < 600.0 {
             for (kind, fingers) in [("touchStart", json!([{ "x": x, "y": y }])), ("touchEnd", json!([]))] {
                 self.devtools("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": fingers }));
@@ -110,9 +109,9 @@ impl LabPage {
         mouse("mouseReleased", 0);
     }
 
-    /// Draws a line through the cluster's picture, from one place to another in parts of its width and height.
+    /// Drags a line across the cluster diagram. Coordinates are fractions of its width and height.
     pub(crate) fn draw_line(&self, from: (f64, f64), to: (f64, f64)) {
-        let [x, y, width, height]: [f64; 4] = read(self.eval(
+        let [x, y, width, height]: [f64; 4] = from_json(self.eval(
             "const canvas = document.querySelector('[data-testid=pane-cluster] canvas');
              const { x, y, width, height } = canvas.getBoundingClientRect(); return [x, y, width, height]",
             &[],
@@ -125,23 +124,22 @@ impl LabPage {
         mouse("mousePressed", from, 1);
         mouse("mouseMoved", ((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0), 1);
         mouse("mouseMoved", to, 1);
-        self.sees("[data-testid=caption]", "Let go to ");
+        self.wait_for_text("[data-testid=caption]", "Let go to ");
         mouse("mouseReleased", to, 0);
     }
 
-    /// Puts the keyboard somewhere.
     pub(crate) fn focus(&self, selector: &str) {
         self.eval("document.querySelector(arguments[0]).focus()", &[selector.into()]);
     }
 
-    /// What has the keyboard, by its test's name.
+    /// The `data-testid` of the focused element.
     pub(crate) fn focused(&self) -> String {
         let name = self.eval("return document.activeElement.dataset.testid ?? ''", &[]);
         name.as_str().unwrap_or_default().to_owned()
     }
 }
 
-impl Deref for LabPage {
+impl Deref for SimulatorPage {
     type Target = Page;
 
     fn deref(&self) -> &Page {
@@ -149,17 +147,17 @@ impl Deref for LabPage {
     }
 }
 
-/// Where the library paints an ingester of a scenario, given by its pod's number.
-fn place_of(scenario: &str, pod: u32, size: Size) -> Point {
-    let mut lab = Laboratory::new(catalog::find(scenario).unwrap()).unwrap();
-    // A stream that arrives moves the ring a little.
-    lab.seek(Instant::START + Duration::from_secs(60));
-    while lab.is_busy() {
-        lab.frame(Duration::ZERO, || true);
+/// The position at which the library paints a pod of a scenario.
+fn node_position(scenario: &str, pod: u32, size: Size) -> Point {
+    let mut simulator = Simulator::new(catalog::find(scenario).unwrap()).unwrap();
+    // The ring shifts slightly once the traced stream arrives.
+    simulator.seek(Instant::START + Duration::from_secs(60));
+    while simulator.is_busy() {
+        simulator.frame(Duration::ZERO, || true);
     }
-    let traced = Traced { tenant: "fake".into(), labels: Labels::parse(STREAM).unwrap() };
-    let mut picture = ClusterPicture::new(traced);
-    picture.observe(lab.simulation(), None, Duration::ZERO);
+    let traced = StreamSelection { tenant: "fake".into(), labels: Labels::parse(DEFAULT_STREAM).unwrap() };
+    let mut picture = ClusterDiagram::new(traced);
+    picture.observe(simulator.simulation(), None, Duration::ZERO);
     picture.paint(&Interaction::default(), size, &mut Scene::default());
     let points = (0..size.height as u32).flat_map(|y| (0..size.width as u32).map(move |x| (x, y)));
     let points = Vec::from_iter(
@@ -167,6 +165,6 @@ fn place_of(scenario: &str, pod: u32, size: Size) -> Point {
             .map(|(x, y)| Point::new(f64::from(x), f64::from(y)))
             .filter(|point| picture.hit(*point, 0.0) == Some(Hover::Node(pod))),
     );
-    // The middle of all that belongs to it.
+    // Take the middle of all points that hit the node.
     points[points.len() / 2]
 }

@@ -1,60 +1,61 @@
-//! One heartbeat, followed through the cluster.
+//! Tests following one heartbeat through the cluster.
 
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-const BUTTON: &str = "[data-testid=follow]";
-const SPEED: &str = "[data-testid=speed-name]";
+const FOLLOW_BUTTON: &str = "[data-testid=follow]";
+const SPEED_LABEL: &str = "[data-testid=speed-name]";
 
-/// What a reader meets who comes by a link, follows another one, and ends that.
-fn reads(page: &Page) {
-    let is_slow = |page: &Page| page.text(SPEED).starts_with("1/");
-    page.go("#/simulate?scenario=six-ingesters&t=1m&follow=ingester-2");
-    page.sees("[data-testid=caption]", "Time is slowed down.");
+/// Opens a link that follows a heartbeat, follows further ones by button, and checks that the speed is
+/// restored each time.
+fn check_following(page: &Page) {
+    let is_slow = |page: &Page| page.text(SPEED_LABEL).starts_with("1/");
+    page.navigate("#/simulate?scenario=six-ingesters&t=1m&follow=ingester-2");
+    page.wait_for_text("[data-testid=caption]", "Time is slowed down.");
     page.wait_until("time is slow", is_slow);
-    page.sees("[data-testid=caption]", "All 6 have heard it, ");
+    page.wait_for_text("[data-testid=caption]", "All 6 have heard it, ");
     page.wait_until("time is no longer slow", |page| !is_slow(page));
     assert_eq!(page.eval("return document.querySelector('[data-testid=play]').ariaLabel", &[]), "Play");
-    page.sees(BUTTON, "Stop following");
-    page.click(BUTTON);
-    page.sees(BUTTON, "Follow one heartbeat");
+    page.wait_for_text(FOLLOW_BUTTON, "Stop following");
+    page.click(FOLLOW_BUTTON);
+    page.wait_for_text(FOLLOW_BUTTON, "Follow one heartbeat");
 
     page.click("[data-testid=play]");
-    page.click(BUTTON);
+    page.click(FOLLOW_BUTTON);
     page.wait_until("time is slow", is_slow);
     page.press("Escape");
-    page.sees(BUTTON, "Follow one heartbeat");
+    page.wait_for_text(FOLLOW_BUTTON, "Follow one heartbeat");
     page.wait_until("time is no longer slow", |page| !is_slow(page));
     assert_eq!(page.eval("return document.querySelector('[data-testid=play]').ariaLabel", &[]), "Pause");
 
-    page.click(BUTTON);
+    page.click(FOLLOW_BUTTON);
     page.wait_until("time is slow", is_slow);
-    page.go("#/simulate?scenario=healthy-3&t=1m");
-    page.sees(BUTTON, "Follow one heartbeat");
+    page.navigate("#/simulate?scenario=healthy-3&t=1m");
+    page.wait_for_text(FOLLOW_BUTTON, "Follow one heartbeat");
     page.wait_until("time is no longer slow", |page| !is_slow(page));
 }
 
 #[test]
-fn a_reader_follows_it_and_time_passes_as_before_afterwards() {
+fn following_a_heartbeat_slows_time_and_then_restores_it() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    reads(&page);
-    page.go("#/simulate?scenario=six-ingesters&t=1m&follow=nobody");
-    page.sees("[data-testid=lab-problem]", "There is no nobody whose heartbeat could be followed.");
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    check_following(&page);
+    page.navigate("#/simulate?scenario=six-ingesters&t=1m&follow=nobody");
+    page.wait_for_text("[data-testid=lab-problem]", "There is no nobody whose heartbeat could be followed.");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn so_does_one_in_firefox() {
+fn following_a_heartbeat_works_in_firefox() {
     let site = Site::start();
-    reads(&Page::open_in_firefox(&site.address));
+    check_following(&Page::open_in_firefox(&site.address));
 }
 
 #[test]
-fn home_leads_to_one_that_reaches_100_ingesters() {
+fn home_page_links_to_a_heartbeat_that_reaches_100_ingesters() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
+    let page = Page::open(&site.address, Screen::DESKTOP);
     page.click("#open-heartbeat");
-    page.sees("[data-testid=caption]", "All 100 have heard it, ");
+    page.wait_for_text("[data-testid=caption]", "All 100 have heard it, ");
     page.assert_console_is_clean();
 }

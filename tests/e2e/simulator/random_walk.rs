@@ -9,9 +9,9 @@ use ringside::sim::experiment::catalog;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::doctor::reader::{PAINTED, read};
+use crate::doctor::reader::{WAIT_FOR_PAINT, from_json};
 use crate::page::{Page, Screen};
-use crate::policy::POLICY;
+use crate::policy::CSP;
 use crate::server::Site;
 
 const STEPS: usize = 40;
@@ -120,7 +120,7 @@ impl Walk<'_> {
     }
 
     fn pick(&mut self, selector: &str) -> Option<Target> {
-        read(self.page.eval(PICK, &[selector.into(), self.random.below(1 << 30).into()]))
+        from_json(self.page.eval(PICK, &[selector.into(), self.random.below(1 << 30).into()]))
     }
 
     fn point_in(&mut self, target: &Target) -> (f64, f64) {
@@ -145,7 +145,7 @@ impl Walk<'_> {
 
 /// Walks through a route, then leaves it, which disposes of everything that the walk has opened.
 fn walk(site: &Site, route: &str, seed: u64) -> Result<(), String> {
-    let page = Page::open(&format!("{}{route}", site.address), Screen::DESK);
+    let page = Page::open(&format!("{}{route}", site.address), Screen::DESKTOP);
     page.wait_until("a button", |page| {
         page.eval("return document.querySelector('#main button') !== null", &[]) == true
     });
@@ -154,7 +154,7 @@ fn walk(site: &Site, route: &str, seed: u64) -> Result<(), String> {
     let mut steps = Vec::new();
     let mut check = |step: String| {
         steps.push(step);
-        page.eval(PAINTED, &[]);
+        page.eval(WAIT_FOR_PAINT, &[]);
         let errors: Vec<String> =
             page.console().into_iter().filter(|line| !line.starts_with("INFO")).collect();
         if errors.is_empty() {
@@ -174,7 +174,7 @@ fn walk(site: &Site, route: &str, seed: u64) -> Result<(), String> {
 #[test]
 fn random_clicks_drags_and_keys_cause_no_panic_console_error_or_policy_violation() {
     let site = Site::start();
-    assert_eq!(ureq::get(&site.address).call().unwrap().headers()["content-security-policy"], POLICY);
+    assert_eq!(ureq::get(&site.address).call().unwrap().headers()["content-security-policy"], CSP);
     let (scenarios, seeds): (Vec<&str>, u64) = match std::env::var("RINGSIDE_WALK_SEEDS") {
         Ok(seeds) => (catalog::names().collect(), seeds.parse().expect("RINGSIDE_WALK_SEEDS is a number")),
         Err(_) => (SCENARIOS.to_vec(), 1),

@@ -1,62 +1,69 @@
-//! A hundred ingesters at ten times their speed: the page neither grows nor slows down (`make soak`).
+//! Runs 100 ingesters at 10× speed, and checks that memory doesn't grow and frames don't slow down
+//! (`make soak`).
 
 use std::thread;
 use std::time::Duration;
 
 use ringside::sim::Scenario;
-use ringside::simulator::share::Shared;
+use ringside::simulator::share::Permalink;
 use serde_json::json;
 
-use super::controls::LabPage;
+use super::controls::SimulatorPage;
 use crate::page::Screen;
 use crate::server::Site;
 
-/// The place of 10× on the scale of speeds.
-const TEN_TIMES: u32 = 3;
-/// Minutes of real time, unless `RINGSIDE_MINUTES` says otherwise.
-const MINUTES: u32 = 5;
+/// The index of 10× on the speed slider.
+const SPEED_10X_INDEX: u32 = 3;
+/// In real time. `RINGSIDE_MINUTES` overrides it.
+const DEFAULT_MINUTES: u32 = 5;
 
 #[test]
 #[ignore = "takes five minutes; `make soak` runs it"]
 fn a_simulator_left_running_for_five_minutes_does_not_grow_or_slow_down() {
-    let minutes = std::env::var("RINGSIDE_MINUTES").map_or(MINUTES, |text| text.parse().unwrap());
+    let minutes = std::env::var("RINGSIDE_MINUTES").map_or(DEFAULT_MINUTES, |text| text.parse().unwrap());
     let site = Site::start();
     let scenario = json!({ "name": "soak", "title": "A hundred ingesters", "until": "10m",
         "options": { "groups": [{ "name": "ingester", "count": 100, "target": "ingester" }] } });
-    let link = Shared::new(Scenario::parse(&scenario.to_string()).unwrap()).to_link().unwrap();
-    let at = LabPage::open_at(&site.address, &format!("?bench=1#/simulate?{link}"), Screen::DESK);
-    at.scrub(120.0);
-    at.eval(
+    let link = Permalink::new(Scenario::parse(&scenario.to_string()).unwrap()).to_link().unwrap();
+    let page = SimulatorPage::open_at(&site.address, &format!("?bench=1#/simulate?{link}"), Screen::DESKTOP);
+    page.scrub(120.0);
+    page.eval(
         "const speed = document.querySelector('[data-testid=speed]');
          speed.value = arguments[0]; speed.dispatchEvent(new Event('input', { bubbles: true }))",
-        &[TEN_TIMES.into()],
+        &[SPEED_10X_INDEX.into()],
     );
-    at.click("[data-testid=play]");
-    // What the module has is what it needed at the most, and the median of the work that a frame took.
-    let minute = || {
-        at.eval("window.__ringside_lab_frames.length = 0", &[]);
+    page.click("[data-testid=play]");
+    // Returns the WASM memory in MB, which is also its peak, and the median frame time in ms.
+    let measure_minute = || {
+        page.eval("window.__ringside_lab_frames.length = 0", &[]);
         thread::sleep(Duration::from_secs(60));
-        let seen = at.eval(
+        let sample = page.eval(
             "const frames = window.__ringside_lab_frames, sorted = [...frames].sort((a, b) => a - b);
              return [frames.memory.buffer.byteLength / 1e6, sorted[sorted.length >> 1]]",
             &[],
         );
-        (seen[0].as_f64().unwrap(), seen[1].as_f64().unwrap())
+        (sample[0].as_f64().unwrap(), sample[1].as_f64().unwrap())
     };
-    let (early, quick) = minute();
-    let (mut late, mut slow) = (early, quick);
-    for passed in 2..=minutes {
-        (late, slow) = minute();
+    let (first_memory, first_frame_ms) = measure_minute();
+    let (mut last_memory, mut last_frame_ms) = (first_memory, first_frame_ms);
+    for elapsed in 2..=minutes {
+        (last_memory, last_frame_ms) = measure_minute();
         println!(
-            "minute {passed}: wasm memory {late:.0} MB, frames {slow:.1} ms, {:.0} s simulated",
-            at.now()
+            "minute {elapsed}: wasm memory {last_memory:.0} MB, frames {last_frame_ms:.1} ms, {:.0} s simulated",
+            page.now()
         );
     }
     println!(
-        "wasm memory {early:.0} MB after one minute, {late:.0} MB at the end; frames {quick:.1} and {slow:.1} ms"
+        "wasm memory {first_memory:.0} MB after one minute, {last_memory:.0} MB at the end; frames {first_frame_ms:.1} and {last_frame_ms:.1} ms"
     );
-    assert!(late <= early * 1.25 + 16.0, "{early:.0} MB after one minute, {late:.0} MB at the end");
-    assert!(slow <= quick * 1.5 + 3.0, "frames took {quick:.1} ms, and {slow:.1} ms at the end");
-    assert!(at.now() > 600.0, "{} s have passed", at.now());
-    at.assert_console_is_clean();
+    assert!(
+        last_memory <= first_memory * 1.25 + 16.0,
+        "{first_memory:.0} MB after one minute, {last_memory:.0} MB at the end"
+    );
+    assert!(
+        last_frame_ms <= first_frame_ms * 1.5 + 3.0,
+        "frames took {first_frame_ms:.1} ms, and {last_frame_ms:.1} ms at the end"
+    );
+    assert!(page.now() > 600.0, "{} s have passed", page.now());
+    page.assert_console_is_clean();
 }

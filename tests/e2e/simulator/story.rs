@@ -1,21 +1,22 @@
-//! Simulate as a story: it opens alive, says what goes on, and offers what helps.
+//! Tests Simulate's narration: a scenario starts playing by itself, describes what happens, and offers
+//! remedies.
 
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-const TOLD: &str = "[data-testid=caption]";
+const CAPTION: &str = "[data-testid=caption]";
 const NOW: &str = "[data-testid=now]";
 const REMEDY: &str = "[data-testid=remedy]";
 
-/// Kills nodes of the table by their places.
-const KILL: &str = "const rows = document.querySelectorAll('[data-testid=node-row]');
+/// A script that kills the nodes in the given rows of the table.
+const KILL_ROWS: &str = "const rows = document.querySelectorAll('[data-testid=node-row]');
     for (const place of arguments) {
         rows[place].click();
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'k', bubbles: true }));
     }";
 
-/// Finds a command by its words, and runs it.
-fn find(page: &Page, text: &str) {
+/// Searches the command palette and runs the first match.
+fn run_palette_command(page: &Page, text: &str) {
     page.press("Control+k");
     page.fill("[data-testid=palette]", text);
     page.press("Enter");
@@ -25,45 +26,46 @@ fn focus(page: &Page, pane: &str) {
     page.eval("document.querySelector(`[data-testid=${arguments[0]}] canvas`).focus()", &[pane.into()]);
 }
 
-/// A link to a scenario plays from shortly before the first death, and the dead ingester has its remedy beside it.
-fn opens_alive(page: &Page) {
-    page.go("#/simulate?scenario=second-ghost");
-    page.sees(TOLD, "ingester-4 is killed.");
-    page.sees(TOLD, "ingester-4 was killed ");
-    page.sees(TOLD, "The ring still shows it as ACTIVE for another ");
-    // Its node is lost for good.
-    page.sees(REMEDY, "Forget the entry of ingester-4");
+/// Checks that a link to a scenario plays from shortly before the first kill, and offers a remedy for the
+/// dead ingester.
+fn check_autoplay(page: &Page) {
+    page.navigate("#/simulate?scenario=second-ghost");
+    page.wait_for_text(CAPTION, "ingester-4 is killed.");
+    page.wait_for_text(CAPTION, "ingester-4 was killed ");
+    page.wait_for_text(CAPTION, "The ring still shows it as ACTIVE for another ");
+    // The ingester's node is lost for good.
+    page.wait_for_text(REMEDY, "Forget the entry of ingester-4");
     page.click(REMEDY);
     page.wait_until("the remedy is gone", |page| {
         page.eval("return document.querySelector(arguments[0]) === null", &[REMEDY.into()]) == true
     });
-    // A link with an instant stands there.
-    page.go("#/simulate?scenario=second-ghost&t=58s");
-    page.sees(NOW, "0:58.000");
+    // A link with a time opens paused at that time.
+    page.navigate("#/simulate?scenario=second-ghost&t=58s");
+    page.wait_for_text(NOW, "0:58.000");
     assert_eq!(page.eval("return document.querySelector('[data-testid=play]').ariaLabel", &[]), "Play");
 }
 
-/// Two of six die, and what ends the outage is one click away; so is the end of a cut.
-fn helps(page: &Page) {
-    page.go("#/simulate?scenario=six-ingesters&t=1m");
-    page.sees(NOW, "1:00.000");
+/// Checks that a single click ends an outage after 2 of 6 ingesters die, and also heals a network cut.
+fn check_remedies(page: &Page) {
+    page.navigate("#/simulate?scenario=six-ingesters&t=1m");
+    page.wait_for_text(NOW, "1:00.000");
     page.click("[data-testid=open-log]");
     page.click("[data-testid=show-nodes]");
     page.wait_until("six nodes", |page| {
         page.eval("return document.querySelectorAll('[data-testid=node-row]').length", &[]) == 6
     });
-    page.eval(KILL, &[4.into(), 5.into()]);
-    page.sees(TOLD, "Queries and some pushes fail.");
+    page.eval(KILL_ROWS, &[4.into(), 5.into()]);
+    page.wait_for_text(CAPTION, "Queries and some pushes fail.");
     page.press("l");
-    page.sees(NOW, "1:10.000");
+    page.wait_for_text(NOW, "1:10.000");
     page.press("w");
     page.click("[data-testid=offer]");
-    page.sees(TOLD, "work again");
-    page.sees(TOLD, "is still down, so one more loss breaks ");
+    page.wait_for_text(CAPTION, "work again");
+    page.wait_for_text(CAPTION, "is still down, so one more loss breaks ");
 
-    page.go("#/simulate?scenario=six-ingesters&t=1m1s");
-    page.sees(NOW, "1:01.000");
-    // The picture has the room again.
+    page.navigate("#/simulate?scenario=six-ingesters&t=1m1s");
+    page.wait_for_text(NOW, "1:01.000");
+    // Close the drawer, so that the diagram has its full size again.
     page.click(".lab-shut");
     focus(page, "pane-cluster");
     page.open_menu();
@@ -72,56 +74,55 @@ fn helps(page: &Page) {
         page.eval("return document.activeElement?.dataset.testid", &[]) == "menu-item-answer"
     });
     page.press("Enter");
-    page.sees(TOLD, "The network is cut in two.");
-    page.sees(REMEDY, "Heal the network");
+    page.wait_for_text(CAPTION, "The network is cut in two.");
+    page.wait_for_text(REMEDY, "Heal the network");
     page.click(REMEDY);
-    page.wait_until("one network", |page| !page.text(TOLD).contains("is cut"));
+    page.wait_until("one network", |page| !page.text(CAPTION).contains("is cut"));
 }
 
-/// Time under the keyboard.
-fn goes_through_time(page: &Page) {
-    page.go("#/simulate?scenario=six-ingesters&t=1m2s");
-    page.sees(NOW, "1:02.000");
-    find(page, "0:50");
-    page.sees(NOW, "0:50.000");
+fn check_keyboard_seeking(page: &Page) {
+    page.navigate("#/simulate?scenario=six-ingesters&t=1m2s");
+    page.wait_for_text(NOW, "1:02.000");
+    run_palette_command(page, "0:50");
+    page.wait_for_text(NOW, "0:50.000");
     focus(page, "pane-timeline");
     page.press("ArrowRight");
-    page.sees(NOW, "0:51.000");
+    page.wait_for_text(NOW, "0:51.000");
     page.press("Shift+ArrowLeft");
-    page.sees(NOW, "0:41.000");
-    find(page, "heartbeat");
-    page.sees(TOLD, "All 6 have heard it");
+    page.wait_for_text(NOW, "0:41.000");
+    run_palette_command(page, "heartbeat");
+    page.wait_for_text(CAPTION, "All 6 have heard it");
 }
 
 #[test]
-fn a_story_opens_alive_and_is_told() {
+fn scenario_autoplays_and_is_narrated() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    opens_alive(&page);
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    check_autoplay(&page);
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_remedy_stands_beside_the_damage() {
+fn remedy_is_offered_next_to_the_fault() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    helps(&page);
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    check_remedies(&page);
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_keyboard_goes_along_the_timeline_and_finds_a_time() {
+fn keyboard_moves_along_the_timeline_and_jumps_to_a_time() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    goes_through_time(&page);
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    check_keyboard_seeking(&page);
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_same_in_firefox() {
+fn narration_remedies_and_seeking_work_in_firefox() {
     let site = Site::start();
     let page = Page::open_in_firefox(&site.address);
-    opens_alive(&page);
-    helps(&page);
-    goes_through_time(&page);
+    check_autoplay(&page);
+    check_remedies(&page);
+    check_keyboard_seeking(&page);
 }

@@ -1,26 +1,26 @@
-//! Every page by the rules of axe-core, in light and dark.
+//! Checks every page with axe-core, in the light and the dark theme.
 
 use super::screens::ROUTES;
-use crate::doctor::reader::PAINTED;
+use crate::doctor::reader::WAIT_FOR_PAINT;
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
 const AXE: &str = include_str!("../../fixtures/axe/axe.min.js");
 
-/// What is wrong, a line for each element.
-const VIOLATIONS: &str = "
+/// A script that returns one line for each element that violates a rule.
+const VIOLATIONS_SCRIPT: &str = "
     return axe.run(document, { resultTypes: ['violations'] }).then(found => found.violations.flatMap(
         rule => rule.nodes.map(node => `${rule.id}: ${node.target.join(' ')}: ${node.failureSummary}`)))";
 
 #[test]
 fn axe_finds_no_violation_on_any_page_in_light_and_dark() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
+    let page = Page::open(&site.address, Screen::DESKTOP);
     for (route, _) in ROUTES {
-        for screen in [Screen::DESK, Screen::DESK.dark(), Screen::PHONE, Screen::PHONE.dark()] {
-            page.show_on(screen);
-            page.go("");
-            page.go(route);
+        for screen in [Screen::DESKTOP, Screen::DESKTOP.dark(), Screen::PHONE, Screen::PHONE.dark()] {
+            page.set_screen(screen);
+            page.navigate("");
+            page.navigate(route);
             page.wait_until("there is a page", |page| {
                 page.eval("return document.querySelector('main h1') !== null", &[]) == true
             });
@@ -29,13 +29,13 @@ fn axe_finds_no_violation_on_any_page_in_light_and_dark() {
     }
 }
 
-/// Fails when axe-core finds something on what the page shows.
+/// Fails if axe-core finds a violation in the page's current state.
 #[track_caller]
-pub(crate) fn assert_no_violation(page: &Page, what: &str) {
-    page.eval(PAINTED, &[]);
+pub(crate) fn assert_no_violation(page: &Page, context: &str) {
+    page.eval(WAIT_FOR_PAINT, &[]);
     page.eval(AXE, &[]);
-    let violations = page.eval(VIOLATIONS, &[]);
+    let violations = page.eval(VIOLATIONS_SCRIPT, &[]);
     let violations = violations.as_array().cloned().unwrap_or_default();
     let lines = Vec::from_iter(violations.iter().filter_map(|line| line.as_str()));
-    assert!(lines.is_empty(), "{what}:\n{}", lines.join("\n"));
+    assert!(lines.is_empty(), "{context}:\n{}", lines.join("\n"));
 }

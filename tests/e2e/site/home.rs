@@ -1,98 +1,101 @@
-//! The first page: a question, its answer, and a cluster that runs.
+//! Tests the home page: its paste box and its running cluster.
 
 use serde_json::{Value, json};
 
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-const PICTURE: &str =
+const CANVAS_DATA_SCRIPT: &str =
     "return document.querySelector('ringside-figure').shadowRoot.querySelector('canvas')?.toDataURL() ?? ''";
 
 fn open(site: &Site) -> Page {
-    let page = Page::open(&site.address, Screen::DESK);
-    page.sees("ringside-figure >> .figure-verdicts", "pushes work");
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
     page
 }
 
 #[test]
-fn a_reader_kills_an_ingester_and_sees_what_it_means() {
+fn killing_an_ingester_shows_the_consequences() {
     let site = Site::start();
     let page = open(&site);
-    page.sees("ringside-figure >> .figure-sentence", "6 ingesters, simulated on this page.");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "6 ingesters, simulated on this page.");
     page.click("ringside-figure >> [data-action=kill]");
-    page.sees("ringside-figure >> .figure-verdicts", "2 of 3 copies, no spare");
-    page.sees("ringside-figure >> .figure-verdicts", "queries work, no spare");
-    page.sees("ringside-figure >> .figure-sentence", "The ring still shows it as ACTIVE for another");
-    page.sees("ringside-figure >> [data-action=kill]", "Start ingester-");
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "2 of 3 copies, no spare");
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "queries work, no spare");
+    page.wait_for_text(
+        "ringside-figure >> .figure-sentence",
+        "The ring still shows it as ACTIVE for another",
+    );
+    page.wait_for_text("ringside-figure >> [data-action=kill]", "Start ingester-");
     page.click("ringside-figure >> [data-action=kill]");
-    page.sees("ringside-figure >> .figure-verdicts", "pushes work");
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_cut_network_and_a_followed_heartbeat_say_what_goes_on() {
+fn network_cut_and_followed_heartbeat_are_narrated() {
     let site = Site::start();
     let page = open(&site);
     page.click("ringside-figure >> [data-action=cut]");
-    page.sees("ringside-figure >> .figure-sentence", "The network is cut in two.");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "The network is cut in two.");
     page.click("ringside-figure >> [data-action=cut]");
-    page.sees("ringside-figure >> .figure-sentence", "6 ingesters");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "6 ingesters");
     page.click("ringside-figure >> [data-action=follow]");
-    page.sees("ringside-figure >> .figure-sentence", "All 6 have heard it, ");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "All 6 have heard it, ");
     page.click("ringside-figure >> [data-action=follow]");
-    page.sees("ringside-figure >> [data-action=follow]", "Follow one heartbeat");
+    page.wait_for_text("ringside-figure >> [data-action=follow]", "Follow one heartbeat");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_figure_is_worked_by_keyboard() {
+fn figure_works_with_the_keyboard() {
     let site = Site::start();
     let page = open(&site);
     page.eval("document.querySelector('ringside-figure').shadowRoot.querySelector('canvas').focus()", &[]);
     page.press("ArrowRight");
     page.press("Enter");
-    page.sees("ringside-figure >> .figure-sentence", "ingester-0 was killed");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "ingester-0 was killed");
     page.press("Enter");
-    page.sees("ringside-figure >> .figure-sentence", "6 ingesters");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "6 ingesters");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn the_cluster_moves_unless_the_reader_pauses_it_or_wants_less_motion() {
+fn cluster_animates_unless_paused_or_motion_is_reduced() {
     let site = Site::start();
     let page = open(&site);
-    let moving = page.eval(PICTURE, &[]);
-    page.wait_until("something moves", |page| page.eval(PICTURE, &[]) != moving);
+    let first_frame = page.eval(CANVAS_DATA_SCRIPT, &[]);
+    page.wait_until("something moves", |page| page.eval(CANVAS_DATA_SCRIPT, &[]) != first_frame);
     page.click("ringside-figure >> [data-action=play]");
-    page.sees("ringside-figure >> [data-action=play]", "Play");
-    stands_still(&page);
+    page.wait_for_text("ringside-figure >> [data-action=play]", "Play");
+    assert_not_animating(&page);
     let features = json!([{ "name": "prefers-reduced-motion", "value": "reduce" }]);
     page.devtools("Emulation.setEmulatedMedia", json!({ "features": features }));
     page.eval("window.__before = true; location.reload()", &[]);
     page.wait_until("the page starts again", |page| {
         page.eval("return !window.__before && !!document.querySelector('ringside-figure')?.shadowRoot?.querySelector('.figure-chip')", &[]) == true
     });
-    page.sees("ringside-figure >> [data-action=play]", "Next event");
-    stands_still(&page);
+    page.wait_for_text("ringside-figure >> [data-action=play]", "Next event");
+    assert_not_animating(&page);
     page.assert_console_is_clean();
 }
 
 #[track_caller]
-fn stands_still(page: &Page) {
-    let frames = "return new Promise(done => {
+fn assert_not_animating(page: &Page) {
+    let wait_frames_script = "return new Promise(done => {
         let left = 30;
         const next = () => (left -= 1) > 0 ? requestAnimationFrame(next) : done();
         next();
     })";
-    page.eval(frames, &[]);
-    let still = page.eval(PICTURE, &[]);
+    page.eval(wait_frames_script, &[]);
+    let still = page.eval(CANVAS_DATA_SCRIPT, &[]);
     assert_ne!(still, Value::from(""));
-    page.eval(frames, &[]);
-    assert_eq!(page.eval(PICTURE, &[]), still);
+    page.eval(wait_frames_script, &[]);
+    assert_eq!(page.eval(CANVAS_DATA_SCRIPT, &[]), still);
 }
 
 #[test]
-fn what_is_pasted_at_home_is_judged_and_a_password_goes_nowhere() {
+fn pasted_text_is_diagnosed_and_passwords_do_not_leak() {
     let site = Site::start();
     let page = open(&site);
     page.fill("#home-paste", "http://bob:s3cret@loki:3100/ring");
@@ -103,7 +106,7 @@ fn what_is_pasted_at_home_is_judged_and_a_password_goes_nowhere() {
     assert!(!page.text("#home-refused").contains("s3cret"));
     page.fill("#home-paste", "level=error msg=\"failed to fast-join the memberlist cluster at startup\"");
     page.click("#home-check");
-    page.sees("#verdict-headline", "join");
+    page.wait_for_text("#verdict-headline", "join");
     page.assert_console_is_clean();
 }
 
@@ -113,5 +116,5 @@ fn the_first_press_of_the_button_checks_a_log_on_a_phone() {
     let page = Page::open(&site.address, Screen::PHONE);
     page.fill("#home-paste", "level=error msg=\"failed to fast-join the memberlist cluster at startup\"");
     page.click("#home-check");
-    page.sees("#verdict-headline", "join");
+    page.wait_for_text("#verdict-headline", "join");
 }

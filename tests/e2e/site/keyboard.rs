@@ -1,135 +1,138 @@
-//! The whole way without a mouse.
+//! Tests that everything works without a mouse.
 
-use crate::doctor::reader::{Reader, read};
+use crate::doctor::reader::{ClusterPage, from_json};
 use crate::server::Site;
 
-/// Presses Tab until the keyboard is there; every stop on the way shows that it has it.
+/// Presses Tab until `target` has the focus, and asserts that every stop on the way shows a focus outline.
 #[track_caller]
-fn tab_to(at: &Reader, wanted: &str) {
+fn tab_to(page: &ClusterPage, target: &str) {
     let mut stops = Vec::new();
     for _ in 0..80 {
-        at.press("Tab");
-        let stop = at.focused();
-        assert!(shows_focus(at), "{stop} does not show that it has the keyboard");
-        if stop == wanted {
+        page.press("Tab");
+        let stop = page.focused();
+        assert!(shows_focus(page), "{stop} does not show that it has the keyboard");
+        if stop == target {
             return;
         }
         stops.push(stop);
     }
-    panic!("Tab never came to {wanted}: {stops:?}");
+    panic!("Tab never came to {target}: {stops:?}");
 }
 
-/// The element with the keyboard has an outline; that of a file's input is on its label.
+/// Whether the focused element has an outline. For a file input, the outline is on its label.
 #[track_caller]
-fn shows_focus(at: &Reader) -> bool {
+fn shows_focus(page: &ClusterPage) -> bool {
     let script = "const at = document.activeElement;
         const drawn = at.type === 'file' ? document.querySelector(`label[for=${at.id}]`) : at;
         const { outlineStyle, outlineWidth } = getComputedStyle(drawn);
         return outlineStyle !== 'none' && parseFloat(outlineWidth) >= 2";
-    read(at.eval(script, &[]))
+    from_json(page.eval(script, &[]))
 }
 
 #[test]
 fn everything_can_be_done_with_the_keyboard() {
     let site = Site::start();
-    let at = Reader::open(&site);
+    let page = ClusterPage::open(&site);
 
-    at.press("Tab");
-    assert_eq!(at.focused(), "Skip to the content");
-    assert!(shows_focus(&at));
-    at.press("Enter");
+    page.press("Tab");
+    assert_eq!(page.focused(), "Skip to the content");
+    assert!(shows_focus(&page));
+    page.press("Enter");
     assert_eq!(
-        (at.focused(), at.eval("return location.hash", &[])),
+        (page.focused(), page.eval("return location.hash", &[])),
         ("main".to_owned(), "#/cluster?sample=three-healthy".into())
     );
 
-    tab_to(&at, "examples-more");
-    at.press("Enter");
-    tab_to(&at, "example-one-unhealthy");
-    at.press("Enter");
-    at.says("no-spare");
+    tab_to(&page, "examples-more");
+    page.press("Enter");
+    tab_to(&page, "example-one-unhealthy");
+    page.press("Enter");
+    page.wait_for_verdict("no-spare");
 
-    tab_to(&at, "ring-canvas");
-    at.press("ArrowRight");
-    at.sees("#readout", "token ");
-    let first = at.text("#readout");
-    at.sees("#said", "Token ");
-    at.press("ArrowRight");
-    at.wait_until("the next token", |at| at.text("#readout") != first);
-    let second = at.text("#readout");
-    at.press("ArrowLeft");
-    at.wait_until("the first token", |at| at.text("#readout") == first);
-    // The first and the last are neighbours.
-    at.press("ArrowLeft");
-    at.wait_until("the last token", |at| ![&*first, &*second].contains(&&*at.text("#readout")));
+    tab_to(&page, "ring-canvas");
+    page.press("ArrowRight");
+    page.wait_for_text("#readout", "token ");
+    let first = page.text("#readout");
+    page.wait_for_text("#said", "Token ");
+    page.press("ArrowRight");
+    page.wait_until("the next token", |page| page.text("#readout") != first);
+    let second = page.text("#readout");
+    page.press("ArrowLeft");
+    page.wait_until("the first token", |page| page.text("#readout") == first);
+    // The selection wraps around from the first token to the last.
+    page.press("ArrowLeft");
+    page.wait_until("the last token", |page| ![&*first, &*second].contains(&&*page.text("#readout")));
 
-    at.press("Escape");
-    at.sees("#readout", "Point at an arc");
-    at.press("ArrowDown");
-    at.sees("#readout", "loki-1 ACTIVE");
-    at.press("ArrowUp");
-    at.sees("#readout", "loki-3 UNHEALTHY");
-    at.sees("#said", "loki-3, UNHEALTHY, owns");
-    // With an instance selected, arrows go along its own tokens.
-    at.press("ArrowRight");
-    at.sees("#readout", "token ");
-    let own = at.text("#readout");
-    at.press("ArrowRight");
-    at.wait_until("another token", |at| at.text("#readout") != own);
-    assert!(own.contains("loki-3") && at.text("#readout").contains("loki-3"), "{own}");
+    page.press("Escape");
+    page.wait_for_text("#readout", "Point at an arc");
+    page.press("ArrowDown");
+    page.wait_for_text("#readout", "loki-1 ACTIVE");
+    page.press("ArrowUp");
+    page.wait_for_text("#readout", "loki-3 UNHEALTHY");
+    page.wait_for_text("#said", "loki-3, UNHEALTHY, owns");
+    // With an instance selected, the arrow keys step through its own tokens.
+    page.press("ArrowRight");
+    page.wait_for_text("#readout", "token ");
+    let selected_token = page.text("#readout");
+    page.press("ArrowRight");
+    page.wait_until("another token", |page| page.text("#readout") != selected_token);
+    assert!(
+        selected_token.contains("loki-3") && page.text("#readout").contains("loki-3"),
+        "{selected_token}"
+    );
 
-    let zoomed = "return !document.querySelector('#zoom-reset').disabled";
-    for (there, back) in [("Enter", "0"), ("Plus", "-"), ("=", "0")] {
-        at.press(there);
-        at.wait_until(there, |at| at.eval(zoomed, &[]) == true);
-        at.press(back);
-        at.wait_until(back, |at| at.eval(zoomed, &[]) == false);
+    let is_zoomed_script = "return !document.querySelector('#zoom-reset').disabled";
+    for (zoom_in, zoom_out) in [("Enter", "0"), ("Plus", "-"), ("=", "0")] {
+        page.press(zoom_in);
+        page.wait_until(zoom_in, |page| page.eval(is_zoomed_script, &[]) == true);
+        page.press(zoom_out);
+        page.wait_until(zoom_out, |page| page.eval(is_zoomed_script, &[]) == false);
     }
-    assert_eq!(at.focused(), "ring-canvas");
-    at.press("Escape");
-    at.sees("#readout", "Point at an arc");
+    assert_eq!(page.focused(), "ring-canvas");
+    page.press("Escape");
+    page.wait_for_text("#readout", "Point at an arc");
 
-    // Tables and tools are folded.
-    tab_to(&at, &at.texts("#closer > summary")[0]);
-    at.press("Enter");
-    tab_to(&at, "sort-ownership");
-    at.press("Space");
-    at.wait_until("sorted", |at| {
-        at.attribute("th:has([data-testid=sort-ownership])", "aria-sort") == "ascending"
+    // Tables and tools are collapsed at first.
+    tab_to(&page, &page.texts("#closer > summary")[0]);
+    page.press("Enter");
+    tab_to(&page, "sort-ownership");
+    page.press("Space");
+    page.wait_until("sorted", |page| {
+        page.attribute("th:has([data-testid=sort-ownership])", "aria-sort") == "ascending"
     });
-    at.press("Enter");
-    at.wait_until("sorted", |at| {
-        at.attribute("th:has([data-testid=sort-ownership])", "aria-sort") == "descending"
+    page.press("Enter");
+    page.wait_until("sorted", |page| {
+        page.attribute("th:has([data-testid=sort-ownership])", "aria-sort") == "descending"
     });
-    assert_eq!(at.focused(), "sort-ownership");
-    let largest = at.rows()[0].id.clone();
-    tab_to(&at, &largest);
-    at.press("Enter");
-    at.sees("#readout", &largest);
-    tab_to(&at, &at.text("#tokens-details summary"));
-    at.press("Enter");
-    at.wait_until("tokens", |at| !at.texts("[data-testid=token-row]").is_empty());
-    at.assert_console_is_clean();
+    assert_eq!(page.focused(), "sort-ownership");
+    let largest = page.rows()[0].id.clone();
+    tab_to(&page, &largest);
+    page.press("Enter");
+    page.wait_for_text("#readout", &largest);
+    tab_to(&page, &page.text("#tokens-details summary"));
+    page.press("Enter");
+    page.wait_until("tokens", |page| !page.texts("[data-testid=token-row]").is_empty());
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn every_control_has_a_name_and_every_id_is_used_once() {
     let site = Site::start();
-    let at = Reader::open(&site);
-    at.click("#example-one-unhealthy");
-    at.says("no-spare");
-    let nameless = "const named = at => at.getAttribute('aria-label') || at.getAttribute('aria-labelledby')
+    let page = ClusterPage::open(&site);
+    page.click("#example-one-unhealthy");
+    page.wait_for_verdict("no-spare");
+    let unnamed_script = "const named = at => at.getAttribute('aria-label') || at.getAttribute('aria-labelledby')
             || at.textContent.trim() || at.labels?.length;
         return [...document.querySelectorAll('a, button, input, select, textarea, canvas, [role=region], nav')]
             .filter(at => !named(at)).map(at => at.outerHTML)";
-    assert_eq!(read::<Vec<String>>(at.eval(nameless, &[])), [""; 0]);
-    let broken = "const ids = [...document.querySelectorAll('[id]')].map(at => at.id);
+    assert_eq!(from_json::<Vec<String>>(page.eval(unnamed_script, &[])), [""; 0]);
+    let bad_ids_script = "const ids = [...document.querySelectorAll('[id]')].map(at => at.id);
         const names = ['for', 'aria-labelledby', 'aria-describedby', 'aria-controls'];
         const used = names.flatMap(name => [...document.querySelectorAll(`[${name}]`)]
             .flatMap(at => at.getAttribute(name).split(' ')));
         return [...ids.filter((id, place) => ids.indexOf(id) !== place), ...used.filter(id => !ids.includes(id))]";
-    assert_eq!(read::<Vec<String>>(at.eval(broken, &[])), [""; 0]);
-    let headings = at.eval("return [...document.querySelectorAll('h1, h2')].map(at => at.tagName)", &[]);
-    assert_eq!(read::<Vec<String>>(headings).iter().filter(|it| *it == "H1").count(), 1);
-    at.assert_console_is_clean();
+    assert_eq!(from_json::<Vec<String>>(page.eval(bad_ids_script, &[])), [""; 0]);
+    let headings = page.eval("return [...document.querySelectorAll('h1, h2')].map(at => at.tagName)", &[]);
+    assert_eq!(from_json::<Vec<String>>(headings).iter().filter(|tag| *tag == "H1").count(), 1);
+    page.assert_console_is_clean();
 }

@@ -1,4 +1,4 @@
-//! Every route on every screen: that it fits, and a picture of it in `target/screenshots/`.
+//! Checks that every route fits every screen, and saves screenshots in `target/screenshots/`.
 
 use std::path::Path;
 use std::thread;
@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use ringside::base::time::Instant;
 use ringside::sim::Scenario;
-use ringside::simulator::share::Shared;
+use ringside::simulator::share::Permalink;
 use serde_json::json;
 
-use crate::doctor::reader::PAINTED;
-use crate::page::{Page, Screen, artefacts};
+use crate::doctor::reader::WAIT_FOR_PAINT;
+use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
-/// Routes of the page, each with the name of its pictures.
+/// The site's routes, each with the name of its screenshots.
 pub(crate) const ROUTES: [(&str, &str); 14] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
@@ -32,17 +32,17 @@ pub(crate) const ROUTES: [(&str, &str); 14] = [
 ];
 
 pub(crate) const SCREENS: [Screen; 4] =
-    [Screen::DESK, Screen::DESK.dark(), Screen::PHONE, Screen::PHONE.dark()];
+    [Screen::DESKTOP, Screen::DESKTOP.dark(), Screen::PHONE, Screen::PHONE.dark()];
 
 #[test]
 fn every_route_fits_every_screen() {
-    fits_every_screen(&ROUTES.map(|(route, name)| (route.to_owned(), name.to_owned())));
+    assert_routes_fit(&ROUTES.map(|(route, name)| (route.to_owned(), name.to_owned())));
 }
 
 #[test]
 #[ignore = "`make screenshots` takes them for people to look at"]
 fn every_picture_of_a_cluster_fits_every_screen() {
-    let cluster = |nodes: u32, picture: &str| {
+    let route_for = |nodes: u32, picture: &str| {
         let scenario = json!({
             "name": format!("of-{nodes}"), "title": format!("{nodes} pods"), "until": "5m",
             "options": { "groups": [{ "name": "loki", "count": nodes, "zones": ["zone-a", "zone-b", "zone-c"] }] },
@@ -53,25 +53,25 @@ fn every_picture_of_a_cluster_fits_every_screen() {
         });
         let at = Instant::from_nanos(20_500_000_000);
         let scenario = Scenario::parse(&scenario.to_string()).unwrap();
-        let shared = Shared { at, picture: picture.to_owned(), ..Shared::new(scenario) };
-        (format!("#/simulate?{}", shared.to_link().unwrap()), format!("simulate-{nodes}-{picture}"))
+        let permalink = Permalink { at, picture: picture.to_owned(), ..Permalink::new(scenario) };
+        (format!("#/simulate?{}", permalink.to_link().unwrap()), format!("simulate-{nodes}-{picture}"))
     };
     let pictures = ["cluster", "beliefs"];
-    let routes = [3, 30, 300].iter().flat_map(|nodes| pictures.map(|picture| cluster(*nodes, picture)));
-    fits_every_screen(&Vec::from_iter(routes));
+    let routes = [3, 30, 300].iter().flat_map(|nodes| pictures.map(|picture| route_for(*nodes, picture)));
+    assert_routes_fit(&Vec::from_iter(routes));
 }
 
 #[test]
 #[ignore = "`make pictures` takes them for the README and for links to the page"]
 fn the_home_page_for_those_who_have_not_opened_it() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
-    let card = Screen { width: 1200, height: 630, ..Screen::DESK };
-    for (screen, file) in [(Screen::DESK, "docs/home.png"), (card, "public/preview.png")] {
-        page.show_on(screen);
-        page.sees("ringside-figure >> .figure-verdicts", "pushes work");
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    let link_preview = Screen { width: 1200, height: 630, ..Screen::DESKTOP };
+    for (screen, file) in [(Screen::DESKTOP, "docs/home.png"), (link_preview, "public/preview.png")] {
+        page.set_screen(screen);
+        page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
         page.eval("document.documentElement.style.scrollbarWidth = 'none'", &[]);
-        // Messages are on their way as soon as the cluster has run for a moment.
+        // Let the cluster run for a moment, so that messages are in flight.
         thread::sleep(Duration::from_secs(2));
         page.screenshot(&Path::new(env!("CARGO_MANIFEST_DIR")).join(file));
     }
@@ -79,33 +79,33 @@ fn the_home_page_for_those_who_have_not_opened_it() {
 }
 
 #[track_caller]
-fn fits_every_screen(routes: &[(String, String)]) {
+fn assert_routes_fit(routes: &[(String, String)]) {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESK);
+    let page = Page::open(&site.address, Screen::DESKTOP);
     for (route, name) in routes {
-        page.go("");
-        page.go(route);
+        page.navigate("");
+        page.navigate(route);
         page.wait_until("there is a page", |page| {
             page.eval("return document.querySelector('main h1') !== null", &[]) == true
         });
-        // Hundreds of nodes take their time.
+        // Simulating hundreds of nodes takes a while.
         while page.eval("return document.body.innerText.includes('Running to ')", &[]) == true {
             thread::sleep(Duration::from_millis(100));
         }
         for screen in SCREENS {
-            page.show_on(screen);
-            page.eval(PAINTED, &[]);
+            page.set_screen(screen);
+            page.eval(WAIT_FOR_PAINT, &[]);
             assert_fits(&page, name, screen);
             page.assert_console_is_clean();
         }
     }
 }
 
-/// Keeps a picture of a page on the screen that it is shown on, and fails if it is wider than that.
+/// Saves a screenshot, and fails if the page is wider than the screen.
 #[track_caller]
 pub(crate) fn assert_fits(page: &Page, name: &str, Screen { width, height, scheme }: Screen) {
     let file = format!("{name}-{width}x{height}-{}.png", scheme.name());
-    page.screenshot(&artefacts("screenshots").join(&file));
+    page.screenshot(&artefact_dir("screenshots").join(&file));
     let needed = page.eval("return document.documentElement.scrollWidth", &[]).as_u64().unwrap();
     assert!(needed <= u64::from(width), "{file} needs {needed} pixels");
 }

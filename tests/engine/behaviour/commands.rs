@@ -1,39 +1,39 @@
 use std::collections::BTreeSet;
 
 use ringside::base::time::Instant;
-use ringside::dskit::memberlist::State;
+use ringside::dskit::memberlist::MemberState;
 use ringside::sim::{
     Command, CommandError, JournalEvent, MessageKind, Scenario, Simulation, Span, Timeline, WorkloadChange,
 };
 
 use crate::cluster::{Cluster, ms, secs};
 
-fn in_zones(count: usize) -> Cluster {
+fn zoned_cluster(count: usize) -> Cluster {
     let zones = ["zone-a", "zone-b", "zone-c"].map(String::from);
-    Cluster::of(count).with(|options| options.groups[0].zones = zones.into()).settled()
+    Cluster::new(count).with(|options| options.groups[0].zones = zones.into()).settled()
 }
 
-fn up(cluster: &Cluster) -> Vec<String> {
-    let up = cluster.sim.pods.iter().filter(|pod| pod.is_up() && !pod.paused);
-    up.map(|pod| pod.name.to_string()).collect()
+fn running_pods(cluster: &Cluster) -> Vec<String> {
+    let running = cluster.sim.pods.iter().filter(|pod| pod.is_up() && !pod.paused);
+    running.map(|pod| pod.name.to_string()).collect()
 }
 
 #[test]
 fn a_whole_zone_and_a_whole_group_can_be_named_at_once() {
-    let mut cluster = in_zones(6);
+    let mut cluster = zoned_cluster(6);
     cluster.kill("zone:zone-b");
-    assert_eq!(up(&cluster), ["loki-0", "loki-2", "loki-3", "loki-5"]);
+    assert_eq!(running_pods(&cluster), ["loki-0", "loki-2", "loki-3", "loki-5"]);
     cluster.pause("zone:zone-a");
-    assert_eq!(up(&cluster), ["loki-2", "loki-5"]);
+    assert_eq!(running_pods(&cluster), ["loki-2", "loki-5"]);
     cluster.resume("group:loki").start("zone:zone-b").run(secs(30));
-    assert_eq!(up(&cluster).len(), 6);
+    assert_eq!(running_pods(&cluster).len(), 6);
     cluster.terminate("group:loki").run(secs(30));
-    assert_eq!(up(&cluster), [""; 0]);
+    assert_eq!(running_pods(&cluster), [""; 0]);
 }
 
 #[test]
-fn a_command_that_cannot_be_says_what_could() {
-    let cluster = in_zones(6);
+fn invalid_command_lists_the_valid_choices() {
+    let cluster = zoned_cluster(6);
     let error = |command: Command| cluster.sim.clone().apply(command).unwrap_err().to_string();
     let kill = |pod: &str| Command::Kill { pod: pod.into(), dark: false };
     assert_eq!(error(kill("zone:zone-x")), "there is no zone \"zone-x\"; zones are zone-a, zone-b, zone-c");
@@ -41,8 +41,9 @@ fn a_command_that_cannot_be_says_what_could() {
     assert!(error(kill("loki-6")).starts_with("there is no pod \"loki-6\"; pods are loki-0, "));
     let renamed = Command::Start { pod: "group:loki".into(), rename: Some("x".into()), address: None };
     assert_eq!(error(renamed), "rename: x is not allowed; expected with the name of one pod");
-    let taken = Command::Start { pod: "loki-1".into(), rename: None, address: Some("10.244.0.10".into()) };
-    assert_eq!(error(taken), "address \"10.244.0.10\" is not a free IPv4 address");
+    let address_in_use =
+        Command::Start { pod: "loki-1".into(), rename: None, address: Some("10.244.0.10".into()) };
+    assert_eq!(error(address_in_use), "address \"10.244.0.10\" is not a free IPv4 address");
     assert_eq!(error(Command::Drop { message: u64::MAX }), format!("message {} is not in flight", u64::MAX));
     let network = Command::Network {
         latency_min: Some(Span::millis(5)),
@@ -59,11 +60,11 @@ fn a_command_that_cannot_be_says_what_could() {
 }
 
 #[test]
-fn a_command_that_comes_too_late_is_said_to_have_come_to_nothing() {
+fn command_that_comes_too_late_is_logged_as_having_no_effect() {
     let scenario = r#"{"name": "t", "until": "1m", "steps": [
         {"at": "20s", "do": {"drop": {"message": 0}}}, {"at": "21s", "do": {"kill": {"pod": "loki-1"}}},
         {"at": "22s", "do": {"ready": {"pod": "loki-1"}}}]}"#;
-    let mut simulation = Simulation::of(&Scenario::parse(scenario).unwrap()).unwrap();
+    let mut simulation = Simulation::from_scenario(&Scenario::parse(scenario).unwrap()).unwrap();
     simulation.run_until(Instant::START + secs(30));
     let texts = Vec::from_iter(simulation.world.journal.entries().filter_map(|entry| match &entry.what {
         JournalEvent::Fault { text, .. } => Some(text.as_str()),
@@ -86,28 +87,28 @@ fn workload(pushes: u32) -> Command {
 }
 
 #[test]
-fn a_workload_can_begin_change_and_end_and_is_never_there_twice() {
-    let mut cluster = Cluster::of(3).settled();
-    let pushed = |cluster: &mut Cluster, time| {
+fn workload_can_start_change_and_stop_and_never_runs_twice() {
+    let mut cluster = Cluster::new(3).settled();
+    let count_pushes = |cluster: &mut Cluster, time| {
         let before = cluster.tally();
         cluster.run(time);
         let after = cluster.tally();
         after.pushes_ok + after.pushes_failed - before.pushes_ok - before.pushes_failed
     };
-    assert_eq!(pushed(&mut cluster, secs(10)), 0);
+    assert_eq!(count_pushes(&mut cluster, secs(10)), 0);
     cluster.apply(workload(5));
-    assert!((49..=51).contains(&pushed(&mut cluster, secs(10))));
-    // Off and on again before the next push was due.
+    assert!((49..=51).contains(&count_pushes(&mut cluster, secs(10))));
+    // Turn the workload off and on again before the next push is due.
     cluster.apply(workload(0)).run(ms(10)).apply(workload(5));
-    assert!((49..=51).contains(&pushed(&mut cluster, secs(10))));
+    assert!((49..=51).contains(&count_pushes(&mut cluster, secs(10))));
     cluster.apply(workload(20));
-    assert!((195..=201).contains(&pushed(&mut cluster, secs(10))));
+    assert!((195..=201).contains(&count_pushes(&mut cluster, secs(10))));
     cluster.apply(workload(0)).run(secs(5));
-    assert_eq!(pushed(&mut cluster, secs(10)), 0);
+    assert_eq!(count_pushes(&mut cluster, secs(10)), 0);
 }
 
 #[test]
-fn settings_that_change_on_the_way_are_the_same_as_those_known_from_the_beginning() {
+fn live_setting_changes_replay_identically_from_an_export() {
     let mut live = Timeline::new(Scenario::parse(r#"{"name": "t", "until": "2m"}"#).unwrap()).unwrap();
     let at = |seconds| Instant::START + secs(seconds);
     live.seek(at(20));
@@ -123,27 +124,29 @@ fn settings_that_change_on_the_way_are_the_same_as_those_known_from_the_beginnin
     live.seek(at(50));
     let network = &live.present().world.options.network;
     assert_eq!((network.latency_min, network.latency_max), (Span::millis(40), Span::millis(40)));
-    let print = live.present().fingerprint();
-    let mut again = Timeline::new(live.export()).unwrap();
-    again.seek(at(50));
-    assert_eq!(again.present().fingerprint(), print);
+    let fingerprint = live.present().fingerprint();
+    let mut replayed = Timeline::new(live.export()).unwrap();
+    replayed.seek(at(50));
+    assert_eq!(replayed.present().fingerprint(), fingerprint);
     live.seek(at(10));
     assert_eq!(live.present().world.options.workload.pushes_per_second, 0);
     live.seek(at(50));
-    assert_eq!(live.present().fingerprint(), print);
+    assert_eq!(live.present().fingerprint(), fingerprint);
 }
 
 #[test]
-fn every_message_is_counted_and_those_that_are_watched_say_where_they_end() {
-    let mut cluster = Cluster::of(3);
+fn every_message_is_counted_and_watched_ones_record_their_arrival() {
+    let mut cluster = Cluster::new(3);
     cluster.run(secs(60));
     assert!(
         cluster
-            .happened("loki-0", |what| matches!(what, JournalEvent::Packet { .. }).then_some(()))
+            .events("loki-0", |event| matches!(event, JournalEvent::Packet { .. }).then_some(()))
             .is_empty()
     );
     let before = cluster.sim.world.traffic;
-    assert!(before.of(MessageKind::Ping).messages > 0 && before.of(MessageKind::PushPull).bytes > 0);
+    assert!(
+        before.by_kind(MessageKind::Ping).messages > 0 && before.by_kind(MessageKind::PushPull).bytes > 0
+    );
     cluster.sim.world.watch_packets = true;
     cluster.kill("loki-2").run(secs(60));
     let after = cluster.sim.world.traffic;
@@ -171,37 +174,37 @@ fn every_message_is_counted_and_those_that_are_watched_say_where_they_end() {
 
 #[test]
 fn watching_packets_changes_nothing() {
-    let print = |watch: bool| {
-        let mut cluster = Cluster::of(5);
+    let fingerprint = |watch: bool| {
+        let mut cluster = Cluster::new(5);
         cluster.sim.world.watch_packets = watch;
         cluster.run(secs(60));
         cluster.sim.fingerprint()
     };
-    assert_eq!(print(true), print(false));
+    assert_eq!(fingerprint(true), fingerprint(false));
 }
 
 #[test]
-fn an_exchange_that_loses_a_half_ends_in_a_time_out() {
-    for lost in [false, true] {
-        let mut cluster = Cluster::of(2)
+fn push_pull_that_loses_its_request_or_its_reply_times_out() {
+    for drops_reply in [false, true] {
+        let mut cluster = Cluster::new(2)
             .with(|options| {
                 options.journal_packets = true;
                 options.network.latency_min = Span::millis(50);
                 options.network.latency_max = Span::millis(50);
             })
             .settled();
-        let seen = cluster.sim.world.journal.written();
-        let half = loop {
+        let journal_offset = cluster.sim.world.journal.total_written();
+        let message_id = loop {
             cluster.sim.step();
-            let half = cluster.sim.world.journal.since(seen).find_map(|entry| match &entry.what {
-                JournalEvent::PushPull { id, answer, .. } if *answer == lost => Some(*id),
+            let found = cluster.sim.world.journal.since(journal_offset).find_map(|entry| match &entry.what {
+                JournalEvent::PushPull { id, answer, .. } if *answer == drops_reply => Some(*id),
                 _ => None,
             });
-            if let Some(half) = half {
-                break half;
+            if let Some(id) = found {
+                break id;
             }
         };
-        cluster.apply(Command::Drop { message: half }).run(secs(3));
+        cluster.apply(Command::Drop { message: message_id }).run(secs(3));
         let failed =
             ["loki-0", "loki-1"].map(|via| cluster.logged_lines(via, "Push/Pull with loki-")).concat();
         assert_eq!(failed.len(), 1, "{failed:?}");
@@ -213,32 +216,34 @@ fn an_exchange_that_loses_a_half_ends_in_a_time_out() {
 }
 
 #[test]
-fn a_blocked_port_a_cut_and_a_lossy_link_can_be_taken_back_one_by_one() {
-    let mut cluster = Cluster::of(3).settled();
+fn blocked_port_cut_and_lossy_link_can_be_undone_one_by_one() {
+    let mut cluster = Cluster::new(3).settled();
     let block = |blocked| Command::BlockPort { pod: "loki-2".into(), blocked };
     let (from, to) = (String::from("loki-0"), String::from("loki-1"));
     let loss = Command::LinkLoss { from: from.clone(), to: to.clone(), millionths: 400_000 };
     cluster.apply(block(true)).apply(Command::Cut { from: from.clone(), to: to.clone() }).apply(loss);
     let network = &cluster.sim.world.network;
-    assert!(network.blocked_ports().eq([2]) && network.cuts().eq([(0, 1)]) && network.losses().count() == 1);
+    assert!(
+        network.blocked_ports().eq([2]) && network.cuts().eq([(0, 1)]) && network.link_losses().count() == 1
+    );
     cluster.apply(block(false)).apply(Command::Mend { from, to });
     assert!(cluster.sim.world.network.is_healthy());
 }
 
 #[test]
 fn a_lossy_link_brings_suspicion_and_refutation_but_no_deaths() {
-    let mut cluster = Cluster::of(5).settled();
+    let mut cluster = Cluster::new(5).settled();
     let loss = Command::LinkLoss { from: "loki-0".into(), to: "group:loki".into(), millionths: 600_000 };
     cluster.apply(loss).run(secs(180));
-    let states = cluster.names().into_iter().flat_map(|via| cluster.member_states(&via, "loki-0-"));
+    let states = cluster.pod_names().into_iter().flat_map(|via| cluster.member_states(&via, "loki-0-"));
     let states = Vec::from_iter(states.map(|(_, state)| state));
-    assert!(states.contains(&State::Suspect), "{states:?}");
-    assert!(!cluster.logged("loki-0", "Refuting a suspect message").is_empty());
+    assert!(states.contains(&MemberState::Suspect), "{states:?}");
+    assert!(!cluster.log_times("loki-0", "Refuting a suspect message").is_empty());
 }
 
 #[test]
-fn a_name_of_memberlist_leads_to_its_pod_and_its_process() {
-    let mut cluster = Cluster::of(3).settled();
+fn memberlist_name_maps_to_its_pod_and_process() {
+    let mut cluster = Cluster::new(3).settled();
     let name = cluster.process("loki-2").swim.as_ref().unwrap().name();
     assert_eq!(cluster.sim.world.pod_of_name(name), Some((2, 1)));
     cluster.kill("loki-2").start("loki-2").run(secs(5));
@@ -248,8 +253,8 @@ fn a_name_of_memberlist_leads_to_its_pod_and_its_process() {
 }
 
 #[test]
-fn a_late_message_is_under_way_until_it_comes() {
-    let mut cluster = Cluster::of(2).with(|options| options.network.latency_min = Span::millis(1)).settled();
+fn delayed_message_stays_in_flight_until_it_arrives() {
+    let mut cluster = Cluster::new(2).with(|options| options.network.latency_min = Span::millis(1)).settled();
     let last = loop {
         cluster.sim.step();
         let last = cluster.sim.world.traffic.messages() - 1;

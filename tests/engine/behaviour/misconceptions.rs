@@ -1,6 +1,6 @@
-//! What people take for granted about the ring, and is not so.
+//! Tests that disprove common assumptions about the ring.
 
-use ringside::dskit::memberlist::State;
+use ringside::dskit::memberlist::MemberState;
 use ringside::dskit::ring::InstanceState::{Active, Joining, Pending};
 use ringside::sim::{JournalEvent, MessageKind, Span};
 use serde_json::Value;
@@ -9,31 +9,31 @@ use crate::cluster::{Cluster, each_seed, ms, secs};
 
 #[test]
 fn death_in_memberlist_does_not_touch_the_ring_nor_the_reverse() {
-    let mut cluster = Cluster::of(3).settled();
+    let mut cluster = Cluster::new(3).settled();
     cluster.kill("loki-2").run(secs(45));
-    assert_eq!(cluster.state_at("loki-0", "loki-2"), Some(State::Dead));
-    assert_eq!(cluster.shown("loki-0", "loki-2"), "ACTIVE");
+    assert_eq!(cluster.member_state("loki-0", "loki-2"), Some(MemberState::Dead));
+    assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
     cluster.run(secs(30));
-    assert_eq!(cluster.shown("loki-0", "loki-2"), "UNHEALTHY");
+    assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
     assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().tokens.len(), 128, "it still owns its ranges");
-    // A heartbeat that is too old, of a process that lives.
+    // Conversely, a live process can have a heartbeat that is too old.
     let mut cluster =
-        Cluster::of(3).with(|options| options.lifecycler.heartbeat_timeout = Span::secs(20)).settled();
-    cluster.clock("loki-2", -18_000).run(secs(8));
-    assert_eq!(cluster.shown("loki-0", "loki-2"), "ACTIVE");
-    cluster.clock("loki-2", -18_000).run(secs(15));
-    assert_eq!(cluster.shown("loki-0", "loki-2"), "UNHEALTHY");
-    assert_eq!(cluster.state_at("loki-0", "loki-2"), Some(State::Alive));
+        Cluster::new(3).with(|options| options.lifecycler.heartbeat_timeout = Span::secs(20)).settled();
+    cluster.step_clock("loki-2", -18_000).run(secs(8));
+    assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
+    cluster.step_clock("loki-2", -18_000).run(secs(15));
+    assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
+    assert_eq!(cluster.member_state("loki-0", "loki-2"), Some(MemberState::Alive));
 }
 
 #[test]
 fn readers_never_see_a_tombstone_but_the_raw_view_does() {
-    let mut cluster = Cluster::of(3).settled();
+    let mut cluster = Cluster::new(3).settled();
     cluster.terminate("loki-2").run(secs(5));
     let ring: Value = serde_json::from_str(&cluster.page("loki-0", "/ring").body).unwrap();
-    let shown =
+    let ids =
         Vec::from_iter(ring["shards"].as_array().unwrap().iter().map(|shard| shard["id"].as_str().unwrap()));
-    assert_eq!(shown, ["loki-0", "loki-1"]);
+    assert_eq!(ids, ["loki-0", "loki-1"]);
     let raw = cluster.page("loki-0", "/memberlist?viewKey=collectors/ring&format=json").body;
     let raw: Value = serde_json::from_str(&raw).unwrap();
     assert_eq!(raw["ingesters"]["loki-2"]["state"], 4);
@@ -42,9 +42,9 @@ fn readers_never_see_a_tombstone_but_the_raw_view_does() {
 
 #[test]
 fn a_new_ingester_is_never_joining_unless_it_observes_its_tokens() {
-    let states = |observe: u64| {
+    let states = |observe_secs: u64| {
         let mut cluster =
-            Cluster::of(1).with(|options| options.lifecycler.observe_period = Span::secs(observe));
+            Cluster::new(1).with(|options| options.lifecycler.observe_period = Span::secs(observe_secs));
         cluster.run(secs(20));
         Vec::from_iter(cluster.ring_states("loki-0", "loki-0").into_iter().map(|(_, state)| state))
     };
@@ -55,12 +55,12 @@ fn a_new_ingester_is_never_joining_unless_it_observes_its_tokens() {
 #[test]
 fn every_heartbeat_carries_all_tokens() {
     let size = |tokens: usize| {
-        let mut cluster = Cluster::of(2).with(|options| {
+        let mut cluster = Cluster::new(2).with(|options| {
             options.lifecycler.num_tokens = tokens;
             options.journal_packets = true;
         });
         cluster.run(secs(60));
-        let sizes = cluster.happened("loki-0", |what| match what {
+        let sizes = cluster.events("loki-0", |event| match event {
             JournalEvent::Packet { kind: MessageKind::Gossip, bytes, messages: 1, .. } => Some(*bytes),
             _ => None,
         });
@@ -72,27 +72,29 @@ fn every_heartbeat_carries_all_tokens() {
 }
 
 #[test]
-fn a_refusal_costs_a_probe_as_much_as_silence() {
-    let suspected = |dark: bool| {
+fn refused_probe_takes_as_long_as_an_unanswered_one() {
+    let time_to_suspect = |dark: bool| {
         let times = each_seed(0..6, |seed| {
-            let mut cluster = Cluster::of(3).seed(seed).settled();
+            let mut cluster = Cluster::new(3).with_seed(seed).settled();
             cluster.apply(ringside::sim::Command::Kill { pod: "loki-2".into(), dark });
-            cluster.until(secs(25), "suspect", |it| it.state_at("loki-0", "loki-2") == Some(State::Suspect))
+            cluster.run_until(secs(25), "suspect", |cluster| {
+                cluster.member_state("loki-0", "loki-2") == Some(MemberState::Suspect)
+            })
         });
         *times.iter().min().unwrap()
     };
-    assert!(suspected(false) >= ms(4900), "a probe is over after its five seconds, not before");
-    assert!(suspected(true) >= ms(4900));
+    assert!(time_to_suspect(false) >= ms(4900), "a probe is over after its five seconds, not before");
+    assert!(time_to_suspect(true) >= ms(4900));
 }
 
 #[test]
-fn a_tick_of_gossip_reaches_three_others_at_most_and_sometimes_fewer() {
-    let mut cluster = Cluster::of(4).with(|options| {
+fn gossip_tick_reaches_at_most_three_nodes_and_sometimes_fewer() {
+    let mut cluster = Cluster::new(4).with(|options| {
         options.journal_packets = true;
         options.network.latency_min = Span::millis(1);
     });
     cluster.run(secs(600));
-    let ticks = cluster.happened("loki-0", |what| match what {
+    let ticks = cluster.events("loki-0", |event| match event {
         JournalEvent::Packet { to, kind: MessageKind::Gossip, .. } => Some(*to),
         _ => None,
     });
@@ -105,7 +107,7 @@ fn a_tick_of_gossip_reaches_three_others_at_most_and_sometimes_fewer() {
 
 #[test]
 fn two_unhealthy_of_many_fail_every_query_though_replication_is_three() {
-    let mut cluster = Cluster::of(12).settled();
+    let mut cluster = Cluster::new(12).settled();
     cluster.kill("loki-10").run(secs(70));
     assert_eq!(cluster.query("loki-0"), None);
     cluster.kill("loki-11").run(secs(70));
@@ -114,7 +116,7 @@ fn two_unhealthy_of_many_fail_every_query_though_replication_is_three() {
 
 #[test]
 fn a_members_name_is_not_the_instances_id_and_changes_with_every_start() {
-    let mut cluster = Cluster::of(2).settled();
+    let mut cluster = Cluster::new(2).settled();
     let name = |cluster: &Cluster| {
         let swim = cluster.process("loki-1").swim.as_ref().unwrap();
         cluster.sim.world.names[swim.name().0 as usize].to_string()
@@ -123,41 +125,40 @@ fn a_members_name_is_not_the_instances_id_and_changes_with_every_start() {
     assert_eq!(first.strip_prefix("loki-1-").unwrap().len(), 8);
     cluster.kill("loki-1").start("loki-1").run(secs(5));
     assert_ne!(name(&cluster), first);
-    assert_eq!(cluster.shown("loki-0", "loki-1"), "ACTIVE");
+    assert_eq!(cluster.displayed_state("loki-0", "loki-1"), "ACTIVE");
 }
 
 #[test]
-fn an_ingester_that_starts_isolated_registers_as_new_and_overwrites_its_old_self_when_it_joins() {
-    let mut cluster = Cluster::of(3).settled();
+fn ingester_that_starts_isolated_registers_anew_and_overwrites_its_old_entry() {
+    let mut cluster = Cluster::new(3).settled();
     let old = cluster.entry("loki-0", "loki-2").unwrap();
-    // Up to half a minute after its death the others would still gossip to its address.
+    // For up to half a minute after its death, the others would still gossip to its address.
     cluster.kill("loki-2").run(secs(120));
     cluster.apply(ringside::sim::Command::Dns { down: true }).start("loki-2").run(secs(90));
     assert_eq!(cluster.ring_size("loki-2"), 1);
     cluster.apply(ringside::sim::Command::Dns { down: false }).run(secs(120));
     let new = cluster.entry("loki-0", "loki-2").unwrap();
-    assert_eq!(cluster.shown("loki-0", "loki-2"), "ACTIVE");
+    assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
     assert_ne!(new.tokens, old.tokens);
     assert!(new.registered_timestamp > old.registered_timestamp);
 }
 
 #[test]
-fn after_a_crash_an_instance_that_finds_its_entry_keeps_tokens_and_registration_and_writes_only_at_its_heartbeat()
- {
-    let mut cluster = Cluster::of(3).settled();
+fn restart_after_a_crash_keeps_the_entry_and_only_writes_at_the_next_heartbeat() {
+    let mut cluster = Cluster::new(3).settled();
     cluster.kill("loki-2").run(secs(70));
     let old = cluster.entry("loki-0", "loki-2").unwrap();
     cluster.start("loki-2").run(secs(4));
-    assert_eq!(cluster.shown("loki-0", "loki-2"), "UNHEALTHY");
+    assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
     cluster.run(secs(3));
     let new = cluster.entry("loki-0", "loki-2").unwrap();
-    assert_eq!((cluster.shown("loki-0", "loki-2"), &new.tokens), ("ACTIVE", &old.tokens));
+    assert_eq!((cluster.displayed_state("loki-0", "loki-2"), &new.tokens), ("ACTIVE", &old.tokens));
     assert_eq!(new.registered_timestamp, old.registered_timestamp);
 }
 
 #[test]
 fn a_renamed_pod_leaves_its_old_entry_behind() {
-    let mut cluster = Cluster::of(3).settled();
+    let mut cluster = Cluster::new(3).settled();
     cluster.kill("loki-2").apply(ringside::sim::Command::Start {
         pod: "loki-2".into(),
         rename: Some("loki-x".into()),
@@ -166,14 +167,14 @@ fn a_renamed_pod_leaves_its_old_entry_behind() {
     cluster.run(secs(70));
     assert_eq!(cluster.ring_size("loki-0"), 4);
     assert_eq!(
-        (cluster.shown("loki-0", "loki-2"), cluster.shown("loki-0", "loki-x")),
+        (cluster.displayed_state("loki-0", "loki-2"), cluster.displayed_state("loki-0", "loki-x")),
         ("UNHEALTHY", "ACTIVE")
     );
 }
 
 #[test]
 fn only_the_rings_of_basic_lifecyclers_forget_their_dead_by_themselves() {
-    let mut cluster = Cluster::of(3)
+    let mut cluster = Cluster::new(3)
         .with(|options| {
             options.lifecycler.rings = ["distributor", "scheduler"].map(String::from).into();
         })
@@ -195,38 +196,41 @@ fn only_the_rings_of_basic_lifecyclers_forget_their_dead_by_themselves() {
 }
 
 #[test]
-fn pages_of_two_processes_may_differ_for_as_long_as_they_are_apart() {
-    let mut cluster = Cluster::of(3).settled();
+fn ring_pages_may_differ_for_as_long_as_the_network_is_cut() {
+    let mut cluster = Cluster::new(3).settled();
     cluster.partition(&[&["loki-0", "loki-1"], &["loki-2"]]).forget("loki-0", "loki-1").run(ms(900));
-    assert_eq!((cluster.shown("loki-0", "loki-1"), cluster.shown("loki-2", "loki-1")), ("absent", "ACTIVE"));
+    assert_eq!(
+        (cluster.displayed_state("loki-0", "loki-1"), cluster.displayed_state("loki-2", "loki-1")),
+        ("absent", "ACTIVE")
+    );
     cluster.run(secs(70));
     assert_eq!(
-        (cluster.shown("loki-0", "loki-1"), cluster.shown("loki-2", "loki-1")),
+        (cluster.displayed_state("loki-0", "loki-1"), cluster.displayed_state("loki-2", "loki-1")),
         ("ACTIVE", "UNHEALTHY")
     );
 }
 
 #[test]
-fn the_first_full_exchange_besides_joins_comes_between_thirty_and_sixty_seconds() {
-    let firsts = each_seed(0..10, |seed| {
-        let mut cluster = Cluster::of(2).seed(seed).with(|options| options.journal_packets = true);
+fn first_periodic_push_pull_comes_after_30_to_60_seconds() {
+    let delays = each_seed(0..10, |seed| {
+        let mut cluster = Cluster::new(2).with_seed(seed).with(|options| options.journal_packets = true);
         cluster.run(secs(70));
-        let began = cluster
-            .happened("loki-0", |what| matches!(what, JournalEvent::Started { .. }).then_some(()))[0]
+        let started_at = cluster
+            .events("loki-0", |event| matches!(event, JournalEvent::Started { .. }).then_some(()))[0]
             .0;
-        let exchanges = cluster.happened("loki-0", |what| match what {
+        let exchanges = cluster.events("loki-0", |event| match event {
             JournalEvent::PushPull { join: false, answer: false, .. } => Some(()),
             _ => None,
         });
-        exchanges[0].0 - began
+        exchanges[0].0 - started_at
     });
-    assert!(firsts.iter().all(|first| (secs(30)..=secs(61)).contains(first)), "{firsts:?}");
-    assert!(firsts.iter().max().unwrap().abs_diff(*firsts.iter().min().unwrap()) > secs(5), "{firsts:?}");
+    assert!(delays.iter().all(|delay| (secs(30)..=secs(61)).contains(delay)), "{delays:?}");
+    assert!(delays.iter().max().unwrap().abs_diff(*delays.iter().min().unwrap()) > secs(5), "{delays:?}");
 }
 
 #[test]
-fn of_two_with_one_tokens_file_the_smaller_id_keeps_all_and_the_other_runs_without_any() {
-    let mut cluster = Cluster::of(3).with(|options| options.lifecycler.persist_tokens = true);
+fn with_a_shared_tokens_file_the_smaller_id_wins_all_tokens() {
+    let mut cluster = Cluster::new(3).with(|options| options.lifecycler.persist_tokens = true);
     let tokens: ringside::dskit::ring::Tokens = (1..=128).map(|token| token * 1000).collect();
     for pod in [1, 2] {
         cluster.sim.pods[pod].tokens.insert(ringside::dskit::lifecycle::RingKind::Ingester, tokens.clone());
@@ -235,7 +239,7 @@ fn of_two_with_one_tokens_file_the_smaller_id_keeps_all_and_the_other_runs_witho
     for via in ["loki-0", "loki-1", "loki-2"] {
         assert_eq!(cluster.entry(via, "loki-1").unwrap().tokens, tokens, "{via}");
         assert_eq!(cluster.entry(via, "loki-2").unwrap().tokens.len(), 0, "{via}");
-        assert_eq!(cluster.shown(via, "loki-2"), "ACTIVE");
+        assert_eq!(cluster.displayed_state(via, "loki-2"), "ACTIVE");
     }
     assert_eq!(cluster.pod("loki-2").tokens[&ringside::dskit::lifecycle::RingKind::Ingester], tokens);
 }

@@ -1,4 +1,4 @@
-//! What a cluster does when the world around it misbehaves.
+//! Tests how a simulated cluster behaves under faults in its network, its stores and its deployment.
 
 mod commands;
 mod deployment;

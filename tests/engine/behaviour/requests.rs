@@ -1,14 +1,15 @@
 use std::collections::BTreeSet;
 
-use ringside::sim::{Command, Group, JournalEvent, Options, Span, Target};
+use ringside::sim::{Command, JournalEvent, Options, PodGroup, Span, Target};
 
 use crate::cluster::{Cluster, ms, secs};
 
-/// Ingesters beside one distributor and one querier, so that it is clear who asks.
-fn micro(ingesters: usize, replication_factor: usize) -> Cluster {
-    let change = |options: &mut Options| {
+/// Builds a cluster with exactly one distributor and one querier, so that it is clear which pod sends each
+/// request.
+fn microservices(ingesters: usize, replication_factor: usize) -> Cluster {
+    let configure = |options: &mut Options| {
         let group =
-            |name: &str, count, target| Group { name: name.into(), count, target, ..Group::default() };
+            |name: &str, count, target| PodGroup { name: name.into(), count, target, ..PodGroup::default() };
         options.groups = vec![
             group("ingester", ingesters, Target::Ingester),
             group("distributor", 1, Target::Distributor),
@@ -16,24 +17,24 @@ fn micro(ingesters: usize, replication_factor: usize) -> Cluster {
         ];
         options.replication_factor = replication_factor;
     };
-    Cluster::of(1).with(change)
+    Cluster::new(1).with(configure)
 }
 
 fn push(cluster: &mut Cluster) -> (Option<String>, Vec<String>) {
     cluster.push("distributor-0", "{app=\"a\"}")
 }
 
-fn three_zones(cluster: Cluster, aware: bool) -> Cluster {
+fn with_three_zones(cluster: Cluster, is_zone_aware: bool) -> Cluster {
     cluster.with(|options| {
         options.groups[0].zones = ["a", "b", "c"].map(String::from).into();
-        options.zone_awareness_enabled = aware;
+        options.zone_awareness_enabled = is_zone_aware;
     })
 }
 
 #[test]
-fn pushes_and_queries_succeed_as_the_tables_of_quorums_say() {
-    // Ingesters, replication factor, dead ones: whether every push and every query succeed.
-    for (ingesters, factor, dead, pushes, queries) in [
+fn pushes_and_queries_follow_the_quorum_table() {
+    // (ingesters, replication factor, dead ingesters, pushes succeed, queries succeed)
+    for (ingesters, factor, dead, pushes_succeed, queries_succeed) in [
         (1, 1, 0, true, true),
         (1, 3, 0, false, false),
         (2, 3, 0, true, true),
@@ -47,60 +48,60 @@ fn pushes_and_queries_succeed_as_the_tables_of_quorums_say() {
         (6, 3, 2, true, false),
         (6, 3, 3, true, false),
     ] {
-        let what = format!("{ingesters} ingesters, RF {factor}, {dead} dead");
-        let mut cluster = micro(ingesters, factor).settled();
+        let case = format!("{ingesters} ingesters, RF {factor}, {dead} dead");
+        let mut cluster = microservices(ingesters, factor).settled();
         for pod in 0..dead {
             cluster.kill(&format!("ingester-{pod}"));
         }
         cluster.run(secs(70));
-        assert_eq!(cluster.query("querier-0").is_none(), queries, "{what}");
+        assert_eq!(cluster.query("querier-0").is_none(), queries_succeed, "{case}");
         let results = Vec::from_iter(
             (0..12)
                 .map(|stream| cluster.push("distributor-0", &format!("{{app=\"a{stream}\"}}")).0.is_none()),
         );
         if ingesters == 6 && dead > 1 || (ingesters, factor) == (2, 1) {
-            // It depends on the stream's own replicas.
-            assert!(results.contains(&true), "{what}");
-            assert!(results.contains(&false), "{what}");
+            // The result depends on which ingesters hold the stream's replicas.
+            assert!(results.contains(&true), "{case}");
+            assert!(results.contains(&false), "{case}");
         } else {
-            assert!(results.iter().all(|ok| *ok == pushes), "{what}: {results:?}");
+            assert!(results.iter().all(|ok| *ok == pushes_succeed), "{case}: {results:?}");
         }
     }
 }
 
 #[test]
-fn a_lone_ingester_of_three_replicas_refuses_every_push_and_query_in_lokis_words() {
-    let mut cluster = micro(1, 3).settled();
+fn one_ingester_with_rf_3_fails_pushes_and_queries_with_lokis_errors() {
+    let mut cluster = microservices(1, 3).settled();
     let (error, written) = push(&mut cluster);
     assert_eq!(error.unwrap(), "at least 2 live replicas required, could only find 1");
     assert_eq!(written, [""; 0]);
     let lines = cluster.logged_lines("distributor-0", "POST /loki/api/v1/push (500)");
-    let said = "Response: at least 2 live replicas required, could only find 1\n";
-    assert!(lines.len() == 1 && lines[0].1.ends_with(said), "{lines:?}");
+    let expected = "Response: at least 2 live replicas required, could only find 1\n";
+    assert!(lines.len() == 1 && lines[0].1.ends_with(expected), "{lines:?}");
     assert_eq!(cluster.query("querier-0").unwrap(), "too many unhealthy instances in the ring");
 }
 
 #[test]
-fn the_error_names_the_unhealthy_by_their_addresses() {
-    let mut cluster = micro(3, 3).settled();
+fn the_error_lists_the_addresses_of_unhealthy_instances() {
+    let mut cluster = microservices(3, 3).settled();
     cluster.kill("ingester-0").kill("ingester-1").run(secs(70));
     let error = push(&mut cluster).0.unwrap();
     let (head, tail) = error.split_once(" - unhealthy instances: ").unwrap();
     assert_eq!(head, "at least 2 live replicas required, could only find 1");
-    let named = BTreeSet::from_iter(tail.split(','));
-    assert_eq!(named, BTreeSet::from(["10.244.0.10:9095", "10.244.0.11:9095"]));
+    let addresses = BTreeSet::from_iter(tail.split(','));
+    assert_eq!(addresses, BTreeSet::from(["10.244.0.10:9095", "10.244.0.11:9095"]));
 }
 
 #[test]
 fn an_empty_ring_has_a_message_of_its_own() {
-    let mut cluster = micro(3, 3).with(|options| options.groups[0].started = Some(0)).settled();
+    let mut cluster = microservices(3, 3).with(|options| options.groups[0].started = Some(0)).settled();
     assert_eq!(push(&mut cluster).0.unwrap(), "empty ring");
     assert_eq!(cluster.query("querier-0").unwrap(), "empty ring");
 }
 
 #[test]
 fn writes_still_go_to_a_dead_ingester_for_a_minute_and_the_quorum_hides_it() {
-    let mut cluster = micro(3, 3).settled();
+    let mut cluster = microservices(3, 3).settled();
     cluster.kill("ingester-1");
     let (error, written) = push(&mut cluster);
     assert_eq!((error, written.len()), (None, 2));
@@ -116,9 +117,9 @@ fn writes_still_go_to_a_dead_ingester_for_a_minute_and_the_quorum_hides_it() {
 }
 
 #[test]
-fn a_dark_or_paused_ingester_makes_a_push_wait_until_its_deadline() {
+fn a_blackholed_or_paused_ingester_makes_a_push_time_out() {
     for dark in [true, false] {
-        let mut cluster = micro(3, 3).settled();
+        let mut cluster = microservices(3, 3).settled();
         for pod in ["ingester-1", "ingester-2"] {
             match dark {
                 true => cluster.apply(Command::Kill { pod: pod.into(), dark }),
@@ -135,10 +136,11 @@ fn a_dark_or_paused_ingester_makes_a_push_wait_until_its_deadline() {
 }
 
 #[test]
-fn a_stopping_ingester_refuses_and_a_leaving_one_is_asked_no_more() {
-    let mut cluster = micro(3, 3).with(|options| options.lifecycler.final_sleep = Span::secs(30)).settled();
+fn a_leaving_ingester_gets_no_pushes_but_is_still_queried() {
+    let mut cluster =
+        microservices(3, 3).with(|options| options.lifecycler.final_sleep = Span::secs(30)).settled();
     cluster.terminate("ingester-1").run(secs(2));
-    assert_eq!(cluster.shown("distributor-0", "ingester-1"), "LEAVING");
+    assert_eq!(cluster.displayed_state("distributor-0", "ingester-1"), "LEAVING");
     let (error, written) = push(&mut cluster);
     assert_eq!(error, None);
     assert_eq!(
@@ -146,23 +148,24 @@ fn a_stopping_ingester_refuses_and_a_leaving_one_is_asked_no_more() {
         BTreeSet::from(["ingester-0", "ingester-2"])
     );
     assert_eq!(cluster.query("querier-0"), None);
-    let asked = cluster.happened("querier-0", |what| match what {
+    let queried = cluster.events("querier-0", |event| match event {
         JournalEvent::Query { asked, .. } => Some(*asked),
         _ => None,
     });
-    assert_eq!(asked[0].1, 3, "who leaves is still read from");
+    assert_eq!(queried[0].1, 3, "who leaves is still read from");
 }
 
 #[test]
 fn a_dead_or_leaving_replica_is_dropped_from_its_set_and_not_replaced() {
     for leaves in [false, true] {
         let mut cluster =
-            micro(6, 3).with(|options| options.lifecycler.final_sleep = Span::secs(3600)).settled();
+            microservices(6, 3).with(|options| options.lifecycler.final_sleep = Span::secs(3600)).settled();
         let streams = Vec::from_iter((0..10).map(|stream| format!("{{app=\"a{stream}\"}}")));
-        // The third answer comes too late to be seen, so several looks at one stream make its whole set.
+        // A push returns before the third replica responds, so it takes several pushes to see a stream's
+        // whole replica set.
         let replicas = |cluster: &mut Cluster, stream: &str| {
-            let looks = (0..12).flat_map(|_| cluster.push("distributor-0", stream).1);
-            BTreeSet::from_iter(looks)
+            let written = (0..12).flat_map(|_| cluster.push("distributor-0", stream).1);
+            BTreeSet::from_iter(written)
         };
         let before = Vec::from_iter(streams.iter().map(|stream| replicas(&mut cluster, stream)));
         assert!(before.iter().all(|set| set.len() == 3), "{before:?}");
@@ -181,12 +184,12 @@ fn a_dead_or_leaving_replica_is_dropped_from_its_set_and_not_replaced() {
 
 #[test]
 fn with_zones_a_stream_has_one_replica_in_each_and_survives_the_loss_of_a_zone() {
-    let mut cluster = three_zones(micro(6, 3), true).settled();
+    let mut cluster = with_three_zones(microservices(6, 3), true).settled();
     let zone_of = |cluster: &Cluster, id: &str| cluster.pod(id).zone.to_string();
     for stream in 0..10 {
         let labels = format!("{{app=\"a{stream}\"}}");
-        let looks = Vec::from_iter((0..10).flat_map(|_| cluster.push("distributor-0", &labels).1));
-        let pods = BTreeSet::from_iter(looks);
+        let written = Vec::from_iter((0..10).flat_map(|_| cluster.push("distributor-0", &labels).1));
+        let pods = BTreeSet::from_iter(written);
         let zones = BTreeSet::from_iter(pods.iter().map(|id| zone_of(&cluster, id)));
         assert_eq!((pods.len(), zones.len()), (3, 3), "{pods:?}");
     }
@@ -202,7 +205,7 @@ fn with_zones_a_stream_has_one_replica_in_each_and_survives_the_loss_of_a_zone()
 
 #[test]
 fn without_zone_awareness_the_same_two_deaths_fail_every_query_and_some_pushes() {
-    let mut cluster = three_zones(micro(6, 3), false).settled();
+    let mut cluster = with_three_zones(microservices(6, 3), false).settled();
     cluster.kill("ingester-0").kill("ingester-3").run(secs(70));
     assert_eq!(cluster.query("querier-0").unwrap(), "too many unhealthy instances in the ring");
     let errors = Vec::from_iter(
@@ -213,16 +216,16 @@ fn without_zone_awareness_the_same_two_deaths_fail_every_query_and_some_pushes()
 }
 
 #[test]
-fn a_zone_that_is_cut_off_costs_nothing_to_those_outside() {
-    let mut cluster = three_zones(micro(6, 3), true).settled();
+fn a_partitioned_zone_does_not_affect_requests_outside_it() {
+    let mut cluster = with_three_zones(microservices(6, 3), true).settled();
     cluster.partition(&[&["group:distributor"], &["zone:a"]]).run(secs(75));
     assert_eq!(push(&mut cluster).0, None);
     assert_eq!(cluster.query("querier-0"), None);
 }
 
-/// Lines lost when all three replicas die at once and come back.
-fn lost(wal: bool, dead: usize, flush: bool) -> (u64, u64) {
-    let mut cluster = micro(3, 3)
+/// Kills `dead` of three ingesters at once and restarts them. Returns the number of lines accepted and lost.
+fn lines_after_crash(wal: bool, dead: usize, flush: bool) -> (u64, u64) {
+    let mut cluster = microservices(3, 3)
         .with(|options| {
             options.ingester.wal = wal;
             options.workload.pushes_per_second = 10;
@@ -245,18 +248,21 @@ fn lost(wal: bool, dead: usize, flush: bool) -> (u64, u64) {
 }
 
 #[test]
-fn without_a_log_what_all_replicas_held_in_memory_is_lost_and_with_it_nothing() {
-    let (accepted, gone) = lost(false, 3, false);
-    assert!(accepted > 500 && gone > accepted / 2, "{gone} of {accepted}");
-    assert_eq!(lost(true, 3, false).1, 0);
-    assert_eq!(lost(false, 1, false).1, 0, "the others have it");
-    let (_, partly) = lost(false, 3, true);
-    assert!(partly > 0 && partly < gone / 2, "what is older is in the object store: {partly} of {gone}");
+fn unflushed_lines_are_lost_only_if_all_replicas_die_without_a_wal() {
+    let (accepted, lost_lines) = lines_after_crash(false, 3, false);
+    assert!(accepted > 500 && lost_lines > accepted / 2, "{lost_lines} of {accepted}");
+    assert_eq!(lines_after_crash(true, 3, false).1, 0);
+    assert_eq!(lines_after_crash(false, 1, false).1, 0, "the others have it");
+    let (_, lost_with_flush) = lines_after_crash(false, 3, true);
+    assert!(
+        lost_with_flush > 0 && lost_with_flush < lost_lines / 2,
+        "what is older is in the object store: {lost_with_flush} of {lost_lines}"
+    );
 }
 
 #[test]
-fn a_graceful_stop_without_a_log_flushes_and_loses_nothing() {
-    let mut cluster = micro(1, 1)
+fn a_graceful_stop_without_a_wal_flushes_and_loses_nothing() {
+    let mut cluster = microservices(1, 1)
         .with(|options| {
             options.ingester.wal = false;
             options.workload.pushes_per_second = 10;
@@ -269,8 +275,8 @@ fn a_graceful_stop_without_a_log_flushes_and_loses_nothing() {
 }
 
 #[test]
-fn what_a_log_gives_back_is_in_memory_again() {
-    let mut cluster = micro(1, 1).settled();
+fn wal_replay_restores_lines_to_memory() {
+    let mut cluster = microservices(1, 1).settled();
     for _ in 0..5 {
         push(&mut cluster);
     }
@@ -282,29 +288,35 @@ fn what_a_log_gives_back_is_in_memory_again() {
 
 #[test]
 fn a_large_push_of_one_stream_is_spread_over_its_shards() {
-    let holders = |shards: u32| {
-        let mut cluster = micro(6, 1).with(|options| options.workload.shards = shards).settled();
+    let ingesters_with_lines = |shards: u32| {
+        let mut cluster = microservices(6, 1).with(|options| options.workload.shards = shards).settled();
         let push = Command::Push { via: "distributor-0".into(), labels: "{app=\"big\"}".into(), lines: 64 };
         cluster.apply(push).run(secs(1));
         (0..6).filter(|pod| cluster.process(&format!("ingester-{pod}")).requests.in_memory() > 0).count()
     };
-    assert_eq!(holders(1), 1);
-    assert!(holders(16) >= 4);
+    assert_eq!(ingesters_with_lines(1), 1);
+    assert!(ingesters_with_lines(16) >= 4);
 }
 
 #[test]
 fn two_distributors_may_decide_differently_while_their_clocks_differ() {
-    let mut cluster = micro(3, 3).with(|options| options.groups[1].count = 2).settled();
-    cluster.clock("distributor-1", 30_000).kill("ingester-0").kill("ingester-1").run(secs(40));
-    let early = cluster.push("distributor-1", "{app=\"a\"}").0.unwrap();
-    let late = cluster.push("distributor-0", "{app=\"a\"}").0.unwrap();
-    assert!(early.starts_with("at least 2 live replicas required, could only find 1"), "{early}");
-    assert!(late.starts_with("rpc error: code = Unavailable desc = connection error"), "{late}");
+    let mut cluster = microservices(3, 3).with(|options| options.groups[1].count = 2).settled();
+    cluster.step_clock("distributor-1", 30_000).kill("ingester-0").kill("ingester-1").run(secs(40));
+    let skewed_error = cluster.push("distributor-1", "{app=\"a\"}").0.unwrap();
+    let normal_error = cluster.push("distributor-0", "{app=\"a\"}").0.unwrap();
+    assert!(
+        skewed_error.starts_with("at least 2 live replicas required, could only find 1"),
+        "{skewed_error}"
+    );
+    assert!(
+        normal_error.starts_with("rpc error: code = Unavailable desc = connection error"),
+        "{normal_error}"
+    );
 }
 
 #[test]
 fn a_push_through_a_distributor_that_is_down_or_paused_does_not_happen() {
-    let mut cluster = micro(3, 3).settled();
+    let mut cluster = microservices(3, 3).settled();
     let push = || Command::Push { via: "distributor-0".into(), labels: "{app=\"a\"}".into(), lines: 1 };
     cluster.pause("distributor-0").apply(push()).run(secs(10));
     assert_eq!(cluster.tally().pushes_ok + cluster.tally().pushes_failed, 0);
@@ -314,7 +326,7 @@ fn a_push_through_a_distributor_that_is_down_or_paused_does_not_happen() {
 
 #[test]
 fn a_query_asks_the_whole_ring_and_fails_with_more_dead_than_it_tolerates() {
-    let mut cluster = micro(4, 3).settled();
+    let mut cluster = microservices(4, 3).settled();
     cluster.kill("ingester-0");
     assert_eq!(cluster.query("querier-0"), None);
     cluster.kill("ingester-1");

@@ -1,132 +1,142 @@
-//! What a capture saw at its moments, and what the simulator shows then.
+//! Compares the observations in a capture with what the simulator shows at the same times.
 
 use std::collections::BTreeMap;
 
 use ringside::base::time::Instant;
 use ringside::dskit::lifecycle::RingKind;
-use ringside::dskit::ring::{HeartbeatHealth, InstanceState, ShownState};
+use ringside::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceState};
 use ringside::sim::{JournalEvent, Process, Simulation, Span};
 use serde::Deserialize;
 
-/// What was seen through one process at one time.
+/// What one process showed at one time.
 #[derive(Debug, Deserialize)]
-pub(super) struct Moment {
+pub(super) struct Observation {
     at: Span,
     via: String,
     #[serde(flatten)]
-    seen: Seen,
+    seen: ObservedValue,
 }
 
-/// Kinds of moments.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
-enum Seen {
+enum ObservedValue {
     /// `/ready`: status and text.
     Ready(u16, String),
-    /// A ring page: state and number of tokens by instance.
+    /// A ring's status endpoint: the state and number of tokens of each instance.
     Ring { name: String, shows: BTreeMap<String, (String, usize)> },
     /// How many members `/memberlist` lists.
     Members(usize),
-    /// `/memberlist` comes to list so many between these times.
+    /// `/memberlist` reaches `count` members between these times.
     MembersBecome { count: usize, not_before: Span, not_after: Span },
-    /// A push's status and text; nothing if the client gave up.
+    /// A push's status and text; `None` if the client gave up.
     Push(Option<(u16, String)>),
 }
 
-/// Runs a simulation to its end; tells what does not agree with the capture on the way.
-pub(super) fn disagreements(moments: &[Moment], simulation: &mut Simulation, until: Span) -> Vec<String> {
+/// Runs a simulation to its end, and returns a message for each observation that it contradicts.
+pub(super) fn mismatches(
+    observations: &[Observation],
+    simulation: &mut Simulation,
+    until: Span,
+) -> Vec<String> {
     let mut out = Vec::new();
-    let mut looks: Vec<(Span, &str, Look<'_>)> = Vec::new();
-    for Moment { at, via, seen } in moments {
+    let mut checks: Vec<(Span, &str, Check<'_>)> = Vec::new();
+    for Observation { at, via, seen } in observations {
         match seen {
-            Seen::Ready(status, text) => looks.push((*at, via, Look::Ready(*status, text))),
-            Seen::Ring { name, shows } => looks.push((*at, via, Look::Ring(name, shows))),
-            Seen::Members(count) => looks.push((*at, via, Look::Members(*count, true))),
-            Seen::MembersBecome { count, not_before, not_after } => {
-                looks.push((*not_before, via, Look::Members(*count, false)));
-                looks.push((*not_after, via, Look::Members(*count, true)));
+            ObservedValue::Ready(status, text) => checks.push((*at, via, Check::Ready(*status, text))),
+            ObservedValue::Ring { name, shows } => checks.push((*at, via, Check::Ring(name, shows))),
+            ObservedValue::Members(count) => checks.push((*at, via, Check::Members(*count, true))),
+            ObservedValue::MembersBecome { count, not_before, not_after } => {
+                checks.push((*not_before, via, Check::Members(*count, false)));
+                checks.push((*not_after, via, Check::Members(*count, true)));
             }
-            Seen::Push(_) => {}
+            ObservedValue::Push(_) => {}
         }
     }
-    looks.sort_by_key(|(at, ..)| *at);
-    for (at, via, look) in looks {
+    checks.sort_by_key(|(at, ..)| *at);
+    for (at, via, check) in checks {
         simulation.run_until(Instant::START + at.0);
-        if let Err(found) = look.check(simulation, via) {
-            out.push(format!("at {at} through {via}: {look:?}, but here {found}"));
+        if let Err(actual) = check.verify(simulation, via) {
+            out.push(format!("at {at} through {via}: {check:?}, but here {actual}"));
         }
     }
     simulation.run_until(Instant::START + until.0);
-    out.extend(pushes(moments, simulation));
+    out.extend(push_mismatches(observations, simulation));
     out
 }
 
 #[derive(Debug)]
-enum Look<'a> {
+enum Check<'a> {
     Ready(u16, &'a str),
     Ring(&'a str, &'a BTreeMap<String, (String, usize)>),
-    /// Whether it is so many.
+    /// A member count, and whether the actual count must equal it or differ from it.
     Members(usize, bool),
 }
 
-impl Look<'_> {
-    fn check(&self, simulation: &Simulation, via: &str) -> Result<(), String> {
+impl Check<'_> {
+    fn verify(&self, simulation: &Simulation, via: &str) -> Result<(), String> {
         let pod = simulation.pod(via).ok_or("there is no such pod")?;
         let process = pod.process.as_deref().ok_or("it is down")?;
-        let same = |is: bool, found: String| if is { Ok(()) } else { Err(found) };
+        let require = |holds: bool, actual: String| if holds { Ok(()) } else { Err(actual) };
         match self {
             Self::Ready(status, text) => {
-                let answer = simulation.world.journal.entries().rev().find_map(|entry| match &entry.what {
+                let response = simulation.world.journal.entries().rev().find_map(|entry| match &entry.what {
                     JournalEvent::Readiness { ready, body } if entry.pod == Some(pod.index) => {
                         (entry.at == simulation.now()).then(|| (*ready, body.clone()))
                     }
                     _ => None,
                 });
-                let (ready, body) = answer.ok_or("nobody asked")?;
-                same(ready == (*status == 200) && sorted(&body) == sorted(text), format!("it says {body:?}"))
+                let (ready, body) = response.ok_or("nobody asked")?;
+                require(
+                    ready == (*status == 200) && sorted_lines(&body) == sorted_lines(text),
+                    format!("it says {body:?}"),
+                )
             }
-            Self::Ring(name, shows) => {
-                let kind = simulation.known_ring(name).map_err(|error| error.to_string())?;
-                let found = shown(process, simulation, kind);
-                same(found == **shows, format!("it shows {found:?}"))
+            Self::Ring(name, expected) => {
+                let kind = simulation.find_ring(name).map_err(|error| error.to_string())?;
+                let actual = ring_rows(process, simulation, kind);
+                require(actual == **expected, format!("it shows {actual:?}"))
             }
-            Self::Members(count, is) => {
-                let found = process.swim.as_ref().map_or(0, |swim| swim.num_members());
-                same((found == *count) == *is, format!("it lists {found}"))
+            Self::Members(count, must_equal) => {
+                let actual = process.swim.as_ref().map_or(0, |swim| swim.num_members());
+                require((actual == *count) == *must_equal, format!("it lists {actual}"))
             }
         }
     }
 }
 
-/// The states are a Go map's, in any order.
-fn sorted(text: &str) -> Vec<&str> {
+/// The states come from a Go map, so their order is random.
+fn sorted_lines(text: &str) -> Vec<&str> {
     let mut lines = Vec::from_iter(text.trim_end().lines());
     lines.sort_unstable();
     lines
 }
 
-/// A ring page.
-fn shown(process: &Process, simulation: &Simulation, kind: RingKind) -> BTreeMap<String, (String, usize)> {
+/// Returns the state and number of tokens of each instance, as the ring's status endpoint shows them.
+fn ring_rows(
+    process: &Process,
+    simulation: &Simulation,
+    kind: RingKind,
+) -> BTreeMap<String, (String, usize)> {
     let timeout = simulation.world.options.lifecycler.heartbeat_timeout.0;
-    let health = HeartbeatHealth::at(process.wall(&simulation.world), timeout);
+    let health = HeartbeatHealth::at(process.wall_time(&simulation.world), timeout);
     let Some(desc) = process.desc(kind) else { return BTreeMap::new() };
-    let living = desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
+    let present = desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
     let row = |entry: &ringside::dskit::ring::InstanceDesc| {
-        (ShownState::of(entry, health).to_string(), entry.tokens.len())
+        (DisplayedState::from_instance(entry, health).to_string(), entry.tokens.len())
     };
-    living.map(|(id, entry)| (id.to_string(), row(entry))).collect()
+    present.map(|(id, entry)| (id.to_string(), row(entry))).collect()
 }
 
-/// The pushes through each process, in their order.
-fn pushes(moments: &[Moment], simulation: &Simulation) -> Vec<String> {
+/// Compares the results of the pushes through each process, in order.
+fn push_mismatches(observations: &[Observation], simulation: &Simulation) -> Vec<String> {
     let mut expected: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for Moment { via, seen, .. } in moments {
-        if let Seen::Push(result) = seen {
-            let answer = result.as_ref().map(|(status, text)| format!("{status} {text}"));
-            expected.entry(via).or_default().extend(answer);
+    for Observation { via, seen, .. } in observations {
+        if let ObservedValue::Push(result) = seen {
+            let response = result.as_ref().map(|(status, text)| format!("{status} {text}"));
+            expected.entry(via).or_default().extend(response);
         }
     }
-    let found = |via: &str| {
+    let simulated_pushes = |via: &str| {
         let pod = simulation.pod(via).map(|pod| pod.index);
         let entries = simulation.world.journal.entries().filter(move |entry| entry.pod == pod);
         Vec::from_iter(entries.filter_map(|entry| match &entry.what {
@@ -135,9 +145,9 @@ fn pushes(moments: &[Moment], simulation: &Simulation) -> Vec<String> {
             _ => None,
         }))
     };
-    let differ = expected.into_iter().filter_map(|(via, expected)| {
-        let found = found(via);
-        (found != expected).then(|| format!("pushes through {via}: Loki {expected:?}, here {found:?}"))
+    let messages = expected.into_iter().filter_map(|(via, expected)| {
+        let actual = simulated_pushes(via);
+        (actual != expected).then(|| format!("pushes through {via}: Loki {expected:?}, here {actual:?}"))
     });
-    differ.collect()
+    messages.collect()
 }

@@ -1,9 +1,8 @@
-//! Which of the real program's threads wrote a line: only within one is the order of lines given.
+//! Works out which of Loki's threads wrote a line. The order of lines is only deterministic within a thread.
 
-use super::line::Line;
+use super::line::CapturedLine;
 
-/// The thread of a line.
-pub(super) fn thread(line: &Line) -> String {
+pub(super) fn thread_name(line: &CapturedLine) -> String {
     let ring = match (line.field("ring"), line.field("component")) {
         ("", component) => component,
         (ring, _) => ring,
@@ -14,9 +13,9 @@ pub(super) fn thread(line: &Line) -> String {
             "client of memberlist".into()
         }
         "memberlist_logger" | "tcp_transport" => "memberlist".into(),
-        // One thread a ring, but most lines do not tell which.
+        // There is one thread per ring, but most lines don't say which ring they are about.
         "ring" => format!("clients of rings {}{}", line.field("component"), line.message()),
-        // Written by whoever asks `/ready`.
+        // Logged by the handler of `/ready`.
         "lifecycler" if line.caller.ends_with(":304") => format!("readiness {ring}"),
         "ringmanager" => {
             let words = Vec::from_iter(line.message().split(' '));
@@ -27,7 +26,7 @@ pub(super) fn thread(line: &Line) -> String {
         }
         "compactor" => "ring compactor".into(),
         "ruler" => "ring ruler".into(),
-        // Delegates, and what fails under them, do not tell which ring they are about.
+        // Delegates, and failures below them, don't log which ring they are about.
         "basic_lifecycler_delegates" | "basic_lifecycler" | "lifecycler" if ring.is_empty() => {
             format!("delegates {}", line.message())
         }
@@ -38,8 +37,9 @@ pub(super) fn thread(line: &Line) -> String {
     }
 }
 
-/// Things that come one after the other whatever the threads do: none of the second before one of the first.
-const MILESTONES: [(&str, &str); 7] = [
+/// Orderings that hold across threads: every line with the first text comes before every line with the
+/// second.
+const REQUIRED_ORDERINGS: [(&str, &str); 7] = [
     ("memberlist fast-join ", "ring doesn't exist in KV store yet"),
     ("memberlist fast-join ", "instance not found in "),
     (" is ACTIVE in the ring", "Loki started"),
@@ -49,13 +49,13 @@ const MILESTONES: [(&str, &str); 7] = [
     ("leaving memberlist cluster", "Loki stopped"),
 ];
 
-/// The milestones that the lines of one process pass in the wrong order.
-pub(super) fn wrong_milestones(lines: &[Line]) -> Vec<String> {
-    let has = |line: &Line, text: &str| line.message().contains(text);
-    let wrong = |(before, after): &(&str, &str)| {
+/// Describes each required ordering that the lines of one process violate.
+pub(super) fn ordering_violations(lines: &[CapturedLine]) -> Vec<String> {
+    let has = |line: &CapturedLine, text: &str| line.message().contains(text);
+    let violation = |(before, after): &(&str, &str)| {
         let last = lines.iter().rposition(|line| has(line, before))?;
         let first = lines.iter().position(|line| has(line, after))?;
         (first < last).then(|| format!("{after:?} comes before {before:?}"))
     };
-    MILESTONES.iter().filter_map(wrong).collect()
+    REQUIRED_ORDERINGS.iter().filter_map(violation).collect()
 }

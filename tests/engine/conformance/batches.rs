@@ -3,13 +3,13 @@ use std::time::Duration;
 
 use ringside::base::time::WallTime;
 use ringside::dskit::ring::{
-    Answer, BatchTracker, Decision, Desc, ErrorFamily, InstanceDesc, LookupBuffer, Operation,
+    BatchOutcome, BatchTracker, Desc, ErrorFamily, InstanceDesc, InstanceResponse, LookupBuffer, Operation,
     ReplicationStrategy, Ring, RingConfig,
 };
 use ringside::loki::PushTracker;
 use serde::Deserialize;
 
-use super::support::{Instance, VectorFile, desc, list, operation};
+use super::support::{VectorFile, VectorInstance, list, parse_operation, to_desc};
 
 #[derive(Deserialize)]
 struct QuorumFile {
@@ -57,7 +57,7 @@ struct Script {
 #[derive(Deserialize)]
 struct ReadyCase {
     #[serde(deserialize_with = "list")]
-    instances: Vec<Instance>,
+    instances: Vec<VectorInstance>,
     now: i64,
     error: Option<String>,
 }
@@ -74,28 +74,28 @@ fn quorum() {
             Some(error) => Err(error.clone()),
             None => Ok((case.kept.clone(), case.max_failures)),
         };
-        file.check(label, &filter(case), &theirs);
+        file.check(label, &apply_strategy(case), &theirs);
     }
     for script in &vectors.do_batch {
         let mut tracker = BatchTracker::new(script.items());
         let ours = script.play(|instance, keys, answer| tracker.record(instance, keys, answer));
-        file.check(|| format!("do_batch {script:?}"), &ours, &script.outcome());
+        file.check(|| format!("do_batch {script:?}"), &ours, &script.expected_outcome());
     }
     for script in &vectors.loki_push {
         let mut tracker = PushTracker::new(script.items());
         let ours = script.play(|instance, streams, answer| tracker.record(instance, streams, answer));
-        file.check(|| format!("loki_push {script:?}"), &ours, &script.outcome());
+        file.check(|| format!("loki_push {script:?}"), &ours, &script.expected_outcome());
     }
     for case in &vectors.is_ready {
-        let ours = desc(&case.instances).is_ready(WallTime::from_unix_secs(case.now), MINUTE);
+        let ours = to_desc(&case.instances).is_ready(WallTime::from_unix_secs(case.now), MINUTE);
         file.check(|| "is_ready".to_owned(), &ours.err().map(|error| error.to_string()), &case.error);
     }
     file.finish();
 }
 
-/// The strategy alone, through a look-up that takes every instance in order: one token each, and an
-/// operation that is healthy in the case's states but looks for as many instances as there are.
-fn filter(case: &FilterCase) -> Result<(Vec<String>, usize), String> {
+/// Tests the replication strategy alone, by filtering all of the case's instances in order. Each instance
+/// gets one token.
+fn apply_strategy(case: &FilterCase) -> Result<(Vec<String>, usize), String> {
     let entries = case.instances.iter().enumerate().map(|(i, instance)| {
         let desc = InstanceDesc {
             addr: instance.addr.as_str().into(),
@@ -115,12 +115,12 @@ fn filter(case: &FilterCase) -> Result<(Vec<String>, usize), String> {
     let mut all: Vec<u32> = (0..ring.instances().len() as u32).collect();
     let health = ring.health_at(WallTime::from_unix_secs(NOW));
     let addr = |&instance: &u32| Arc::clone(&ring.instance(instance).addr).to_string();
-    ring.filter(operation(&case.op), health, case.replication_factor, &mut all)
+    ring.filter(parse_operation(&case.op), health, case.replication_factor, &mut all)
         .map(|set| (set.instances.iter().map(addr).collect(), set.max_errors))
         .map_err(|error| error.to_string())
 }
 
-type Outcome = (String, usize, Option<String>, Option<String>);
+type ScriptOutcome = (String, usize, Option<String>, Option<String>);
 
 impl Script {
     fn sets(&self) -> Vec<Vec<String>> {
@@ -128,35 +128,38 @@ impl Script {
         self.replica_sets.clone().unwrap_or_else(all)
     }
 
-    /// Per key, the size of its replica set and the errors it may have.
+    /// Returns, for each key, the size of its replica set and the number of errors that it tolerates.
     fn items(&self) -> Vec<(usize, usize)> {
         self.sets().iter().map(Vec::len).zip(self.max_errors.iter().copied()).collect()
     }
 
-    /// Lets the answers arrive one by one until `record` decides.
-    fn play(&self, mut record: impl FnMut(usize, &[usize], Answer) -> Option<Decision>) -> Outcome {
+    /// Feeds the responses to `record` one by one, until it returns a decision.
+    fn play(
+        &self,
+        mut record: impl FnMut(usize, &[usize], InstanceResponse) -> Option<BatchOutcome>,
+    ) -> ScriptOutcome {
         let sets = self.sets();
-        for (arrived, (instance, answer)) in self.arrivals.iter().enumerate() {
+        for (index, (instance, answer)) in self.arrivals.iter().enumerate() {
             let keys: Vec<usize> = (0..sets.len()).filter(|&key| sets[key].contains(instance)).collect();
             let answer = match answer.as_str() {
-                "ok" => Answer::Ok,
-                "4xx" => Answer::Error(ErrorFamily::Client),
-                "5xx" => Answer::Error(ErrorFamily::Server),
+                "ok" => InstanceResponse::Ok,
+                "4xx" => InstanceResponse::Error(ErrorFamily::Client),
+                "5xx" => InstanceResponse::Error(ErrorFamily::Server),
                 other => panic!("answer {other}"),
             };
-            match record(arrived, &keys, answer) {
+            match record(index, &keys, answer) {
                 None => {}
-                Some(Decision::Success) => return ("ok".to_owned(), arrived + 1, None, None),
-                Some(Decision::Failure { instance: from }) => {
+                Some(BatchOutcome::Success) => return ("ok".to_owned(), index + 1, None, None),
+                Some(BatchOutcome::Failure { instance: from }) => {
                     let (from, class) = self.arrivals[from].clone();
-                    return ("error".to_owned(), arrived + 1, Some(from), Some(class));
+                    return ("error".to_owned(), index + 1, Some(from), Some(class));
                 }
             }
         }
         ("undecided".to_owned(), self.arrivals.len(), None, None)
     }
 
-    fn outcome(&self) -> Outcome {
+    fn expected_outcome(&self) -> ScriptOutcome {
         (self.outcome.clone(), self.decided_after, self.error_from.clone(), self.error_class.clone())
     }
 }
@@ -178,7 +181,7 @@ fn a_larger_replication_factor_needs_a_strategy_that_supports_it() {
     ] {
         let ring = Ring::new(&desc, RingConfig { replication_factor: 2, strategy, ..RingConfig::default() });
         let health = ring.health_at(WallTime::from_unix_secs(NOW));
-        let found = ring.get_with_replication_factor(0, Operation::WRITE, health, 4, &mut buffer);
-        assert_eq!(found.map(|set| set.instances.len()).map_err(|error| error.to_string()), expected);
+        let result = ring.get_with_replication_factor(0, Operation::WRITE, health, 4, &mut buffer);
+        assert_eq!(result.map(|set| set.instances.len()).map_err(|error| error.to_string()), expected);
     }
 }

@@ -1,12 +1,12 @@
 use ringside::dskit::ring::{LookupBuffer, ReplicationSet, Ring, RingError};
 use serde::Deserialize;
 
-use super::support::{Cases, Config, VectorFile, list, operation, rings};
+use super::support::{Cases, VectorConfig, VectorFile, list, load_rings, parse_operation};
 
 #[derive(Deserialize)]
 struct GetCase {
     ring: String,
-    config: Config,
+    config: VectorConfig,
     gets: Vec<Get>,
 }
 
@@ -23,7 +23,7 @@ struct Get {
 #[derive(Deserialize)]
 struct SetCase {
     ring: String,
-    config: Config,
+    config: VectorConfig,
     ops: Vec<SetOp>,
 }
 
@@ -51,13 +51,13 @@ fn ids(ring: &Ring, set: &ReplicationSet<'_>) -> Vec<String> {
 #[test]
 fn ring_get() {
     let (mut file, vectors) = VectorFile::read::<Cases<GetCase>>("ring_get");
-    let rings = rings();
+    let rings = load_rings();
     let mut buffer = LookupBuffer::default();
     for case in &vectors.cases {
         let (desc, now) = &rings[&case.ring];
         let ring = Ring::new(desc, case.config.ring_config());
         for get in &case.gets {
-            let ours = ring.get(get.key, operation(&get.op), ring.health_at(*now), &mut buffer);
+            let ours = ring.get(get.key, parse_operation(&get.op), ring.health_at(*now), &mut buffer);
             let ours = ours.map(|set| (ids(&ring, &set), set.max_errors, set.max_unavailable_zones));
             let theirs = match &get.error {
                 Some(error) => Err(error.clone()),
@@ -73,7 +73,7 @@ fn ring_get() {
 #[test]
 fn replication_set_for_op() {
     let (mut file, vectors) = VectorFile::read::<Cases<SetCase>>("replication_set_for_op");
-    let rings = rings();
+    let rings = load_rings();
     let mut buffer = LookupBuffer::default();
     for case in &vectors.cases {
         let (desc, now) = &rings[&case.ring];
@@ -81,13 +81,13 @@ fn replication_set_for_op() {
         let health = ring.health_at(*now);
         for op in &case.ops {
             let label = || format!("{} {:?} {}", case.ring, case.config, op.op);
-            let text = |error: RingError| error.to_string();
+            let to_message = |error: RingError| error.to_string();
             let ours = ring
-                .replication_set_for_operation(operation(&op.op), health, &mut buffer)
+                .replication_set_for_operation(parse_operation(&op.op), health, &mut buffer)
                 .map(|set| {
                     (ids(&ring, &set), set.max_errors, set.max_unavailable_zones, set.zone_awareness_enabled)
                 })
-                .map_err(text);
+                .map_err(to_message);
             let theirs = match &op.error {
                 Some(error) => Err(error.clone()),
                 None => {
@@ -96,8 +96,8 @@ fn replication_set_for_op() {
             };
             file.check(label, &ours, &theirs);
 
-            let ours = ring.get_all_healthy(operation(&op.op), health, &mut buffer);
-            let ours = ours.map(|set| ids(&ring, &set)).map_err(text);
+            let ours = ring.get_all_healthy(parse_operation(&op.op), health, &mut buffer);
+            let ours = ours.map(|set| ids(&ring, &set)).map_err(to_message);
             let theirs = match &op.all_healthy_error {
                 Some(error) => Err(error.clone()),
                 None => Ok(op.all_healthy_ids.clone()),

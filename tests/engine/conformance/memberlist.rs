@@ -68,7 +68,7 @@ struct DskitConfig {
     udp_buffer_size: usize,
 }
 
-fn seconds(text: &str) -> Duration {
+fn parse_seconds(text: &str) -> Duration {
     Duration::from_secs(text.trim_end_matches('s').parse().unwrap())
 }
 
@@ -83,7 +83,7 @@ fn memberlist_formulas() {
         for (arguments, theirs) in suspicion_timeout_ns {
             let (mult, interval) = arguments.split_once(",interval=").unwrap();
             let mult = mult.trim_start_matches("mult=").parse().unwrap();
-            let ours = nanos(formula::suspicion_timeout(mult, n, seconds(interval)));
+            let ours = nanos(formula::suspicion_timeout(mult, n, parse_seconds(interval)));
             file.check(|| format!("suspicion timeout n={n} {arguments}"), &ours, &theirs);
         }
         for (mult, theirs) in retransmit_limit {
@@ -91,7 +91,7 @@ fn memberlist_formulas() {
             file.check(|| format!("retransmit limit n={n} mult={mult}"), &ours, &theirs);
         }
         for (interval, theirs) in push_pull_scale_ns {
-            let ours = nanos(formula::push_pull_scale(seconds(&interval), n));
+            let ours = nanos(formula::push_pull_scale(parse_seconds(&interval), n));
             file.check(|| format!("push/pull scale n={n} {interval}"), &ours, &theirs);
         }
     }
@@ -103,11 +103,11 @@ fn memberlist_formulas() {
     }
     for AwarenessCase { max, deltas, scores, scaled_timeout_of_1s_ns } in vectors.awareness {
         let mut awareness = Awareness::new(max);
-        let mut after = |&delta: &i32| {
+        let mut apply = |&delta: &i32| {
             awareness.apply_delta(delta);
             (awareness.health_score(), nanos(awareness.scale_timeout(Duration::from_secs(1))))
         };
-        let ours: (Vec<u32>, Vec<u64>) = deltas.iter().map(&mut after).unzip();
+        let ours: (Vec<u32>, Vec<u64>) = deltas.iter().map(&mut apply).unzip();
         file.check(|| format!("awareness max={max} {deltas:?}"), &ours, &(scores, scaled_timeout_of_1s_ns));
     }
     let config = Config::dskit();

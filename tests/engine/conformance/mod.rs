@@ -1,7 +1,7 @@
-//! The answers of the real Go code, case by case.
+//! Checks the Rust ports against test vectors that the real Go code produced.
 //!
-//! Reads `tests/fixtures/vectors`, or the folder that `RINGSIDE_VECTORS` names. Each test checks one
-//! file and says how many of its cases ran and passed; none is skipped.
+//! Reads `tests/fixtures/vectors`, or the folder that `RINGSIDE_VECTORS` names. Each test checks one file and
+//! reports how many of its cases ran and passed; none is skipped.
 
 mod batches;
 mod lookups;

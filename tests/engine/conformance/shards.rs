@@ -8,7 +8,7 @@ use ringside::dskit::ring::{
 };
 use serde::Deserialize;
 
-use super::support::{Cases, VectorFile, list, rings};
+use super::support::{Cases, VectorFile, list, load_rings};
 
 #[derive(Deserialize)]
 struct ShardCase {
@@ -26,7 +26,7 @@ struct ShardCase {
 #[test]
 fn shuffle_shard() {
     let (mut file, vectors) = VectorFile::read::<Cases<ShardCase>>("shuffle_shard");
-    let rings = rings();
+    let rings = load_rings();
     for case in &vectors.cases {
         let (desc, now) = &rings[&case.ring];
         let config = RingConfig { zone_awareness_enabled: case.zone_awareness, ..RingConfig::default() };

@@ -24,7 +24,7 @@ enum Case {
         #[serde(default)]
         map: BTreeMap<String, String>,
         #[serde(flatten)]
-        result: Hashed,
+        result: StreamHashes,
     },
     Parse {
         #[serde(flatten)]
@@ -32,7 +32,7 @@ enum Case {
         #[serde(default)]
         raw: String,
         #[serde(flatten)]
-        result: Option<Hashed>,
+        result: Option<StreamHashes>,
         error: Option<String>,
     },
 }
@@ -45,7 +45,7 @@ struct Tenant {
 }
 
 #[derive(Deserialize, PartialEq, Debug, Clone)]
-struct Hashed {
+struct StreamHashes {
     string: String,
     stable_hash: String,
     hash: String,
@@ -54,19 +54,24 @@ struct Hashed {
 
 impl Tenant {
     fn bytes(&self) -> Vec<u8> {
-        bytes(&self.tenant, self.tenant_b64.as_deref())
+        input_bytes(&self.tenant, self.tenant_b64.as_deref())
     }
 }
 
-/// A text, or bytes that are none.
-fn bytes(text: &str, base64: Option<&str>) -> Vec<u8> {
+/// Returns the bytes of `text`, or decodes `base64` for input that isn't valid UTF-8.
+fn input_bytes(text: &str, base64: Option<&str>) -> Vec<u8> {
     base64.map_or_else(|| text.as_bytes().to_vec(), |base64| BASE64_STANDARD.decode(base64).unwrap())
 }
 
-fn hashed(tenant: &Tenant, labels: &Labels) -> Hashed {
+fn stream_hashes(tenant: &Tenant, labels: &Labels) -> StreamHashes {
     let string = labels.to_string();
     let token = token_for(tenant.bytes(), &string);
-    Hashed { stable_hash: labels.stable_hash().to_string(), hash: labels.hash().to_string(), token, string }
+    StreamHashes {
+        stable_hash: labels.stable_hash().to_string(),
+        hash: labels.hash().to_string(),
+        token,
+        string,
+    }
 }
 
 #[test]
@@ -75,17 +80,17 @@ fn token_for_streams() {
     for case in &vectors.cases {
         match case {
             Case::Token { tenant, labels, labels_b64, token } => {
-                let ours = token_for(tenant.bytes(), bytes(labels, labels_b64.as_deref()));
+                let ours = token_for(tenant.bytes(), input_bytes(labels, labels_b64.as_deref()));
                 file.check(|| format!("token of {labels}"), &ours, token);
             }
             Case::Map { tenant, map, result } => {
                 let labels =
                     Labels::from_pairs(map.iter().map(|(name, value)| (name.as_str(), value.as_str())));
-                file.check(|| format!("map {map:?}"), &hashed(tenant, &labels), result);
+                file.check(|| format!("map {map:?}"), &stream_hashes(tenant, &labels), result);
             }
             Case::Parse { tenant, raw, result, error } => {
                 let ours = Labels::parse(raw)
-                    .map(|labels| hashed(tenant, &labels))
+                    .map(|labels| stream_hashes(tenant, &labels))
                     .map_err(|error| error.to_string());
                 let theirs = match (result, error) {
                     (_, Some(error)) => Err(error.clone()),

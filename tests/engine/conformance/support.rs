@@ -9,71 +9,71 @@ use ringside::dskit::ring::{Desc, InstanceDesc, Operation, RingConfig};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 
-/// One vector file, read whole, and the tally of its cases.
+/// The results of the cases in one file of test vectors.
 pub(super) struct VectorFile {
     name: &'static str,
-    ran: usize,
+    case_count: usize,
     failures: Vec<String>,
 }
 
 impl VectorFile {
-    /// Reads `NAME.json` as `T`.
+    /// Parses `{name}.json` as `T`.
     pub(super) fn read<T: DeserializeOwned>(name: &'static str) -> (Self, T) {
-        let path = folder().join(format!("{name}.json"));
+        let path = vectors_dir().join(format!("{name}.json"));
         let text =
             std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
         let parsed =
             serde_json::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-        (Self { name, ran: 0, failures: Vec::new() }, parsed)
+        (Self { name, case_count: 0, failures: Vec::new() }, parsed)
     }
 
-    /// Counts one case, and keeps the difference if `ours` is not `theirs`.
+    /// Counts one case, and records a failure if our result differs from Go's.
     pub(super) fn check<T: PartialEq + Debug>(
         &mut self,
-        case: impl FnOnce() -> String,
-        ours: &T,
-        theirs: &T,
+        describe_case: impl FnOnce() -> String,
+        actual: &T,
+        expected: &T,
     ) {
-        self.ran += 1;
-        if ours != theirs {
-            self.failures.push(format!("{}:\n    ours  {ours:?}\n    go    {theirs:?}", case()));
+        self.case_count += 1;
+        if actual != expected {
+            self.failures.push(format!("{}:\n    ours  {actual:?}\n    go    {expected:?}", describe_case()));
         }
     }
 
-    /// Prints the tally, past the test harness's capture, and fails if a case did.
+    /// Prints the counts, bypassing the test harness's output capture, and panics if a case failed.
     pub(super) fn finish(self) {
-        let Self { name, ran, failures } = self;
-        let passed = ran - failures.len();
+        let Self { name, case_count, failures } = self;
+        let passed = case_count - failures.len();
         let _ = writeln!(
             std::io::stdout(),
-            "{name}.json: {ran} cases ran, {passed} passed, {} failed",
+            "{name}.json: {case_count} cases ran, {passed} passed, {} failed",
             failures.len()
         );
-        let shown: Vec<String> = failures.iter().take(10).map(|failure| shorten(failure)).collect();
+        let first_failures: Vec<String> = failures.iter().take(10).map(|failure| shorten(failure)).collect();
         assert!(
             failures.is_empty(),
-            "{name}.json: {} of {ran} cases failed:\n{}",
+            "{name}.json: {} of {case_count} cases failed:\n{}",
             failures.len(),
-            shown.join("\n")
+            first_failures.join("\n")
         );
-        assert!(ran > 0, "{name}.json has no cases");
+        assert!(case_count > 0, "{name}.json has no cases");
     }
 }
 
-fn folder() -> PathBuf {
+fn vectors_dir() -> PathBuf {
     let default = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/vectors");
     std::env::var_os("RINGSIDE_VECTORS").map_or_else(default, PathBuf::from)
 }
 
 fn shorten(text: &str) -> String {
-    const LIMIT: usize = 2000;
-    match text.char_indices().nth(LIMIT) {
+    const MAX_CHARS: usize = 2000;
+    match text.char_indices().nth(MAX_CHARS) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),
     }
 }
 
-/// The list of cases of a file that has nothing else.
+/// A vector file that contains only a list of cases.
 #[derive(Deserialize)]
 pub(super) struct Cases<T> {
     pub(super) cases: Vec<T>,
@@ -86,9 +86,9 @@ pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     Ok(Option::deserialize(deserializer)?.unwrap_or_default())
 }
 
-/// An instance as the files write it.
+/// A ring instance in the vector files' format.
 #[derive(Deserialize, Debug, Clone, PartialEq, Eq)]
-pub(super) struct Instance {
+pub(super) struct VectorInstance {
     pub(super) id: String,
     pub(super) addr: String,
     #[serde(default)]
@@ -105,9 +105,9 @@ pub(super) struct Instance {
     pub(super) tokens: Vec<u32>,
 }
 
-/// A configuration as the files write it.
+/// A ring configuration in the vector files' format.
 #[derive(Deserialize, Debug, Clone)]
-pub(super) struct Config {
+pub(super) struct VectorConfig {
     replication_factor: usize,
     zone_awareness: bool,
     heartbeat_timeout_s: u64,
@@ -115,7 +115,7 @@ pub(super) struct Config {
     excluded_zones: Vec<String>,
 }
 
-impl Config {
+impl VectorConfig {
     pub(super) fn ring_config(&self) -> RingConfig {
         RingConfig {
             replication_factor: self.replication_factor,
@@ -132,21 +132,22 @@ struct NamedRing {
     ring: String,
     now: i64,
     #[serde(deserialize_with = "list")]
-    instances: Vec<Instance>,
+    instances: Vec<VectorInstance>,
 }
 
-/// The rings of `rings.json`, with the clock that the calls were made at.
-pub(super) fn rings() -> BTreeMap<String, (Desc, WallTime)> {
+/// The rings of `rings.json`, each with the time at which the Go code was called.
+pub(super) fn load_rings() -> BTreeMap<String, (Desc, WallTime)> {
     let (_, file) = VectorFile::read::<Cases<NamedRing>>("rings");
-    let named = |ring: NamedRing| (ring.ring, (desc(&ring.instances), WallTime::from_unix_secs(ring.now)));
-    file.cases.into_iter().map(named).collect()
+    let to_entry =
+        |ring: NamedRing| (ring.ring, (to_desc(&ring.instances), WallTime::from_unix_secs(ring.now)));
+    file.cases.into_iter().map(to_entry).collect()
 }
 
-pub(super) fn desc(instances: &[Instance]) -> Desc {
-    instances.iter().map(|instance| (instance.id.as_str(), instance_desc(instance))).collect()
+pub(super) fn to_desc(instances: &[VectorInstance]) -> Desc {
+    instances.iter().map(|instance| (instance.id.as_str(), to_instance_desc(instance))).collect()
 }
 
-pub(super) fn instance_desc(instance: &Instance) -> InstanceDesc {
+pub(super) fn to_instance_desc(instance: &VectorInstance) -> InstanceDesc {
     InstanceDesc {
         addr: instance.addr.as_str().into(),
         zone: instance.zone.as_str().into(),
@@ -159,7 +160,7 @@ pub(super) fn instance_desc(instance: &Instance) -> InstanceDesc {
     }
 }
 
-pub(super) fn operation(name: &str) -> Operation {
+pub(super) fn parse_operation(name: &str) -> Operation {
     match name {
         "Write" => Operation::WRITE,
         "WriteNoExtend" => Operation::WRITE_NO_EXTEND,

@@ -7,20 +7,20 @@ use ringside::dskit::ring::{
 use serde::Deserialize;
 use sha2::{Digest as _, Sha256};
 
-use super::support::{Cases, Config, Instance, VectorFile, desc, list, rings};
+use super::support::{Cases, VectorConfig, VectorFile, VectorInstance, list, load_rings, to_desc};
 
 #[derive(Deserialize)]
 struct RingCase {
     ring: String,
     #[serde(deserialize_with = "list")]
-    instances: Vec<Instance>,
+    instances: Vec<VectorInstance>,
 }
 
 #[test]
-fn rings_prepare_and_survive_the_wire() {
+fn rings_have_the_right_topology_and_round_trip_through_the_codec() {
     let (mut file, vectors) = VectorFile::read::<Cases<RingCase>>("rings");
     for case in &vectors.cases {
-        let desc = desc(&case.instances);
+        let desc = to_desc(&case.instances);
         let ring = Ring::new(&desc, RingConfig::default());
         let mut expected: Vec<(u32, &str)> = case
             .instances
@@ -32,12 +32,12 @@ fn rings_prepare_and_survive_the_wire() {
         let owned = topology.tokens().iter().zip(topology.owners());
         let owned: Vec<(u32, &str)> = owned.map(|(&token, &owner)| (token, &**ring.id(owner))).collect();
         let zones: BTreeSet<&str> = case.instances.iter().map(|instance| instance.zone.as_str()).collect();
-        let ours = (
+        let actual = (
             owned,
             topology.zones().iter().map(|zone| &**zone).collect::<Vec<_>>(),
             wire::encode(&desc).and_then(|bytes| wire::decode(&bytes)),
         );
-        file.check(|| case.ring.clone(), &ours, &(expected, zones.into_iter().collect(), Ok(desc.clone())));
+        file.check(|| case.ring.clone(), &actual, &(expected, zones.into_iter().collect(), Ok(desc.clone())));
     }
     file.finish();
 }
@@ -49,7 +49,7 @@ struct OwnershipCase {
     owned_tokens: BTreeMap<String, u64>,
     #[serde(default)]
     percent_on_ring_page: BTreeMap<String, String>,
-    config_for_ranges: Config,
+    config_for_ranges: VectorConfig,
     #[serde(default)]
     ranges: BTreeMap<String, Vec<u32>>,
     #[serde(default)]
@@ -59,7 +59,7 @@ struct OwnershipCase {
 #[test]
 fn ownership() {
     let (mut file, vectors) = VectorFile::read::<Cases<OwnershipCase>>("ownership");
-    let rings = rings();
+    let rings = load_rings();
     for case in &vectors.cases {
         let (desc, _) = &rings[&case.ring];
         let ids = desc.ingesters.keys().map(|id| id.to_string());
@@ -67,16 +67,16 @@ fn ownership() {
         file.check(|| format!("{} owned", case.ring), &owned, &case.owned_tokens);
         let percent = |&owned: &u64| format!("{}%", format_3g(ownership_percent(owned)));
         let percents: BTreeMap<String, String> =
-            owned.iter().map(|(id, n)| (id.clone(), percent(n))).collect();
+            owned.iter().map(|(id, count)| (id.clone(), percent(count))).collect();
         file.check(|| format!("{} percent", case.ring), &percents, &case.percent_on_ring_page);
 
         let ring = Ring::new(desc, case.config_for_ranges.ring_config());
-        let flat =
+        let flatten =
             |ranges: Vec<(u32, u32)>| ranges.into_iter().flat_map(|(start, end)| [start, end]).collect();
         let expected = case.ranges.iter().map(|(id, ranges)| (id, Ok(ranges.clone())));
         let expected = expected.chain(case.range_errors.iter().map(|(id, error)| (id, Err(error.clone()))));
-        for (id, theirs) in expected {
-            // One key names another replication factor than the case's.
+        for (id, expected_ranges) in expected {
+            // One key overrides the case's replication factor.
             let (ring, id) = match id.split_once(" with replication_factor ") {
                 None => (ring.clone(), id.as_str()),
                 Some((id, factor)) => {
@@ -85,9 +85,9 @@ fn ownership() {
                     (Ring::new(desc, config), id)
                 }
             };
-            let ours: Result<Vec<u32>, String> =
-                ring.token_ranges(id).map(flat).map_err(|error| error.to_string());
-            file.check(|| format!("{} ranges of {id}", case.ring), &ours, &theirs);
+            let actual: Result<Vec<u32>, String> =
+                ring.token_ranges(id).map(flatten).map_err(|error| error.to_string());
+            file.check(|| format!("{} ranges of {id}", case.ring), &actual, &expected_ranges);
         }
     }
     file.finish();
@@ -123,7 +123,7 @@ struct SpreadCase {
 struct CanJoin {
     instance: String,
     #[serde(deserialize_with = "list")]
-    present: Vec<Instance>,
+    present: Vec<VectorInstance>,
     error: Option<String>,
 }
 
@@ -138,45 +138,47 @@ fn spread_min_tokens() {
         let zones = &case.zones;
         let label =
             || format!("{} in {} of {zones:?}, {} requested", case.instance, case.zone, case.requested);
-        let ours = generator(&case.instance, &case.zone, zones, false).and_then(|generator| {
+        let actual = generator(&case.instance, &case.zone, zones, false).and_then(|generator| {
             let taken = match case.taken.as_deref() {
                 None => BTreeSet::new(),
-                Some(words) => {
-                    let count = words.split(' ').find_map(|word| word.parse().ok());
-                    let count = count.unwrap_or_else(|| panic!("taken {words}"));
+                Some(description) => {
+                    let count = description.split(' ').find_map(|word| word.parse().ok());
+                    let count = count.unwrap_or_else(|| panic!("taken {description}"));
                     generator.generate_tokens(count, &BTreeSet::new())?.iter().copied().collect()
                 }
             };
             generator.generate_tokens(case.requested, &taken)
         });
-        match (&ours, &case.error) {
-            (Ok(ours), None) => {
-                let bytes: Vec<u8> = ours.iter().flat_map(|token| token.to_le_bytes()).collect();
-                let sum = hex::encode(Sha256::digest(bytes));
-                let ends = |given: &[u32], ours: &[u32]| given.is_empty() || given == ours;
-                let first = &ours[..case.first8.len().min(ours.len())];
-                let last = &ours[ours.len() - case.last8.len().min(ours.len())..];
-                let lists_agree =
-                    ends(&case.tokens, ours) && ends(&case.first8, first) && ends(&case.last8, last);
+        match (&actual, &case.error) {
+            (Ok(actual), None) => {
+                let bytes: Vec<u8> = actual.iter().flat_map(|token| token.to_le_bytes()).collect();
+                let digest = hex::encode(Sha256::digest(bytes));
+                let matches_if_given =
+                    |expected: &[u32], actual: &[u32]| expected.is_empty() || expected == actual;
+                let first = &actual[..case.first8.len().min(actual.len())];
+                let last = &actual[actual.len() - case.last8.len().min(actual.len())..];
+                let lists_agree = matches_if_given(&case.tokens, actual)
+                    && matches_if_given(&case.first8, first)
+                    && matches_if_given(&case.last8, last);
                 file.check(
                     label,
-                    &(ours.len(), sum, lists_agree),
+                    &(actual.len(), digest, lists_agree),
                     &(case.count, case.sha256_le_u32.clone(), true),
                 );
             }
             _ => {
-                let text = ours.err().map(|error| error.to_string());
+                let text = actual.err().map(|error| error.to_string());
                 file.check(label, &text, &case.error);
             }
         }
     }
     for case in &vectors.can_join {
-        let present = desc(&case.present);
-        let ours = generator(&case.instance, "z", &["z".to_owned()], true)
+        let present = to_desc(&case.present);
+        let actual = generator(&case.instance, "z", &["z".to_owned()], true)
             .and_then(|generator| generator.can_join(&present));
         file.check(
             || format!("can_join {}", case.instance),
-            &ours.err().map(|error| error.to_string()),
+            &actual.err().map(|error| error.to_string()),
             &case.error,
         );
     }
@@ -187,7 +189,7 @@ fn spread_min_tokens() {
 struct WireCase {
     about: String,
     #[serde(deserialize_with = "list")]
-    instances: Vec<Instance>,
+    instances: Vec<VectorInstance>,
     proto_hex: String,
     codec_hex: String,
 }
@@ -196,10 +198,10 @@ struct WireCase {
 fn wire_bytes() {
     let (mut file, vectors) = VectorFile::read::<Cases<WireCase>>("wire");
     for case in &vectors.cases {
-        let desc = desc(&case.instances);
+        let desc = to_desc(&case.instances);
         let encoded = wire::encode(&desc).map(hex::encode);
-        let ours = (hex::encode(wire::encode_proto(&desc)), encoded);
-        file.check(|| case.about.clone(), &ours, &(case.proto_hex.clone(), Ok(case.codec_hex.clone())));
+        let actual = (hex::encode(wire::encode_proto(&desc)), encoded);
+        file.check(|| case.about.clone(), &actual, &(case.proto_hex.clone(), Ok(case.codec_hex.clone())));
         let decoded = wire::decode(&hex::decode(&case.codec_hex).unwrap());
         file.check(|| format!("{} back", case.about), &decoded, &Ok(desc));
     }

@@ -6,27 +6,27 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use clap::Args;
 use ringside::base::redact::{redact, split_user_info};
-use ringside::base::text::short_list;
+use ringside::base::text::format_short_list;
 use ringside::base::time::WallTime;
 use ringside::cluster::access::address::without_scheme;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::cluster::pasted::{self, Pages};
-use ringside::doctor::case::report::ConfigPart;
-use ringside::doctor::case::{Case, Judged, TakenFor, Unusable};
+use ringside::cluster::pasted::{self, ProcessPages};
+use ringside::doctor::case::report::NamedConfigReport;
+use ringside::doctor::case::{CheckResult, ClusterInputs, DetectedInput, UnusableInput};
 use ringside::doctor::config;
 use ringside::doctor::config::Severity;
 use ringside::doctor::rings::facts::gather;
-use ringside::doctor::rings::{Finding, First, Situation, Verdict, Witness};
+use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, ProcessEvidence, Verdict};
 use serde_json::{Value, json};
 
 use super::metrics;
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::{self, InputError};
 
 /// Check whether a cluster is healthy, from its pages, logs and configurations (files or folders), or by asking its
 /// processes.
 #[derive(Args)]
-pub(crate) struct Check {
+pub(crate) struct CheckCommand {
     /// Saved pages (with or without HTTP headers), logs, configurations, folders and archives of these, the output of
     /// `kubectl cluster-info dump`, addresses such as http://loki-0:3100, or `-` for standard input
     #[arg(value_name = "FILE|DIR|URL", required = true)]
@@ -36,91 +36,97 @@ pub(crate) struct Check {
     json: bool,
 }
 
-/// All inputs, read.
+/// Everything that was read from the command's inputs.
 #[derive(Default)]
-struct Given {
-    case: Case<'static>,
+struct CheckInputs {
+    case: ClusterInputs<'static>,
     /// Files in folders and archives that are not pages, logs or configurations.
-    passed_over: Vec<String>,
+    skipped: Vec<String>,
     unusable: Vec<InputError>,
-    /// Pages that a process did not show although it shows others, with the reason.
-    unanswered: Vec<String>,
+    /// Pages that couldn't be fetched from a process that served others, with the reason.
+    failed_pages: Vec<String>,
 }
 
-/// How long a process may take for a page.
-const PATIENCE: Duration = Duration::from_secs(3);
-/// The pages that a process is asked for.
+/// The timeout for fetching one page.
+const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
+/// The pages that are fetched from each process.
 const PAGES: [&str; 5] = ["/ring", "/ready", "/memberlist", "/metrics", "/partition-ring"];
 
-/// The status and body of each page, or why there is none.
-type Answers = Vec<(&'static str, Result<(u16, String), String>)>;
+/// The status and body of each page, or the error.
+type PageResults = Vec<(&'static str, Result<(u16, String), String>)>;
 
-impl Check {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
-        let mut given = Given::default();
+impl CheckCommand {
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+        let mut inputs = CheckInputs::default();
         let is_address = |input: &&String| input.starts_with("http://") || input.starts_with("https://");
         let (addresses, files) = self.inputs.iter().partition::<Vec<_>, _>(is_address);
-        given.ask(&Vec::from_iter(addresses.into_iter().map(|address| address.trim_end_matches('/'))));
+        inputs.fetch_all(&Vec::from_iter(addresses.into_iter().map(|address| address.trim_end_matches('/'))));
         for input in files {
             if Path::new(input).is_dir() {
-                for path in input::files_in(Path::new(input))? {
-                    given.open(&path, false)?;
+                for path in input::list_files(Path::new(input))? {
+                    inputs.add_file(&path, false)?;
                 }
             } else {
-                given.open(Path::new(input), true)?;
+                inputs.add_file(Path::new(input), true)?;
             }
         }
-        let Given { case, passed_over, mut unusable, unanswered } = given;
+        let CheckInputs { case, skipped, mut unusable, failed_pages } = inputs;
         if case.is_empty() && !unusable.is_empty() {
             return Err(unusable.swap_remove(0));
         }
-        let notes = notes(case.configs());
-        let judged = case.judge(input::this_machines_clock());
-        let situation = &judged.situation;
+        let notes_text = format_config_notes(case.configs());
+        let diagnosis = case.diagnose(input::system_now());
+        let situation = &diagnosis.situation;
         if self.json {
-            let mut told = json(situation);
-            told["compared"] = judged.together.iter().map(contradiction).collect();
-            return Ok((format!("{told}\n"), outcome(situation)));
+            let mut output = situation_json(situation);
+            output["compared"] = diagnosis.together.iter().map(contradiction_json).collect();
+            return Ok((format!("{output}\n"), to_outcome(situation)));
         }
-        let mut told = text(situation) + &compared(&judged);
+        let mut output = format_situation(situation) + &format_contradictions(&diagnosis);
         if situation.verdict == Verdict::CantTell {
-            told.push_str(&notes);
+            output.push_str(&notes_text);
         }
-        if !passed_over.is_empty() {
+        if !skipped.is_empty() {
             let _ = writeln!(
-                told,
+                output,
                 "Skipped, as they are not pages, logs or configurations of Loki: {}",
-                short_list(&passed_over, 5)
+                format_short_list(&skipped, 5)
             );
         }
-        if !unanswered.is_empty() {
-            let _ = writeln!(told, "Not shown: {}", unanswered.join("; "));
+        if !failed_pages.is_empty() {
+            let _ = writeln!(output, "Not shown: {}", failed_pages.join("; "));
         }
         for error in unusable {
-            let _ = writeln!(told, "Not used: {error}");
+            let _ = writeln!(output, "Not used: {error}");
         }
-        Ok((told, outcome(situation)))
+        Ok((output, to_outcome(situation)))
     }
 }
 
-/// Contradictions between the inputs that are worth a look, unless they are among the findings.
-fn compared(Judged { situation, together }: &Judged) -> String {
-    let is_news = |found: &&config::Finding| {
-        found.severity > Severity::Note && situation.findings.iter().all(|finding| finding.key != found.rule)
+/// Formats the contradictions between the inputs that are worth a look, unless they are already among the
+/// findings.
+fn format_contradictions(CheckResult { situation, together: contradictions }: &CheckResult) -> String {
+    let is_unreported = |contradiction: &&config::ConfigFinding| {
+        contradiction.severity > Severity::Note
+            && situation.findings.iter().all(|finding| finding.key != contradiction.rule)
     };
-    let told = together.iter().filter(is_news);
-    told.map(|config::Finding { what, why, advice, .. }| format!("\n{what}\n  {why} {advice}\n")).collect()
+    let unreported = contradictions.iter().filter(is_unreported);
+    unreported
+        .map(|config::ConfigFinding { what, why, advice, .. }| format!("\n{what}\n  {why} {advice}\n"))
+        .collect()
 }
 
-fn contradiction(config::Finding { rule, severity, what, why, advice, .. }: &config::Finding) -> Value {
+fn contradiction_json(
+    config::ConfigFinding { rule, severity, what, why, advice, .. }: &config::ConfigFinding,
+) -> Value {
     json!({ "rule": rule, "severity": severity.name(), "what": what, "why": why, "do_first": advice })
 }
 
-/// Findings in configurations that may matter, although nothing has to be done at once.
-fn notes(configs: &[ConfigPart]) -> String {
+/// Formats the configuration findings that may matter, although nothing has to be done at once.
+fn format_config_notes(configs: &[NamedConfigReport]) -> String {
     let mut notes = String::new();
-    for ConfigPart { name, examined } in configs {
-        for finding in examined.findings.iter().filter(|finding| finding.severity == Severity::Look) {
+    for NamedConfigReport { name, examined: report } in configs {
+        for finding in report.findings.iter().filter(|finding| finding.severity == Severity::Look) {
             let line = finding.line.map_or_else(String::new, |line| format!(":{line}"));
             let _ = writeln!(notes, "\n{name}{line} {}\n  {} {}", finding.what, finding.why, finding.advice);
         }
@@ -128,58 +134,62 @@ fn notes(configs: &[ConfigPart]) -> String {
     notes
 }
 
-impl Given {
-    /// Takes a file. A file that was named must be usable; a folder may hold anything.
-    fn open(&mut self, path: &Path, is_named: bool) -> Result<(), InputError> {
+impl CheckInputs {
+    /// Adds a file. A file that was named on the command line must be usable; a folder may hold anything.
+    fn add_file(&mut self, path: &Path, is_explicit: bool) -> Result<(), InputError> {
         let name = input::name(path);
-        match self.case.take(&name, input::open(path)?) {
-            Ok(TakenFor::One(_)) => {}
-            Ok(TakenFor::Archive { passed_over }) => self.passed_over.extend(passed_over),
-            Err(error @ Unusable::Read(_)) => return Err(InputError::unusable(name, error)),
-            Err(error) if is_named || matches!(error, Unusable::Archive(_)) => self.refuse(name, error),
-            Err(_) => self.passed_over.push(name),
+        match self.case.add_input(&name, input::open(path)?) {
+            Ok(DetectedInput::One(_)) => {}
+            Ok(DetectedInput::Archive { passed_over: skipped }) => self.skipped.extend(skipped),
+            Err(error @ UnusableInput::Read(_)) => return Err(InputError::unusable(name, error)),
+            Err(error) if is_explicit || matches!(error, UnusableInput::Archive(_)) => {
+                self.add_unusable(name, error)
+            }
+            Err(_) => self.skipped.push(name),
         }
         Ok(())
     }
 
-    /// Loki also refuses a configuration that can't be read, which is worth a finding.
-    fn refuse(&mut self, name: String, error: Unusable) {
-        let refused = match &error {
-            Unusable::Config(error) => config::refused(&name, error),
+    /// Records an unusable input. Loki would also reject a configuration that doesn't parse, so that becomes
+    /// a finding.
+    fn add_unusable(&mut self, name: String, error: UnusableInput) {
+        let rejection = match &error {
+            UnusableInput::Config(error) => config::syntax_error_report(&name, error),
             _ => None,
         };
-        match refused {
-            Some(examined) => self.case.take_config(name, examined),
+        match rejection {
+            Some(report) => self.case.add_config(name, report),
             None => self.unusable.push(InputError::unusable(name, error)),
         }
     }
 
-    /// Asks processes for their pages, all at once, so that their clocks can be compared.
-    fn ask(&mut self, addresses: &[&str]) {
-        let answers = std::thread::scope(|scope| {
-            let asked = Vec::from_iter(addresses.iter().map(|address| scope.spawn(|| pages_of(address))));
-            Vec::from_iter(asked.into_iter().map(|one| one.join().unwrap_or_default()))
+    /// Fetches the pages of all processes concurrently, so that their clocks can be compared.
+    fn fetch_all(&mut self, addresses: &[&str]) {
+        let results = std::thread::scope(|scope| {
+            let handles =
+                Vec::from_iter(addresses.iter().map(|address| scope.spawn(|| fetch_pages(address))));
+            Vec::from_iter(handles.into_iter().map(|handle| handle.join().unwrap_or_default()))
         });
-        for (address, pages) in addresses.iter().zip(answers) {
+        for (address, pages) in addresses.iter().zip(results) {
             let address = redact(&split_user_info(address).1).into_owned();
             let host = without_scheme(&address);
-            let is_there = pages.iter().any(|(_, answer)| answer.is_ok());
-            let witnesses = &mut self.case.witnesses;
-            for (page, answer) in pages {
-                match answer {
+            let is_reachable = pages.iter().any(|(_, result)| result.is_ok());
+            let sources = &mut self.case.witnesses;
+            for (page, result) in pages {
+                match result {
                     Ok((status, body)) => {
                         let page = format!(
                             "### request\nGET {page} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}"
                         );
-                        gather::add(witnesses, host, &page);
+                        gather::add_pages(sources, host, &page);
                     }
-                    Err(why) if is_there => self.unanswered.push(format!("{host}{page} ({why})")),
-                    // One reason is enough for a process that shows nothing.
-                    Err(_) if witnesses.iter().any(|witness| witness.host.as_deref() == Some(host)) => {}
-                    Err(why) => witnesses.push(Witness {
+                    Err(reason) if is_reachable => self.failed_pages.push(format!("{host}{page} ({reason})")),
+                    // One reason is enough for a process that serves no page.
+                    Err(_) if sources.iter().any(|source| source.host.as_deref() == Some(host)) => {}
+                    Err(reason) => sources.push(ProcessEvidence {
                         name: host.to_owned(),
                         host: Some(host.to_owned()),
-                        answer: Err(why),
+                        answer: Err(reason),
                         readiness: None,
                         over_time: Vec::new(),
                     }),
@@ -189,10 +199,10 @@ impl Given {
     }
 }
 
-/// Asks a process for its pages, but gives up when the first two fail.
-fn pages_of(address: &str) -> Answers {
+/// Fetches the pages of one process, but gives up if the first two fail.
+fn fetch_pages(address: &str) -> PageResults {
     let config = ureq::Agent::config_builder().max_redirects(0).max_redirects_will_error(false);
-    let agent = config.http_status_as_error(false).timeout_global(Some(PATIENCE)).build().new_agent();
+    let agent = config.http_status_as_error(false).timeout_global(Some(FETCH_TIMEOUT)).build().new_agent();
     // The client would take a password with a slash for a host and a path, and quote it in errors.
     let (user_info, address) = split_user_info(address);
     let get = |page: &str| {
@@ -206,45 +216,45 @@ fn pages_of(address: &str) -> Answers {
         let body = response.body_mut().with_config().limit(MAX_PAGE_BYTES as u64).read_to_string();
         body.map(|body| (response.status().as_u16(), body)).map_err(|error| error.to_string())
     };
-    let mut answers = Answers::new();
+    let mut results = PageResults::new();
     for page in PAGES {
-        answers.push((page, get(page)));
-        // A single page may fail. After two failures, the process shows none.
-        if answers.len() == 2 && answers.iter().all(|(_, answer)| answer.is_err()) {
+        results.push((page, get(page)));
+        // A single page may fail. After two failures, the process is assumed to be unreachable.
+        if results.len() == 2 && results.iter().all(|(_, result)| result.is_err()) {
             break;
         }
     }
-    answers
+    results
 }
 
-/// The report on a saved page, for commands that expect something else.
-pub(crate) fn of_page(name: &str, page: &str) -> Result<(String, Outcome), InputError> {
-    if let Ok(Pages { ring: None, memberlist: None, metrics: Some(metrics), .. }) = pasted::parse(page)
+/// The report for a saved page, for other commands that were given one by mistake.
+pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(String, CommandOutcome), InputError> {
+    if let Ok(ProcessPages { ring: None, memberlist: None, metrics: Some(metrics), .. }) = pasted::parse(page)
         && let Some(report) = metrics::report(&metrics)
     {
         return Ok(report);
     }
-    let mut case = Case::default();
-    case.take_page(name, page).map_err(|error| InputError::unusable(name, error))?;
-    let Judged { situation, .. } = case.judge(input::this_machines_clock());
-    Ok((text(&situation), outcome(&situation)))
+    let mut case = ClusterInputs::default();
+    case.add_page(name, page).map_err(|error| InputError::unusable(name, error))?;
+    let CheckResult { situation, .. } = case.diagnose(input::system_now());
+    Ok((format_situation(&situation), to_outcome(&situation)))
 }
 
-pub(crate) fn outcome(situation: &Situation) -> Outcome {
+pub(crate) fn to_outcome(situation: &ClusterDiagnosis) -> CommandOutcome {
     match situation.verdict {
-        Verdict::Healthy | Verdict::Harmless => Outcome::Healthy,
-        _ => Outcome::Unhealthy,
+        Verdict::Healthy | Verdict::Harmless => CommandOutcome::Healthy,
+        _ => CommandOutcome::Unhealthy,
     }
 }
 
-fn first(First { what, command }: &First) -> String {
+fn format_next_step(NextStep { what, command }: &NextStep) -> String {
     match command {
         Some(command) => format!("{what}: {command}"),
         None => what.clone(),
     }
 }
 
-pub(crate) fn json(situation: &Situation) -> Value {
+pub(crate) fn situation_json(situation: &ClusterDiagnosis) -> Value {
     let since = |since: Option<WallTime>| since.map(|since| since.to_rfc3339());
     let finding = |finding: &Finding| -> Value {
         json!({
@@ -253,7 +263,7 @@ pub(crate) fn json(situation: &Situation) -> Value {
             "what": finding.what,
             "why": finding.reason(),
             "since": since(finding.since),
-            "do_first": first(&finding.first),
+            "do_first": format_next_step(&finding.first),
             "scenario": finding.scenario,
         })
     };
@@ -261,14 +271,14 @@ pub(crate) fn json(situation: &Situation) -> Value {
         "verdict": situation.verdict.key(),
         "headline": situation.headline,
         "since": since(situation.since),
-        "do_first": first(&situation.first),
+        "do_first": format_next_step(&situation.first),
         "avoid": situation.avoid,
         "findings": Vec::from_iter(situation.findings.iter().map(finding)),
         "rests_on": situation.rests_on,
     })
 }
 
-pub(crate) fn text(situation: &Situation) -> String {
+pub(crate) fn format_situation(situation: &ClusterDiagnosis) -> String {
     let mut out = format!("{}\n{}\n", situation.verdict.title().to_uppercase(), situation.headline);
     if let Some(since) = situation.since {
         // Writing to a String cannot fail.
@@ -280,17 +290,17 @@ pub(crate) fn text(situation: &Situation) -> String {
             let _ = writeln!(out, "  {command}");
         }
     }
-    if let Some((word, fix)) = situation.then() {
-        let _ = writeln!(out, "{word}: {fix}");
+    if let Some((label, fix)) = situation.follow_up() {
+        let _ = writeln!(out, "{label}: {fix}");
     }
     if let Some(avoid) = &situation.avoid {
         let _ = writeln!(out, "{avoid}");
     }
-    for (place, finding) in situation.findings.iter().enumerate() {
-        let what = if place == 0 { "Why" } else { &finding.what };
-        let _ = writeln!(out, "\n{what}\n  {}", situation.reason(finding));
-        for (word, text) in finding.steps().filter(|_| place > 0) {
-            let _ = writeln!(out, "  {word}: {text}");
+    for (index, finding) in situation.findings.iter().enumerate() {
+        let heading = if index == 0 { "Why" } else { &finding.what };
+        let _ = writeln!(out, "\n{heading}\n  {}", situation.reason(finding));
+        for (label, text) in finding.steps().filter(|_| index > 0) {
+            let _ = writeln!(out, "  {label}: {text}");
         }
         if let Some(scenario) = &finding.scenario {
             let _ = writeln!(out, "  See it happen: ringside run {scenario}");

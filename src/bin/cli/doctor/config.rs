@@ -2,17 +2,19 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use ringside::doctor::case::report::{counts, origin};
+use ringside::doctor::case::report::{describe_origin, format_counts};
 use ringside::doctor::config;
-use ringside::doctor::config::{EffectiveValue, Examined, Finding, MAX_BYTES, Origin, Severity, Value};
+use ringside::doctor::config::{
+    ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, MAX_BYTES, Severity, ValueOrigin,
+};
 use ringside::doctor::input::kind;
-use ringside::doctor::input::kind::Kind;
+use ringside::doctor::input::kind::InputKind;
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::terminal::table;
+use crate::terminal::format_table;
 
 /// Check a Loki configuration: what is wrong, why, and how to fix it.
 #[derive(Args)]
@@ -28,17 +30,17 @@ pub(crate) struct ConfigCommand {
     all: bool,
 }
 
-/// Rows of the table of values: what fits on a screen beside the findings.
-const MOST_ROWS: usize = 20;
+/// As many rows of the value table as fit on a screen together with the findings.
+const MAX_ROWS: usize = 20;
 
 #[derive(Serialize)]
-struct Report<'a> {
-    findings: Vec<ShownFinding<'a>>,
-    effective: Vec<ShownValue<'a>>,
+struct ConfigReportJson<'a> {
+    findings: Vec<FindingJson<'a>>,
+    effective: Vec<ValueJson<'a>>,
 }
 
 #[derive(Serialize)]
-struct ShownFinding<'a> {
+struct FindingJson<'a> {
     rule: &'static str,
     severity: &'static str,
     file: &'a str,
@@ -53,7 +55,7 @@ struct ShownFinding<'a> {
 }
 
 #[derive(Serialize)]
-struct ShownValue<'a> {
+struct ValueJson<'a> {
     file: &'a str,
     key: &'a str,
     value: Json,
@@ -64,96 +66,106 @@ struct ShownValue<'a> {
 }
 
 impl ConfigCommand {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let mut files = Vec::new();
         let mut failed = Vec::new();
         for path in &self.paths {
             let text = input::read(path, MAX_BYTES)?;
             match config::examine(&text) {
-                Ok(examined) => files.push((input::name(path), examined)),
+                Ok(report) => files.push((input::name(path), report)),
                 Err(error) => {
                     let name = input::name(path);
-                    let is_page = kind::detect(text.as_bytes(), true) == Kind::Page;
-                    // With a single file, the reader rarely cares which command reads it.
+                    let is_page = kind::detect(text.as_bytes(), true) == InputKind::Page;
+                    // With a single file, the user rarely cares which command reads it.
                     if is_page && self.paths.len() == 1 && !self.json {
-                        return super::check::of_page(&name, &text);
+                        return super::check::report_for_page(&name, &text);
                     }
                     let error = InputError::unusable(name, error);
-                    failed.push(input::misplaced(path, &text, Ok(Kind::Config), error));
+                    failed.push(input::wrong_command_or(path, &text, Ok(InputKind::Config), error));
                 }
             }
         }
-        // Among several files one may be something else.
+        // With several files, one that isn't a configuration doesn't stop the command.
         if files.is_empty() || self.json {
             failed.drain(..).next().map_or(Ok(()), Err)?;
         }
-        let folder = shared_folder(files.iter().map(|(name, _)| name.as_str()));
-        let named = Vec::from_iter(files.iter().map(|(name, examined)| (&name[folder..], examined)));
-        let between = config::compare(&named);
-        let is_act = |finding: &Finding| finding.severity == Severity::Act;
-        let all = files.iter().flat_map(|(_, examined)| &examined.findings).chain(&between);
-        let outcome = match all.into_iter().any(is_act) || !failed.is_empty() {
-            true => Outcome::Unhealthy,
-            false => Outcome::Healthy,
+        let prefix_len = common_dir_len(files.iter().map(|(name, _)| name.as_str()));
+        let reports = Vec::from_iter(files.iter().map(|(name, report)| (&name[prefix_len..], report)));
+        let cross_file = config::compare(&reports);
+        let needs_action = |finding: &ConfigFinding| finding.severity == Severity::Act;
+        let all_findings = files.iter().flat_map(|(_, report)| &report.findings).chain(&cross_file);
+        let outcome = match all_findings.into_iter().any(needs_action) || !failed.is_empty() {
+            true => CommandOutcome::Unhealthy,
+            false => CommandOutcome::Healthy,
         };
-        let text = if self.json { json(&files, &between) } else { self.text(&files, &between, &failed) };
+        let text = if self.json {
+            format_json(&files, &cross_file)
+        } else {
+            self.format_report(&files, &cross_file, &failed)
+        };
         Ok((text, outcome))
     }
 
-    fn text(&self, files: &[(String, Examined)], between: &[Finding], failed: &[InputError]) -> String {
+    fn format_report(
+        &self,
+        files: &[(String, ConfigReport)],
+        cross_file: &[ConfigFinding],
+        failed: &[InputError],
+    ) -> String {
         let mut text = String::new();
         for error in failed {
             let _ = writeln!(text, "{error}\n");
         }
-        if !between.is_empty() {
-            let _ = writeln!(text, "Between the files: {}.", counts(between));
-            for finding in between {
-                show(&mut text, "", finding);
+        if !cross_file.is_empty() {
+            let _ = writeln!(text, "Between the files: {}.", format_counts(cross_file));
+            for finding in cross_file {
+                write_finding(&mut text, "", finding);
             }
             text.push('\n');
         }
-        for (index, (name, examined)) in files.iter().enumerate() {
+        for (index, (name, report)) in files.iter().enumerate() {
             if index > 0 {
                 text.push('\n');
             }
-            let place =
-                if examined.place.is_empty() { String::new() } else { format!(", {}", examined.place) };
-            let _ = writeln!(text, "{name}{place}: {}.", counts(&examined.findings));
-            for finding in &examined.findings {
-                show(&mut text, name, finding);
+            let location =
+                if report.place.is_empty() { String::new() } else { format!(", {}", report.place) };
+            let _ = writeln!(text, "{name}{location}: {}.", format_counts(&report.findings));
+            for finding in &report.findings {
+                write_finding(&mut text, name, finding);
             }
-            text.push_str(&self.values(examined));
+            text.push_str(&self.format_values(report));
         }
         text
     }
 
-    /// The table of values: those that differ from Loki's defaults, or all.
-    fn values(&self, examined: &Examined) -> String {
-        let shown = |value: &&EffectiveValue| self.all || !value.is_usual();
+    /// Formats the table of values: those that differ from Loki's defaults, or all.
+    fn format_values(&self, report: &ConfigReport) -> String {
+        let is_shown = |value: &&EffectiveValue| self.all || !value.is_default();
         let mut rows: Vec<([String; 3], usize)> = Vec::new();
-        for value in examined.effective.iter().filter(shown) {
-            let row = row(value);
-            // A value that all rings get from the same place is shown once.
+        for value in report.effective.iter().filter(is_shown) {
+            let cells = value_row(value);
+            // A value that all rings get from the same setting is shown once.
             let field = |key: &str| key.rsplit('.').next().map(str::to_owned);
-            let is_same = |(known, _): &&mut ([String; 3], usize)| {
-                known[1..] == row[1..] && field(&known[0]) == field(&row[0]) && !value.is_given()
+            let is_same = |(existing, _): &&mut ([String; 3], usize)| {
+                existing[1..] == cells[1..] && field(&existing[0]) == field(&cells[0]) && !value.is_explicit()
             };
             match rows.iter_mut().find(is_same).filter(|_| !self.all) {
                 Some((_, more)) => *more += 1,
-                None => rows.push((row, 0)),
+                None => rows.push((cells, 0)),
             }
         }
         if rows.is_empty() {
             return String::new();
         }
-        let most = if self.all { usize::MAX } else { MOST_ROWS };
-        let hidden = rows.len().saturating_sub(most);
-        let shown = rows.into_iter().take(most).map(|([key, value, from], more)| match more {
+        let max_rows = if self.all { usize::MAX } else { MAX_ROWS };
+        let hidden = rows.len().saturating_sub(max_rows);
+        let visible_rows = rows.into_iter().take(max_rows).map(|([key, value, from], more)| match more {
             0 => [key, value, from],
             more => [format!("{key} (and {more} more)"), value, from],
         });
         let header = ["KEY", "VALUE", "FROM"].map(str::to_owned);
-        let mut text = format!("\n{}", table(&Vec::from_iter(std::iter::once(header).chain(shown))));
+        let mut text =
+            format!("\n{}", format_table(&Vec::from_iter(std::iter::once(header).chain(visible_rows))));
         if hidden > 0 {
             let _ = writeln!(text, "{hidden} more with --all");
         }
@@ -161,56 +173,56 @@ impl ConfigCommand {
     }
 }
 
-/// The report about one text, for commands that expect something else.
-pub(crate) fn of_text(name: &str, text: &str) -> Result<(String, Outcome), InputError> {
-    let examined = config::examine(text).map_err(|error| InputError::unusable(name, error))?;
-    let is_act = examined.worst() == Some(Severity::Act);
+/// The report for one configuration, for other commands that were given one by mistake.
+pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(String, CommandOutcome), InputError> {
+    let report = config::examine(text).map_err(|error| InputError::unusable(name, error))?;
+    let needs_action = report.max_severity() == Some(Severity::Act);
     let command = ConfigCommand { paths: Vec::new(), json: false, all: false };
-    let text = command.text(&[(name.to_owned(), examined)], &[], &[]);
-    Ok((text, if is_act { Outcome::Unhealthy } else { Outcome::Healthy }))
+    let text = command.format_report(&[(name.to_owned(), report)], &[], &[]);
+    Ok((text, if needs_action { CommandOutcome::Unhealthy } else { CommandOutcome::Healthy }))
 }
 
-/// The length of the folder that all names begin with.
-fn shared_folder<'a>(mut names: impl Iterator<Item = &'a str>) -> usize {
+/// The length of the directory prefix that all names share.
+fn common_dir_len<'a>(mut names: impl Iterator<Item = &'a str>) -> usize {
     let first = names.next().unwrap_or_default();
-    let shared = names.fold(first.len(), |most, name| {
-        let same = first.bytes().zip(name.bytes()).take(most).take_while(|(a, b)| a == b).count();
-        same.min(most)
+    let shared_len = names.fold(first.len(), |limit, name| {
+        let matching = first.bytes().zip(name.bytes()).take(limit).take_while(|(a, b)| a == b).count();
+        matching.min(limit)
     });
-    first.as_bytes()[..shared].iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)
+    first.as_bytes()[..shared_len].iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)
 }
 
-fn show(text: &mut String, name: &str, finding: &Finding) {
-    let Finding { rule, severity, line, what, why, advice, source, fix } = finding;
-    let place = match line {
+fn write_finding(text: &mut String, name: &str, finding: &ConfigFinding) {
+    let ConfigFinding { rule, severity, line, what, why, advice, source, fix } = finding;
+    let location = match line {
         Some(line) => format!(" {name}:{line}"),
         None if name.is_empty() => String::new(),
         None => format!(" {name}"),
     };
     let _ = writeln!(
         text,
-        "\n[{}]{place} {what}\n  why   {why}\n  do    {advice}\n  see   {rule}; {source}",
+        "\n[{}]{location} {what}\n  why   {why}\n  do    {advice}\n  see   {rule}; {source}",
         severity.name()
     );
     if let Some(scenario) = finding.scenario() {
         let _ = writeln!(text, "  try   ringside run {scenario}");
     }
-    // People pipe all of this into `patch`, and what is only good to know needs no change.
+    // Users pipe the whole output into `patch`, and a mere note needs no change.
     if let Some(fix) = fix.as_ref().filter(|_| *severity > Severity::Note) {
         let _ = write!(text, "\n{}", fix.diff(name));
     }
 }
 
-fn row(value: &EffectiveValue) -> [String; 3] {
-    [value.key.clone(), value.value.to_string(), origin(value)]
+fn value_row(value: &EffectiveValue) -> [String; 3] {
+    [value.key.clone(), value.value.to_string(), describe_origin(value)]
 }
 
-fn json(files: &[(String, Examined)], between: &[Finding]) -> String {
-    let own = files
+fn format_json(files: &[(String, ConfigReport)], cross_file: &[ConfigFinding]) -> String {
+    let per_file = files
         .iter()
-        .flat_map(|(name, examined)| examined.findings.iter().map(|finding| (name.as_str(), finding)));
+        .flat_map(|(name, report)| report.findings.iter().map(|finding| (name.as_str(), finding)));
     let findings =
-        between.iter().map(|finding| ("", finding)).chain(own).map(|(name, finding)| ShownFinding {
+        cross_file.iter().map(|finding| ("", finding)).chain(per_file).map(|(name, finding)| FindingJson {
             rule: finding.rule,
             severity: finding.severity.name(),
             file: name,
@@ -222,32 +234,32 @@ fn json(files: &[(String, Examined)], between: &[Finding]) -> String {
             fix: finding.fix.as_ref().map(|fix| fix.diff(name)),
             scenario: finding.scenario(),
         });
-    let effective = files.iter().flat_map(|(name, examined)| {
-        examined.effective.iter().map(move |value| ShownValue {
+    let effective = files.iter().flat_map(|(name, report)| {
+        report.effective.iter().map(move |value| ValueJson {
             file: name,
             key: &value.key,
             value: match &value.value {
-                Value::Unknown => Json::Null,
-                Value::Bool(value) => (*value).into(),
-                Value::Int(value) => (*value).into(),
-                Value::List(items) => items.iter().map(|item| config::without_password(item)).collect(),
+                ConfigValue::Unknown => Json::Null,
+                ConfigValue::Bool(value) => (*value).into(),
+                ConfigValue::Int(value) => (*value).into(),
+                ConfigValue::List(items) => items.iter().map(|item| config::without_password(item)).collect(),
                 other => other.to_string().into(),
             },
             origin: match value.origin {
-                Origin::Given { .. } => "given",
-                Origin::Default => "default",
-                Origin::Derived { .. } => "derived",
+                ValueOrigin::Given { .. } => "given",
+                ValueOrigin::Default => "default",
+                ValueOrigin::Derived { .. } => "derived",
             },
             from: match &value.origin {
-                Origin::Derived { from, .. } => Some(from),
+                ValueOrigin::Derived { from, .. } => Some(from),
                 _ => None,
             },
             line: value.line(),
             note: &value.note,
         })
     });
-    let report = Report { findings: findings.collect(), effective: effective.collect() };
-    let mut text = serde_json::to_string(&report).unwrap_or_default();
+    let json_report = ConfigReportJson { findings: findings.collect(), effective: effective.collect() };
+    let mut text = serde_json::to_string(&json_report).unwrap_or_default();
     text.push('\n');
     text
 }

@@ -5,34 +5,35 @@ use std::path::PathBuf;
 
 use clap::Args;
 use ringside::base::text::plain_plural;
-use ringside::doctor::input::file::Opened;
-use ringside::doctor::input::kind::Kind;
-use ringside::doctor::input::unsupported::Foreign;
+use ringside::doctor::input::file::OpenedFile;
+use ringside::doctor::input::kind::InputKind;
+use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::doctor::input::{file, kind};
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::report::markdown;
-use ringside::doctor::logs::{Decoder, Incident, LeftOut, Reading, Related, Seen, Verdict, Verdicts};
+use ringside::doctor::logs::{
+    Incident, LineVerdicts, LogDecoder, LogReport, ObservedLine, Omissions, RelatedLines, Verdict,
+};
 use serde::Serialize;
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::terminal::{self, Output};
+use crate::terminal::{self, BufferedStdout};
 
-/// Chunk size in bytes.
-const CHUNK: usize = 256 << 10;
+const READ_BUFFER_BYTES: usize = 256 << 10;
 
-/// Size of a line's record until its verdict is known: file, line, entry, group.
-const RECORD: usize = 20;
+/// The size of the record that is kept for a line until its verdict is known: file, line, entry, group.
+const RECORD_BYTES: usize = 20;
 
-/// Stands for a missing entry or group in a record.
-const NONE: u32 = u32::MAX;
+/// Encodes a missing entry or group in a record.
+const NO_INDEX: u32 = u32::MAX;
 
 /// Maximum number of events and unknown lines in the text output.
-const MOST_SHOWN: usize = 10;
+const MAX_SHOWN: usize = 10;
 
 /// Read logs and say whether to ignore, check, wait or act.
 #[derive(Args)]
-pub(crate) struct Decode {
+pub(crate) struct DecodeCommand {
     /// Log files, plain or gzip; `-` or no file reads standard input
     #[arg(value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -46,7 +47,7 @@ pub(crate) struct Decode {
 
 /// One line of `--json`.
 #[derive(Serialize)]
-struct Line<'a> {
+struct LineJson<'a> {
     file: &'a str,
     line: u64,
     id: Option<&'a str>,
@@ -55,12 +56,12 @@ struct Line<'a> {
 
 /// The last line of `--json`.
 #[derive(Serialize)]
-struct Last<'a> {
-    summary: Summary<'a>,
+struct SummaryLineJson<'a> {
+    summary: SummaryJson<'a>,
 }
 
 #[derive(Serialize)]
-struct Summary<'a> {
+struct SummaryJson<'a> {
     verdict: Verdict,
     headline: &'a str,
     why: String,
@@ -71,20 +72,20 @@ struct Summary<'a> {
     warnings: u64,
     unknown: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
-    left_out: Option<&'a LeftOut>,
+    left_out: Option<&'a Omissions>,
 }
 
-impl Decode {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
-        let mut records = self.json.then(Records::new).transpose()?;
+impl DecodeCommand {
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+        let mut records = self.json.then(RecordSpool::new).transpose()?;
         let is_plain = !self.json && !self.markdown;
-        let mut others = String::new();
-        let mut outcome = Outcome::Healthy;
+        let mut other_reports = String::new();
+        let mut outcome = CommandOutcome::Healthy;
         let mut has_log = false;
-        let (reading, verdicts) = {
-            let mut decoder = Decoder::with_observer(|seen| {
+        let (log_report, verdicts) = {
+            let mut decoder = LogDecoder::with_observer(|line_match| {
                 if let Some(records) = &mut records {
-                    records.put(seen);
+                    records.push(line_match);
                 }
             });
             let standard_input = [PathBuf::from("-")];
@@ -94,130 +95,147 @@ impl Decode {
                 let name = input::name(path);
                 let opened = file::open(&name, input::open(path)?);
                 for file in opened.map_err(|error| InputError::unusable(name, error))? {
-                    match read(&mut decoder, file, is_plain) {
+                    match decode_file(&mut decoder, file, is_plain) {
                         Ok(None) => has_log = true,
-                        Ok(Some((text, other))) => {
-                            others.push_str(&text);
-                            others.push('\n');
-                            outcome = outcome.worst(other);
+                        Ok(Some((text, other_outcome))) => {
+                            other_reports.push_str(&text);
+                            other_reports.push('\n');
+                            outcome = outcome.worst(other_outcome);
                         }
                         Err(error) => unusable.push(error),
                     }
                 }
             }
-            if !has_log && others.is_empty() && !unusable.is_empty() {
+            if !has_log && other_reports.is_empty() && !unusable.is_empty() {
                 return Err(unusable.swap_remove(0));
             }
-            unusable.iter().for_each(|error| terminal::complain(&format!("not used: {error}")));
+            unusable.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
             decoder.finish_with_verdicts()
         };
-        if !has_log && !others.is_empty() {
-            return Ok((others.trim_end().to_owned() + "\n", outcome));
+        if !has_log && !other_reports.is_empty() {
+            return Ok((other_reports.trim_end().to_owned() + "\n", outcome));
         }
-        if reading.verdict == Verdict::Act {
-            outcome = Outcome::Unhealthy;
+        if log_report.verdict == Verdict::Act {
+            outcome = CommandOutcome::Unhealthy;
         }
         let text = match records {
             Some(records) => {
-                records.print(&reading, &verdicts)?;
-                last_line(&reading)
+                records.print(&log_report, &verdicts)?;
+                format_summary_line(&log_report)
             }
-            None if self.markdown => markdown::markdown(&reading),
-            None => others + &text(&reading),
+            None if self.markdown => markdown::markdown(&log_report),
+            None => other_reports + &format_report(&log_report),
         };
         Ok((text, outcome))
     }
 }
 
-/// Hands a file to the decoder. If it is a configuration or a page instead of a log, returns the report about it.
-fn read(
-    decoder: &mut Decoder<'_>,
-    mut file: Opened<'_>,
-    may_be_other: bool,
-) -> Result<Option<(String, Outcome)>, InputError> {
+/// Feeds a file to the decoder. If the file is a configuration or a page instead of a log, and
+/// `allow_other_kinds` is set, returns the report for it.
+fn decode_file(
+    decoder: &mut LogDecoder<'_>,
+    mut file: OpenedFile<'_>,
+    allow_other_kinds: bool,
+) -> Result<Option<(String, CommandOutcome)>, InputError> {
     let path = file.name.clone();
-    let unread = |error: std::io::Error| InputError::unusable(&path, error);
+    let read_error = |error: std::io::Error| InputError::unusable(&path, error);
     match file.kind() {
-        // A log of a quiet hour has no lines, and that must not stop a script.
-        Err(foreign @ Foreign::Nothing) => {
-            terminal::complain(&InputError::unusable(&path, foreign).to_string());
+        // The log of a quiet hour has no lines, and that must not stop a script.
+        Err(foreign @ UnsupportedInput::Nothing) => {
+            terminal::print_error(&InputError::unusable(&path, foreign).to_string());
         }
         Err(foreign) => return Err(InputError::unusable(path, foreign)),
-        Ok(Kind::Log) => {}
+        Ok(InputKind::Log) => {}
         Ok(other) => {
-            let text = file.text().map_err(unread)?;
+            let text = file.text().map_err(read_error)?;
             match other {
-                Kind::Page if may_be_other => return super::check::of_page(&path, &text).map(Some),
-                Kind::Config if may_be_other => return super::config::of_text(&path, &text).map(Some),
+                InputKind::Page if allow_other_kinds => {
+                    return super::check::report_for_page(&path, &text).map(Some);
+                }
+                InputKind::Config if allow_other_kinds => {
+                    return super::config::report_for_config(&path, &text).map(Some);
+                }
                 _ => {}
             }
-            if let Some(what) = kind::elsewhere(&text, Ok(Kind::Log)) {
+            if let Some(what) = kind::wrong_input_hint(&text, Ok(InputKind::Log)) {
                 return Err(InputError::Elsewhere { path, what });
             }
         }
     }
-    file.feed(decoder).map_err(unread).map(|()| None)
+    file.feed(decoder).map_err(read_error).map(|()| None)
 }
 
 /// Records of the lines, kept on disk until their verdicts are known, so that memory use does not grow with the log.
-struct Records {
+struct RecordSpool {
     file: File,
     buffer: Vec<u8>,
-    failed: Option<std::io::Error>,
+    write_error: Option<std::io::Error>,
 }
 
-impl Records {
+impl RecordSpool {
     fn new() -> Result<Self, InputError> {
         let path = std::env::temp_dir().join(format!("ringside-decode-{}", std::process::id()));
-        let fault = |error: std::io::Error| InputError::unusable(path.display().to_string(), error);
+        let to_input_error = |error: std::io::Error| InputError::unusable(path.display().to_string(), error);
         let mut options = File::options();
-        let file = options.read(true).write(true).create_new(true).open(&path).map_err(fault)?;
-        // The name is not needed, as the file disappears with the process.
+        let file = options.read(true).write(true).create_new(true).open(&path).map_err(to_input_error)?;
+        // Unlink the file right away, so that it disappears when the process exits.
         let _ = std::fs::remove_file(&path);
-        Ok(Self { file, buffer: Vec::new(), failed: None })
+        Ok(Self { file, buffer: Vec::new(), write_error: None })
     }
 
-    fn put(&mut self, seen: Seen) {
-        self.buffer.extend_from_slice(&seen.file.to_le_bytes());
-        self.buffer.extend_from_slice(&seen.line.to_le_bytes());
-        self.buffer.extend_from_slice(&seen.entry.unwrap_or(NONE).to_le_bytes());
-        self.buffer.extend_from_slice(&seen.group.unwrap_or(NONE).to_le_bytes());
-        if self.buffer.len() >= 4096 * RECORD {
+    fn push(&mut self, line_match: ObservedLine) {
+        self.buffer.extend_from_slice(&line_match.file.to_le_bytes());
+        self.buffer.extend_from_slice(&line_match.line.to_le_bytes());
+        self.buffer.extend_from_slice(&line_match.entry.unwrap_or(NO_INDEX).to_le_bytes());
+        self.buffer.extend_from_slice(&line_match.group.unwrap_or(NO_INDEX).to_le_bytes());
+        if self.buffer.len() >= 4096 * RECORD_BYTES {
             self.flush();
         }
     }
 
     fn flush(&mut self) {
         if let Err(error) = self.file.write_all(&self.buffer) {
-            self.failed.get_or_insert(error);
+            self.write_error.get_or_insert(error);
         }
         self.buffer.clear();
     }
 
-    /// Prints all lines, now that the verdicts are known.
-    fn print(mut self, reading: &Reading, verdicts: &Verdicts) -> Result<(), InputError> {
+    /// Prints one JSON object for each record. Call this once the verdicts are known.
+    fn print(mut self, log_report: &LogReport, verdicts: &LineVerdicts) -> Result<(), InputError> {
         self.flush();
-        let fault = |error: std::io::Error| InputError::unusable("the temporary file of records", error);
-        if let Some(error) = self.failed {
-            return Err(fault(error));
+        let to_input_error =
+            |error: std::io::Error| InputError::unusable("the temporary file of records", error);
+        if let Some(error) = self.write_error {
+            return Err(to_input_error(error));
         }
-        self.file.rewind().map_err(fault)?;
-        let mut input = std::io::BufReader::with_capacity(CHUNK, self.file);
-        let mut output = Output::new();
+        self.file.rewind().map_err(to_input_error)?;
+        let mut input = std::io::BufReader::with_capacity(READ_BUFFER_BYTES, self.file);
+        let mut output = BufferedStdout::new();
         let catalogue = Catalogue::embedded();
-        let mut record = [0; RECORD];
+        let mut record = [0; RECORD_BYTES];
         while input.read_exact(&mut record).is_ok() {
-            let number =
-                |at: usize| u32::from_le_bytes([record[at], record[at + 1], record[at + 2], record[at + 3]]);
-            let some = |number: u32| (number != NONE).then_some(number);
-            let line = u64::from(number(4)) | u64::from(number(8)) << 32;
-            let seen = Seen { file: number(0), line, entry: some(number(12)), group: some(number(16)) };
-            let entry = seen.entry.and_then(|entry| catalogue.entries.get(entry as usize));
-            let line = Line {
-                file: reading.totals.files.get(seen.file as usize).map_or("", String::as_str),
+            let u32_at = |offset: usize| {
+                u32::from_le_bytes([
+                    record[offset],
+                    record[offset + 1],
+                    record[offset + 2],
+                    record[offset + 3],
+                ])
+            };
+            let to_option = |number: u32| (number != NO_INDEX).then_some(number);
+            let line = u64::from(u32_at(4)) | u64::from(u32_at(8)) << 32;
+            let line_match = ObservedLine {
+                file: u32_at(0),
+                line,
+                entry: to_option(u32_at(12)),
+                group: to_option(u32_at(16)),
+            };
+            let entry = line_match.entry.and_then(|entry| catalogue.entries.get(entry as usize));
+            let line = LineJson {
+                file: log_report.totals.files.get(line_match.file as usize).map_or("", String::as_str),
                 line,
                 id: entry.map(|entry| entry.id.as_str()),
-                verdict: verdicts.of(seen),
+                verdict: verdicts.for_line(line_match),
             };
             let mut text = serde_json::to_string(&line).unwrap_or_default();
             text.push('\n');
@@ -231,8 +249,8 @@ impl Records {
     }
 }
 
-/// An incident in the form that scripts know: the advice ends with what not to do.
-fn shown(incident: &Incident) -> Incident {
+/// An incident in the form that scripts rely on: `fix` also includes what to avoid.
+fn for_json_output(incident: &Incident) -> Incident {
     Incident {
         fix: incident.advice(),
         avoid: None,
@@ -244,59 +262,61 @@ fn shown(incident: &Incident) -> Incident {
     }
 }
 
-fn last_line(reading: &Reading) -> String {
-    let totals = &reading.totals;
-    let summary = Summary {
-        verdict: reading.verdict,
-        headline: &reading.headline,
-        why: reading.reason(),
-        incidents: reading.incidents.iter().map(shown).collect(),
+fn format_summary_line(log_report: &LogReport) -> String {
+    let totals = &log_report.totals;
+    let summary = SummaryJson {
+        verdict: log_report.verdict,
+        headline: &log_report.headline,
+        why: log_report.reason(),
+        incidents: log_report.incidents.iter().map(for_json_output).collect(),
         lines: totals.lines,
         matched: totals.matched,
         errors: totals.errors,
         warnings: totals.warnings,
         unknown: totals.unknown,
-        left_out: Some(&totals.left_out).filter(|left_out| **left_out != LeftOut::default()),
+        left_out: Some(&totals.left_out).filter(|left_out| **left_out != Omissions::default()),
     };
-    let mut text = serde_json::to_string(&Last { summary }).unwrap_or_default();
+    let mut text = serde_json::to_string(&SummaryLineJson { summary }).unwrap_or_default();
     text.push('\n');
     text
 }
 
-fn text(reading: &Reading) -> String {
+fn format_report(log_report: &LogReport) -> String {
     let mut out = String::new();
-    let _ = writeln!(out, "{}: {}", reading.verdict.name().to_uppercase(), reading.headline);
-    let is_open = matches!(reading.verdict, Verdict::Act | Verdict::Look);
-    if let Some(first) = reading.incidents.first().filter(|first| is_open && !first.check.is_empty()) {
+    let _ = writeln!(out, "{}: {}", log_report.verdict.name().to_uppercase(), log_report.headline);
+    let needs_attention = matches!(log_report.verdict, Verdict::Act | Verdict::Look);
+    if let Some(first) =
+        log_report.incidents.first().filter(|first| needs_attention && !first.check.is_empty())
+    {
         let _ = writeln!(out, "First: {}", first.check);
     }
-    if !reading.fix().is_empty() {
-        let _ = writeln!(out, "Then: {}", reading.fix());
+    if !log_report.fix().is_empty() {
+        let _ = writeln!(out, "Then: {}", log_report.fix());
     }
-    let _ = writeln!(out, "{}", reading.why);
-    reading.avoid.iter().for_each(|avoid| _ = writeln!(out, "{avoid}"));
+    let _ = writeln!(out, "{}", log_report.why);
+    log_report.avoid.iter().for_each(|avoid| _ = writeln!(out, "{avoid}"));
     let (routine, incidents): (Vec<_>, Vec<_>) =
-        reading.incidents.iter().partition(|incident| incident.routine);
+        log_report.incidents.iter().partition(|incident| incident.routine);
     for incident in incidents {
-        one(&mut out, incident);
+        write_incident(&mut out, incident);
     }
     if !routine.is_empty() {
         let count: u64 = routine.iter().map(|incident| incident.count).sum();
         let ids = routine.iter().map(|incident| incident.id.as_str()).collect::<Vec<_>>().join(" ");
         let _ = writeln!(out, "\n[harmless] {}: {ids}", plain_plural(count as usize, "routine line"));
     }
-    if !reading.unknown.is_empty() {
+    if !log_report.unknown.is_empty() {
         let _ = writeln!(out, "\nNot in the catalogue:");
-        for line in reading.unknown.iter().take(MOST_SHOWN) {
+        for line in log_report.unknown.iter().take(MAX_SHOWN) {
             let _ = writeln!(out, "  {}× {} {}", line.count, line.level, line.text);
         }
-        let hidden = reading.unknown.iter().skip(MOST_SHOWN).map(|line| line.count).sum::<u64>()
-            + reading.unknown_others;
+        let hidden = log_report.unknown.iter().skip(MAX_SHOWN).map(|line| line.count).sum::<u64>()
+            + log_report.unknown_others;
         if hidden > 0 {
             let _ = writeln!(out, "  and {hidden} more lines");
         }
     }
-    let totals = &reading.totals;
+    let totals = &log_report.totals;
     let _ = writeln!(
         out,
         "\n{}: {} recognised, {}, {}.",
@@ -309,7 +329,7 @@ fn text(reading: &Reading) -> String {
     out
 }
 
-fn one(out: &mut String, incident: &Incident) {
+fn write_incident(out: &mut String, incident: &Incident) {
     let Incident { id, title, happened, why, until, check, .. } = incident;
     let _ = writeln!(out, "\n[{}] {title}\n  {happened}", incident.verdict.name());
     let mut row = |name: &str, text: &str| {
@@ -323,9 +343,9 @@ fn one(out: &mut String, incident: &Incident) {
         row("check", check);
         row("do", &incident.advice());
     }
-    row("says", &said(&incident.reasons));
-    row("so", &said(&incident.symptoms));
-    // The ID is what `--json` and docs/extending.md call it.
+    row("says", &format_related(&incident.reasons));
+    row("so", &format_related(&incident.symptoms));
+    // `--json` and docs/extending.md refer to the incident by this ID.
     match incident.links.first().filter(|_| incident.verdict > Verdict::Harmless) {
         Some(link) => row("see", &format!("{id}; {link}")),
         None => row("see", id),
@@ -338,7 +358,7 @@ fn one(out: &mut String, incident: &Incident) {
     }
 }
 
-fn said(related: &[Related]) -> String {
+fn format_related(related: &[RelatedLines]) -> String {
     let texts = related.iter().map(|related| format!("{} ({}×)", related.title, related.count));
     texts.collect::<Vec<_>>().join("; ")
 }

@@ -1,4 +1,4 @@
-//! Reports on rings from a page of metrics alone.
+//! Reports on rings when the only input is a `/metrics` page.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -7,31 +7,31 @@ use ringside::base::text::plain_plural;
 use ringside::cluster::endpoints::metrics::MetricsPage;
 use ringside::dskit::ring::{push_quorum, query_quorum};
 
-use crate::Outcome;
-use crate::terminal::table;
+use crate::CommandOutcome;
+use crate::terminal::format_table;
 
-/// The states of a ring's members, in the order of a life.
+/// The states of a ring's members, in lifecycle order.
 const STATES: [&str; 5] = ["PENDING", "JOINING", "ACTIVE", "LEAVING", "Unhealthy"];
 
 /// Loki's default.
-const FACTOR: usize = 3;
+const DEFAULT_REPLICATION_FACTOR: usize = 3;
 
-/// The rings as one process counts them; nothing if the page has no rings.
-pub(crate) fn report(page: &MetricsPage) -> Option<(String, Outcome)> {
+/// Reports on the rings as one process counts them; `None` if the page has no ring metrics.
+pub(crate) fn report(page: &MetricsPage) -> Option<(String, CommandOutcome)> {
     let mut rings: BTreeMap<&str, [u64; STATES.len()]> = BTreeMap::new();
     for ((ring, state), count) in &page.ring_members {
-        if let Some(place) = STATES.iter().position(|known| known.eq_ignore_ascii_case(state)) {
-            rings.entry(ring).or_default()[place] = *count;
+        if let Some(index) = STATES.iter().position(|state_name| state_name.eq_ignore_ascii_case(state)) {
+            rings.entry(ring).or_default()[index] = *count;
         }
     }
-    let (headline, outcome) = headline(&rings, page.replication_factor)?;
+    let (headline, outcome) = summarize(&rings, page.replication_factor)?;
     let mut text = format!("{headline}\n\n");
     let mut rows = vec![["RING", STATES[0], STATES[1], STATES[2], STATES[3], STATES[4]].map(str::to_owned)];
     rows.extend(rings.iter().map(|(ring, counts)| {
         let [pending, joining, active, leaving, unhealthy] = counts.map(|count| count.to_string());
         [(*ring).to_owned(), pending, joining, active, leaving, unhealthy]
     }));
-    text.push_str(&table(&rows));
+    text.push_str(&format_table(&rows));
     let _ = writeln!(
         text,
         "\nMetrics only count; /ring names the instances:\n  curl -s -H 'Accept: application/json' http://LOKI:3100/ring"
@@ -39,54 +39,57 @@ pub(crate) fn report(page: &MetricsPage) -> Option<(String, Outcome)> {
     Some((text, outcome))
 }
 
-fn headline(rings: &BTreeMap<&str, [u64; STATES.len()]>, factor: Option<u64>) -> Option<(String, Outcome)> {
+fn summarize(
+    rings: &BTreeMap<&str, [u64; STATES.len()]>,
+    factor: Option<u64>,
+) -> Option<(String, CommandOutcome)> {
     let first = rings.iter().next()?;
     let (name, counts) = rings.get_key_value("ingester").unwrap_or(first);
     let [pending, joining, active, leaving, unhealthy] = counts.map(|count| count as usize);
     let readable = pending + active + leaving;
-    let all = readable + joining + unhealthy;
-    let members = plain_plural(all, "instance");
-    if all == 0 {
-        return Some((format!("The {name} ring is empty for this process."), Outcome::Unhealthy));
+    let total = readable + joining + unhealthy;
+    let members = plain_plural(total, "instance");
+    if total == 0 {
+        return Some((format!("The {name} ring is empty for this process."), CommandOutcome::Unhealthy));
     }
-    let known = factor.map(|factor| factor as usize);
-    let factor = known.unwrap_or(FACTOR).max(1);
-    let needed = push_quorum(factor);
-    let is_too_small = *name == "ingester" && known.is_some() && all < needed;
-    if active == all && !is_too_small {
-        let others = rings.iter().find(|(_, counts)| counts[4] > 0);
-        return Some(match others {
+    let known_factor = factor.map(|factor| factor as usize);
+    let factor = known_factor.unwrap_or(DEFAULT_REPLICATION_FACTOR).max(1);
+    let quorum = push_quorum(factor);
+    let is_too_small = *name == "ingester" && known_factor.is_some() && total < quorum;
+    if active == total && !is_too_small {
+        let other_unhealthy = rings.iter().find(|(_, counts)| counts[4] > 0);
+        return Some(match other_unhealthy {
             Some((ring, counts)) => (
                 format!("{} of the {ring} ring are unhealthy; the {name} ring is complete.", counts[4]),
-                Outcome::Unhealthy,
+                CommandOutcome::Unhealthy,
             ),
             None => (
                 format!("The {name} ring has {members}, all ACTIVE as this process counts them."),
-                Outcome::Healthy,
+                CommandOutcome::Healthy,
             ),
         });
     }
-    // How many copies of a stream still take pushes, for the stream with the fewest. A PENDING instance has no
-    // tokens, so no copies.
-    let copies = factor.min(all - pending).saturating_sub(joining + leaving + unhealthy);
+    // The number of replicas that still accept pushes, for the worst-affected stream. A PENDING instance has
+    // no tokens, so it has no replicas.
+    let replicas = factor.min(total - pending).saturating_sub(joining + leaving + unhealthy);
     let (pushes, fail, unless) = match () {
-        () if active < needed => ("every push", "fails", ""),
+        () if active < quorum => ("every push", "fails", ""),
         () => ("pushes of some streams", "fail", ", unless zone awareness is on"),
     };
-    let what = match () {
+    let impact = match () {
         () if *name != "ingester" => String::new(),
-        () if copies >= needed => {
+        () if replicas >= quorum => {
             " Pushes and queries still work, but one more loss may break them.".to_owned()
         }
-        () if readable < query_quorum(all, factor) => {
+        () if readable < query_quorum(total, factor) => {
             format!(" With replication factor {factor}, every query fails, and {pushes} {fail}{unless}.")
         }
         () => format!(" With replication factor {factor}, {pushes} {fail}{unless}."),
     };
     let line = format!(
-        "The {name} ring has {members}: {active} ACTIVE, {leaving} LEAVING, {unhealthy} unhealthy.{what}"
+        "The {name} ring has {members}: {active} ACTIVE, {leaving} LEAVING, {unhealthy} unhealthy.{impact}"
     );
-    Some((line, Outcome::Unhealthy))
+    Some((line, CommandOutcome::Unhealthy))
 }
 
 #[cfg(test)]
@@ -95,7 +98,7 @@ mod tests {
 
     use super::*;
 
-    fn told_of(factor: u64, active: u64, (state, others): (&str, u64)) -> String {
+    fn report_with(factor: u64, active: u64, (state, others): (&str, u64)) -> String {
         let page = format!(
             "loki_ring_members{{name=\"ingester\",state=\"ACTIVE\"}} {active}\n\
              loki_ring_members{{name=\"ingester\",state=\"{state}\"}} {others}\n\
@@ -104,21 +107,21 @@ mod tests {
         report(&parse(&page).unwrap()).unwrap().0
     }
 
-    fn told(active: u64, unhealthy: u64) -> String {
-        told_of(3, active, ("Unhealthy", unhealthy))
+    fn report_for(active: u64, unhealthy: u64) -> String {
+        report_with(3, active, ("Unhealthy", unhealthy))
     }
 
     #[test]
-    fn counts_say_what_still_works() {
-        assert!(told(3, 0).starts_with("The ingester ring has 3 instances, all ACTIVE"));
-        assert!(told(2, 1).contains("Pushes and queries still work"));
-        assert!(told(1, 2).contains("every query fails"));
-        assert!(told(0, 0).contains("is empty"));
+    fn the_report_says_what_still_works() {
+        assert!(report_for(3, 0).starts_with("The ingester ring has 3 instances, all ACTIVE"));
+        assert!(report_for(2, 1).contains("Pushes and queries still work"));
+        assert!(report_for(1, 2).contains("every query fails"));
+        assert!(report_for(0, 0).contains("is empty"));
     }
 
     #[test]
     fn what_fails_depends_on_the_states_and_the_size_of_the_ring() {
-        for (factor, active, others, says) in [
+        for (factor, active, others, expected) in [
             (2, 1, ("Unhealthy", 0), "factor 2, every push fails."),
             (2, 3, ("Unhealthy", 1), "factor 2, pushes of some streams fail, unless"),
             (3, 1, ("Unhealthy", 0), "every query fails, and every push fails."),
@@ -129,8 +132,8 @@ mod tests {
             (3, 3, ("PENDING", 2), "Pushes and queries still work"),
             (4, 3, ("Unhealthy", 2), "factor 4, pushes of some streams fail, unless"),
         ] {
-            let said = told_of(factor, active, others);
-            assert!(said.contains(says), "{factor}, {active}, {others:?}: {said}");
+            let text = report_with(factor, active, others);
+            assert!(text.contains(expected), "{factor}, {active}, {others:?}: {text}");
         }
     }
 }

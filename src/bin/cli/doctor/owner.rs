@@ -2,24 +2,24 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use ringside::cluster::endpoints::response::Saved;
+use ringside::cluster::endpoints::response::SavedResponse;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::cluster::endpoints::{partition_ring, response, ring};
-use ringside::dskit::ring::{Operation, Partition, PartitionRing, Ring, Skip};
-use ringside::loki::partitions::{PartitionTrace, Reader, trace_partition};
+use ringside::dskit::ring::{Operation, Partition, PartitionRing, Ring, SkipReason};
+use ringside::loki::partitions::{PartitionReader, PartitionTrace, trace_partition};
 use ringside::loki::trace::{KeyTrace, trace_key};
 use ringside::loki::{Labels, token_for, with_service_name};
 use serde::Serialize;
 use serde_json::json;
 
-use super::ring::partitions::reader;
-use crate::Outcome;
+use super::ring::partitions::reader_json;
+use crate::CommandOutcome;
 use crate::input::{self, InputError, RingInput};
 
 /// Find the owners of a stream: its replicas, or, with the page /partition-ring, its partition and the ingesters that
 /// read it.
 #[derive(Args)]
-pub(crate) struct Owner {
+pub(crate) struct OwnerCommand {
     #[command(flatten)]
     input: RingInput,
     /// The tenant (X-Scope-OrgID); Loki uses "fake" without authentication
@@ -55,19 +55,19 @@ enum OperationName {
 
 #[derive(Serialize)]
 #[serde(untagged)]
-enum Answer<'a> {
+enum OwnerJson<'a> {
     Replicas { key: u32, labels: &'a str, instances: Vec<&'a str>, max_errors: usize },
     Error { key: u32, error: String },
 }
 
-impl Owner {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
+impl OwnerCommand {
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let mut labels = Labels::parse(&self.labels)?;
         if self.discover_service_name {
             labels = with_service_name(&labels);
         }
-        let pages = self.input.text()?;
-        if let Some(partitions) = partitions(&pages) {
+        let pages = self.input.read_text()?;
+        if let Some(partitions) = find_partitions(&pages) {
             let partitions = partitions.map_err(|error| InputError::unusable(self.input.name(), error))?;
             return self.trace_partition(partitions, &pages, &labels);
         }
@@ -80,10 +80,10 @@ impl Owner {
         let canonical = labels.to_string();
         let key = token_for(&self.tenant, &canonical);
         let trace = trace_key(&ring, key, operation, now);
-        let outcome = if trace.outcome.is_ok() { Outcome::Healthy } else { Outcome::Unhealthy };
+        let outcome = if trace.outcome.is_ok() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
         let text = match self.json {
-            true => json(&ring, key, &canonical, &trace),
-            false => text(&ring, key, &canonical, &trace),
+            true => replicas_json(&ring, key, &canonical, &trace),
+            false => replicas_text(&ring, key, &canonical, &trace),
         };
         Ok((text, outcome))
     }
@@ -93,27 +93,28 @@ impl Owner {
         partitions: Vec<Partition>,
         pages: &str,
         labels: &Labels,
-    ) -> Result<(String, Outcome), InputError> {
+    ) -> Result<(String, CommandOutcome), InputError> {
         let ingesters = match &self.ring {
             Some(path) => Some(self.input.parse_from(path, &input::read(path, MAX_PAGE_BYTES)?)?),
             // The ring may be in the same file.
-            None => response::each(pages).find_map(|page| self.input.parse(page).ok()),
+            None => response::split_responses(pages).find_map(|page| self.input.parse(page).ok()),
         };
         let ingesters = ingesters.as_ref().map(|(ring, now)| (ring, *now));
         let partitions = PartitionRing::new(partitions);
         let trace = trace_partition(&partitions, ingesters, &self.tenant, labels, self.shard_size);
-        let is_read = trace.partition.is_ok() && trace.readers.iter().any(Reader::may_answer);
+        let is_readable = trace.partition.is_ok() && trace.readers.iter().any(PartitionReader::may_respond);
         let text = match self.json {
             true => partition_json(&trace),
             false => partition_text(&trace),
         };
-        Ok((text, if is_read { Outcome::Healthy } else { Outcome::Unhealthy }))
+        Ok((text, if is_readable { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 }
 
-/// The partitions in a text, if it has any.
-fn partitions(text: &str) -> Option<Result<Vec<Partition>, ring::PageError>> {
-    response::each(text).find_map(|page| partition_ring::read(Saved::read(page).body))
+/// The partitions in `text`, if it contains a partition page.
+fn find_partitions(text: &str) -> Option<Result<Vec<Partition>, ring::PageError>> {
+    response::split_responses(text)
+        .find_map(|page| partition_ring::try_parse(SavedResponse::parse(page).body))
 }
 
 fn partition_json(trace: &PartitionTrace) -> String {
@@ -122,7 +123,7 @@ fn partition_json(trace: &PartitionTrace) -> String {
             "key": trace.key,
             "labels": trace.canonical,
             "partition": partition,
-            "readers": Vec::from_iter(trace.readers.iter().map(reader)),
+            "readers": Vec::from_iter(trace.readers.iter().map(reader_json)),
         }),
         Err(error) => json!({ "key": trace.key, "error": error.to_string() }),
     };
@@ -142,9 +143,9 @@ fn partition_text(trace: &PartitionTrace) -> String {
     for reader in readers {
         let _ = writeln!(text, "reader    {reader}");
     }
-    let is_known = readers.iter().all(|reader| reader.health.is_some());
-    let answer = match readers.iter().any(Reader::may_answer) {
-        true if is_known => "queries find the stream: one healthy reader is enough",
+    let is_health_known = readers.iter().all(|reader| reader.health.is_some());
+    let answer = match readers.iter().any(PartitionReader::may_respond) {
+        true if is_health_known => "queries find the stream: one healthy reader is enough",
         true => "queries find the stream if one of them is healthy, which only the page /ring shows (--ring)",
         false => "queries fail: a partition has no healthy reader",
     };
@@ -154,22 +155,22 @@ fn partition_text(trace: &PartitionTrace) -> String {
     text
 }
 
-fn json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
+fn replicas_json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
     let answer = match &trace.outcome {
-        Ok(replicas) => Answer::Replicas {
+        Ok(replicas) => OwnerJson::Replicas {
             key,
             labels,
             instances: replicas.instances.iter().map(|&instance| &**ring.id(instance)).collect(),
             max_errors: replicas.max_errors,
         },
-        Err(error) => Answer::Error { key, error: error.to_string() },
+        Err(error) => OwnerJson::Error { key, error: error.to_string() },
     };
     let mut text = serde_json::to_string(&answer).unwrap_or_default();
     text.push('\n');
     text
 }
 
-fn text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
+fn replicas_text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
     let mut text = String::new();
     let _ = writeln!(text, "labels    {labels}\nkey       {key} (0x{key:08x})");
     let skipped = |reason| trace.walk.steps.iter().filter(|step| step.outcome == Err(reason)).count();
@@ -178,10 +179,10 @@ fn text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
         "walk      {} tokens checked; skipped {} of an instance already chosen and {} of a zone that already has a \
          replica",
         trace.walk.steps.len(),
-        skipped(Skip::SameInstance),
-        skipped(Skip::ZoneHasReplica),
+        skipped(SkipReason::SameInstance),
+        skipped(SkipReason::ZoneHasReplica),
     );
-    for (place, candidate) in trace.candidates.iter().enumerate() {
+    for (index, candidate) in trace.candidates.iter().enumerate() {
         let instance = ring.instance(candidate.instance);
         let zone = if instance.zone.is_empty() { String::new() } else { format!(" in {}", instance.zone) };
         let health =
@@ -190,7 +191,7 @@ fn text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
         let _ = writeln!(
             text,
             "replica {} {id}{zone} ({}, {}): {health}",
-            place + 1,
+            index + 1,
             instance.addr,
             instance.state
         );

@@ -1,4 +1,5 @@
-//! Closes connections of clients that do not read, as their responses stay in memory.
+//! Closes the connections of clients that stop reading, because their responses would otherwise stay in
+//! memory.
 
 use std::io::{self, IoSlice};
 use std::net::SocketAddr;
@@ -12,18 +13,18 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::Sleep;
 
 /// A listener whose clients have `limit` to read each response.
-pub(crate) struct Deadlines {
+pub(crate) struct DeadlineListener {
     pub(crate) listener: TcpListener,
     pub(crate) limit: Duration,
 }
 
-impl Listener for Deadlines {
-    type Io = Deadline<TcpStream>;
+impl Listener for DeadlineListener {
+    type Io = DeadlineStream<TcpStream>;
     type Addr = SocketAddr;
 
     async fn accept(&mut self) -> (Self::Io, SocketAddr) {
         let (stream, address) = Listener::accept(&mut self.listener).await;
-        (Deadline { stream, limit: self.limit, due: None }, address)
+        (DeadlineStream { stream, limit: self.limit, deadline: None }, address)
     }
 
     fn local_addr(&self) -> io::Result<SocketAddr> {
@@ -32,36 +33,37 @@ impl Listener for Deadlines {
 }
 
 /// A connection on which writes fail if the client has been behind for `limit`.
-pub(crate) struct Deadline<S> {
+pub(crate) struct DeadlineStream<S> {
     stream: S,
     limit: Duration,
-    /// Starts with the first write that had to wait, and ends when everything is written. Reading a byte now and then
-    /// does not extend it.
-    due: Option<Pin<Box<Sleep>>>,
+    /// Starts with the first write that had to wait, and is cleared when everything is written. Reading an
+    /// occasional byte does not extend it.
+    deadline: Option<Pin<Box<Sleep>>>,
 }
 
-impl<S: AsyncWrite + Unpin> Deadline<S> {
-    fn write<T>(
+impl<S: AsyncWrite + Unpin> DeadlineStream<S> {
+    fn poll_with_deadline<T>(
         &mut self,
         context: &mut Context<'_>,
         write: impl FnOnce(Pin<&mut S>, &mut Context<'_>) -> Poll<io::Result<T>>,
     ) -> Poll<io::Result<T>> {
         let written = write(Pin::new(&mut self.stream), context);
-        if written.is_pending() && self.due.is_none() {
-            self.due = Some(Box::pin(tokio::time::sleep(self.limit)));
+        if written.is_pending() && self.deadline.is_none() {
+            self.deadline = Some(Box::pin(tokio::time::sleep(self.limit)));
         }
-        let is_late = self.due.as_mut().is_some_and(|due| due.as_mut().poll(context).is_ready());
-        if is_late { Poll::Ready(Err(io::ErrorKind::TimedOut.into())) } else { written }
+        let is_expired =
+            self.deadline.as_mut().is_some_and(|deadline| deadline.as_mut().poll(context).is_ready());
+        if is_expired { Poll::Ready(Err(io::ErrorKind::TimedOut.into())) } else { written }
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Deadline<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for DeadlineStream<S> {
     fn poll_write(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        self.write(context, |stream, context| stream.poll_write(context, bytes))
+        self.poll_with_deadline(context, |stream, context| stream.poll_write(context, bytes))
     }
 
     fn poll_write_vectored(
@@ -69,7 +71,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Deadline<S> {
         context: &mut Context<'_>,
         bytes: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.write(context, |stream, context| stream.poll_write_vectored(context, bytes))
+        self.poll_with_deadline(context, |stream, context| stream.poll_write_vectored(context, bytes))
     }
 
     /// Without this, the server would copy each response into its own buffer.
@@ -79,9 +81,9 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Deadline<S> {
 
     /// The server flushes when everything is written.
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        let flushed = self.write(context, |stream, context| stream.poll_flush(context));
+        let flushed = self.poll_with_deadline(context, |stream, context| stream.poll_flush(context));
         if flushed.is_ready() {
-            self.due = None;
+            self.deadline = None;
         }
         flushed
     }
@@ -91,7 +93,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Deadline<S> {
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Deadline<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for DeadlineStream<S> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
@@ -107,10 +109,10 @@ mod tests {
 
     use super::*;
 
-    /// Takes one byte, then nothing.
-    struct Full(bool);
+    /// A writer that accepts one byte and then blocks forever.
+    struct StalledWriter(bool);
 
-    impl AsyncWrite for Full {
+    impl AsyncWrite for StalledWriter {
         fn poll_write(mut self: Pin<&mut Self>, _: &mut Context<'_>, _: &[u8]) -> Poll<io::Result<usize>> {
             if std::mem::replace(&mut self.0, true) { Poll::Pending } else { Poll::Ready(Ok(1)) }
         }
@@ -126,7 +128,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_client_that_stops_reading_is_disconnected() {
-        let mut connection = Deadline { stream: Full(false), limit: Duration::from_millis(5), due: None };
+        let mut connection =
+            DeadlineStream { stream: StalledWriter(false), limit: Duration::from_millis(5), deadline: None };
         let mut write =
             async || poll_fn(|context| Pin::new(&mut connection).poll_write(context, b"ab")).await;
         assert_eq!(write().await.unwrap(), 1);

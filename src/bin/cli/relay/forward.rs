@@ -1,4 +1,4 @@
-//! Answers requests for the pages of one process of Loki, as far as the rules allow.
+//! The relay's HTTP handler: proxies the requests that the rules allow to one Loki process.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,45 +11,51 @@ use axum::response::Response;
 use ringside::cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::rules::{Ask, Rules, Step};
-use super::upstream::{self, Base, Upstream};
+use super::rules::{RelayAction, RelayRules, RequestHead};
+use super::upstream::{self, BaseUrl, Upstream};
 
-/// The most responses in memory at a time, each up to `MAX_PAGE_BYTES`. Other requests wait.
-const AT_ONCE: usize = 4;
+/// The number of responses in memory at a time, each up to `MAX_PAGE_BYTES`. Other requests wait.
+const MAX_CONCURRENT: usize = 4;
 
-struct Shared {
-    rules: Arc<Rules>,
+struct RelayState {
+    rules: Arc<RelayRules>,
     upstream: Upstream,
-    places: Arc<Semaphore>,
-    /// How long a request waits for its turn.
-    patience: Duration,
+    permits: Arc<Semaphore>,
+    /// How long a request waits for a permit.
+    queue_timeout: Duration,
 }
 
-/// The body of a response. Holds its place in the limit until it is sent.
-struct Held {
+/// A response body that holds its concurrency permit until it has been sent.
+struct BodyWithPermit {
     body: Vec<u8>,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
-impl AsRef<[u8]> for Held {
+impl AsRef<[u8]> for BodyWithPermit {
     fn as_ref(&self) -> &[u8] {
         &self.body
     }
 }
 
-/// Serves the pages of the process `to`, which may take `timeout` to respond.
-pub(crate) fn router(to: &Base, rules: Arc<Rules>, timeout: Duration) -> Router {
-    let (upstream, places) = (Upstream::new(to, timeout), Arc::new(Semaphore::new(AT_ONCE)));
-    Router::new().fallback(answer).with_state(Arc::new(Shared { rules, upstream, places, patience: timeout }))
+/// Proxies the pages of the process at `base`, which may take `timeout` to respond.
+pub(crate) fn router(base: &BaseUrl, rules: Arc<RelayRules>, timeout: Duration) -> Router {
+    let (upstream, permits) = (Upstream::new(base, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
+    Router::new().fallback(handle).with_state(Arc::new(RelayState {
+        rules,
+        upstream,
+        permits,
+        queue_timeout: timeout,
+    }))
 }
 
-async fn answer(State(shared): State<Arc<Shared>>, request: Request) -> Response {
-    let ask = Ask { method: request.method(), uri: request.uri(), headers: request.headers() };
-    let decision = shared.rules.decide(&ask);
-    let mut response = match decision.step {
-        Step::Refuse(status, why) => say(status, why),
-        Step::Preflight => preflight(&ask),
-        Step::Pass => pass(&shared, &ask).await,
+async fn handle(State(state): State<Arc<RelayState>>, request: Request) -> Response {
+    let request_head =
+        RequestHead { method: request.method(), uri: request.uri(), headers: request.headers() };
+    let decision = state.rules.decide(&request_head);
+    let mut response = match decision.action {
+        RelayAction::Refuse(status, reason) => error_response(status, reason),
+        RelayAction::Preflight => preflight(&request_head),
+        RelayAction::Forward => proxy(&state, &request_head).await,
     };
     let status = response.status();
     let headers = response.headers_mut();
@@ -66,48 +72,48 @@ async fn answer(State(shared): State<Arc<Shared>>, request: Request) -> Response
 }
 
 /// Answers preflight requests, which browsers send before a password, a tenant, or any request to the local network.
-fn preflight(ask: &Ask<'_>) -> Response {
+fn preflight(request: &RequestHead<'_>) -> Response {
     let mut response = Response::new(Body::empty());
     *response.status_mut() = StatusCode::NO_CONTENT;
     let headers = response.headers_mut();
     headers.insert(header::ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET"));
     headers.insert(header::ACCESS_CONTROL_ALLOW_HEADERS, HeaderValue::from_static(ALLOWED_HEADERS));
     headers.insert(header::ACCESS_CONTROL_MAX_AGE, HeaderValue::from(MAX_AGE_SECONDS));
-    if ask.headers.contains_key("access-control-request-private-network") {
+    if request.headers.contains_key("access-control-request-private-network") {
         let name = HeaderName::from_static("access-control-allow-private-network");
         headers.insert(name, HeaderValue::from_static("true"));
     }
     response
 }
 
-async fn pass(shared: &Shared, ask: &Ask<'_>) -> Response {
-    let place = tokio::time::timeout(shared.patience, Arc::clone(&shared.places).acquire_owned()).await;
-    let Ok(Ok(place)) = place else {
-        let why = format!("{AT_ONCE} other answers are still being sent; try again");
-        return say(StatusCode::SERVICE_UNAVAILABLE, why);
+async fn proxy(state: &RelayState, request: &RequestHead<'_>) -> Response {
+    let permit = tokio::time::timeout(state.queue_timeout, Arc::clone(&state.permits).acquire_owned()).await;
+    let Ok(Ok(permit)) = permit else {
+        let reason = format!("{MAX_CONCURRENT} other answers are still being sent; try again");
+        return error_response(StatusCode::SERVICE_UNAVAILABLE, reason);
     };
-    let target = ask.uri.path_and_query().map_or("/", |target| target.as_str()).to_owned();
-    let (upstream, headers) = (shared.upstream.clone(), upstream::passed(ask.headers));
-    // Keeps its place even if the client disconnects, as the request to Loki continues.
-    let asked = tokio::task::spawn_blocking(move || (upstream.get(&target, &headers), place)).await;
-    match asked {
-        Ok((Ok(answer), place)) => {
-            let body = Bytes::from_owner(Held { body: answer.body, _place: place });
+    let target = request.uri.path_and_query().map_or("/", |target| target.as_str()).to_owned();
+    let (upstream, headers) = (state.upstream.clone(), upstream::forwarded_headers(request.headers));
+    // The task keeps the permit even if the client disconnects, because the request to Loki continues.
+    let result = tokio::task::spawn_blocking(move || (upstream.get(&target, &headers), permit)).await;
+    match result {
+        Ok((Ok(upstream_response), permit)) => {
+            let body = Bytes::from_owner(BodyWithPermit { body: upstream_response.body, _permit: permit });
             let mut response = Response::new(Body::from(body));
-            *response.status_mut() = answer.status;
-            if let Some(content_type) = answer.content_type {
+            *response.status_mut() = upstream_response.status;
+            if let Some(content_type) = upstream_response.content_type {
                 response.headers_mut().insert(header::CONTENT_TYPE, content_type);
             }
             response
         }
-        Ok((Err(failure), _)) => say(failure.status(), failure.to_string()),
-        Err(error) => say(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()),
+        Ok((Err(failure), _)) => error_response(failure.status(), failure.to_string()),
+        Err(error) => error_response(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()),
     }
 }
 
 /// The relay's own messages have a prefix that distinguishes them from Loki's.
-fn say(status: StatusCode, why: String) -> Response {
-    let mut response = Response::new(Body::from(format!("ringside relay: {why}\n")));
+fn error_response(status: StatusCode, reason: String) -> Response {
+    let mut response = Response::new(Body::from(format!("ringside relay: {reason}\n")));
     *response.status_mut() = status;
     let plain = HeaderValue::from_static("text/plain; charset=utf-8");
     response.headers_mut().insert(header::CONTENT_TYPE, plain);

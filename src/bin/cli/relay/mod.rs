@@ -1,7 +1,8 @@
-//! `relay`: lets a browser, which needs CORS headers, read from Loki, which has none.
+//! The `relay` command: a proxy that adds the CORS headers that a browser needs and Loki doesn't send.
 //!
-//! `rules` decides which requests may pass, `upstream` asks Loki, `forward` serves, and `deadline` closes connections
-//! that are not being read. It stores nothing, and only forwards GET requests for the pages in `cluster::paths`.
+//! `rules` decides which requests are allowed, `upstream` sends them to Loki, `forward` is the HTTP handler,
+//! and `deadline` closes connections whose client stops reading. The relay stores nothing, and only forwards
+//! GET requests for the pages in `cluster::paths`.
 
 mod deadline;
 mod forward;
@@ -14,22 +15,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::Args;
-pub(crate) use deadline::Deadlines;
+pub(crate) use deadline::DeadlineListener;
 pub(crate) use forward::router;
 use ringside::base::go::duration;
 use ringside::cluster::access::origin::OriginError;
-pub(crate) use rules::Rules;
-pub(crate) use upstream::{Base, BaseError};
+pub(crate) use rules::RelayRules;
+pub(crate) use upstream::{BaseUrl, BaseUrlError};
 
 use crate::listen::{self, ListenError};
-use crate::{Outcome, terminal};
+use crate::{CommandOutcome, terminal};
 
 /// How long a client may take to read a response.
-const READER: Duration = Duration::from_secs(30);
+const CLIENT_READ_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Forward GET requests for ring pages, for web pages from the origins you allow.
 #[derive(Args)]
-pub(crate) struct Relay {
+pub(crate) struct RelayCommand {
     /// The Loki process, such as http://127.0.0.1:3100, with a path prefix if it has one; plain http only
     #[arg(long, value_name = "URL")]
     to: String,
@@ -51,7 +52,7 @@ pub(crate) struct Relay {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum RelayError {
     #[error("--to: {0}")]
-    To(#[from] BaseError),
+    To(#[from] BaseUrlError),
     #[error("--allow-origin: {0}")]
     AllowOrigin(OriginError),
     #[error(transparent)]
@@ -60,28 +61,28 @@ pub(crate) enum RelayError {
     Stopped(#[from] io::Error),
 }
 
-impl Relay {
+impl RelayCommand {
     /// Serves until the process ends, or returns an error.
-    pub(crate) fn run(self) -> Result<(String, Outcome), RelayError> {
+    pub(crate) fn run(self) -> Result<(String, CommandOutcome), RelayError> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         runtime.block_on(self.serve())?;
-        Ok((String::new(), Outcome::Healthy))
+        Ok((String::new(), CommandOutcome::Healthy))
     }
 
     async fn serve(self) -> Result<(), RelayError> {
-        let to = Base::parse(&self.to)?;
-        listen::guard(self.listen, self.expose)?;
-        let rules = Rules::new(self.listen.ip(), &self.allow_origin).map_err(RelayError::AllowOrigin)?;
-        let listener = listen::listen(self.listen).await?;
+        let upstream_url = BaseUrl::parse(&self.to)?;
+        listen::check_exposure(self.listen, self.expose)?;
+        let rules = RelayRules::new(self.listen.ip(), &self.allow_origin).map_err(RelayError::AllowOrigin)?;
+        let listener = listen::bind(self.listen).await?;
         let address = listener.local_addr()?;
-        let readers = self.allow_origin.join(" and ");
-        let warning = if address.ip().is_loopback() { "" } else { listen::WARNING };
-        terminal::answer(&format!(
-            "Relaying http://{address} to {to} for {readers}. Enter http://{}/ring in the page (Ctrl-C stops \
+        let origins = self.allow_origin.join(" and ");
+        let warning = if address.ip().is_loopback() { "" } else { listen::EXPOSED_WARNING };
+        terminal::print_stdout(&format!(
+            "Relaying http://{address} to {upstream_url} for {origins}. Enter http://{}/ring in the page (Ctrl-C stops \
              it).{warning}\n",
-            listen::from_here(address)
+            listen::local_address(address)
         ))?;
-        let listener = Deadlines { listener, limit: READER };
-        Ok(axum::serve(listener, router(&to, Arc::new(rules), self.timeout)).await?)
+        let listener = DeadlineListener { listener, limit: CLIENT_READ_TIMEOUT };
+        Ok(axum::serve(listener, router(&upstream_url, Arc::new(rules), self.timeout)).await?)
     }
 }

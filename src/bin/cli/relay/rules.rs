@@ -1,4 +1,4 @@
-//! Decides which requests the relay forwards, by their head alone.
+//! Decides which requests the relay forwards, based only on method, URI and headers.
 
 use std::net::IpAddr;
 
@@ -6,16 +6,15 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, he
 use ringside::cluster::access::origin::{Origin, OriginError};
 use ringside::cluster::endpoints::paths;
 
-/// The head of a request.
-pub(super) struct Ask<'a> {
+pub(super) struct RequestHead<'a> {
     pub(super) method: &'a Method,
     pub(super) uri: &'a Uri,
     pub(super) headers: &'a HeaderMap,
 }
 
-/// Who may read, and the relay's own host names.
-pub(crate) struct Rules {
-    listen: IpAddr,
+/// The origins that may read responses, and the relay's own host names.
+pub(crate) struct RelayRules {
+    listen_ip: IpAddr,
     hosts: Vec<String>,
     origins: Vec<String>,
     any_origin: bool,
@@ -23,61 +22,70 @@ pub(crate) struct Rules {
 
 /// The decision on a request, and the origin that may read the response, even if it is a refusal.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Decision {
-    pub(super) step: Step,
+pub(super) struct RelayDecision {
+    pub(super) action: RelayAction,
     pub(super) allow_origin: Option<HeaderValue>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Step {
+pub(super) enum RelayAction {
     Refuse(StatusCode, String),
     Preflight,
-    Pass,
+    Forward,
 }
 
-impl Rules {
-    /// `allowed` has origins, or `*`.
+impl RelayRules {
+    /// `allowed` lists origins, or `*` for all.
     pub(crate) fn new(listen: IpAddr, allowed: &[String]) -> Result<Self, OriginError> {
-        let named = allowed.iter().filter(|origin| *origin != "*");
-        let origins = named.map(|origin| Ok(Origin::parse(origin)?.to_string()));
+        let explicit = allowed.iter().filter(|origin| *origin != "*");
+        let origins = explicit.map(|origin| Ok(Origin::parse(origin)?.to_string()));
         Ok(Self {
-            listen,
+            listen_ip: listen,
             hosts: Vec::new(),
             origins: origins.collect::<Result<_, _>>()?,
             any_origin: allowed.iter().any(|origin| origin == "*"),
         })
     }
 
-    /// Also answers to these names, which lead here on purpose.
-    pub(crate) fn called(mut self, hosts: &[String]) -> Result<Self, OriginError> {
+    /// Also accepts these host names, which the user has deliberately pointed at this machine.
+    pub(crate) fn with_hosts(mut self, hosts: &[String]) -> Result<Self, OriginError> {
         let names = hosts.iter().map(|host| Ok(Origin::parse(&format!("http://{host}"))?.host().to_owned()));
         self.hosts = names.collect::<Result<_, _>>()?;
         Ok(self)
     }
 
-    pub(super) fn decide(&self, ask: &Ask<'_>) -> Decision {
-        if let Err(why) = self.check_host(ask) {
-            return Decision { step: Step::Refuse(StatusCode::FORBIDDEN, why), allow_origin: None };
+    pub(super) fn decide(&self, request: &RequestHead<'_>) -> RelayDecision {
+        if let Err(reason) = self.check_host(request) {
+            return RelayDecision {
+                action: RelayAction::Refuse(StatusCode::FORBIDDEN, reason),
+                allow_origin: None,
+            };
         }
-        match self.reader(ask.headers) {
-            Err(why) => Decision { step: Step::Refuse(StatusCode::FORBIDDEN, why), allow_origin: None },
+        match self.allowed_origin(request.headers) {
+            Err(reason) => RelayDecision {
+                action: RelayAction::Refuse(StatusCode::FORBIDDEN, reason),
+                allow_origin: None,
+            },
             Ok(allow_origin) => {
-                let step = step(ask, allow_origin.is_some());
-                Decision {
-                    step: step.unwrap_or_else(|(status, why)| Step::Refuse(status, why)),
+                let action = choose_action(request, allow_origin.is_some());
+                RelayDecision {
+                    action: action.unwrap_or_else(|(status, reason)| RelayAction::Refuse(status, reason)),
                     allow_origin,
                 }
             }
         }
     }
 
-    /// A hostile site can point its own name at this machine. That name is then in `Host`.
-    fn check_host(&self, ask: &Ask<'_>) -> Result<(), String> {
-        if ask.uri.authority().is_some() {
+    /// Guards against DNS rebinding: a hostile site can point its own name at this machine, and that name is
+    /// then in `Host`.
+    fn check_host(&self, request: &RequestHead<'_>) -> Result<(), String> {
+        if request.uri.authority().is_some() {
             return Err("this is not a proxy: request a path".to_owned());
         }
-        let host = only(ask.headers, &header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
-        if self.is_ours(host) {
+        let host = single_header(request.headers, &header::HOST)
+            .and_then(|host| host.to_str().ok())
+            .unwrap_or_default();
+        if self.is_own_host(host) {
             return Ok(());
         }
         let host = host.chars().take(80).collect::<String>();
@@ -87,24 +95,26 @@ impl Rules {
         ))
     }
 
-    /// Ports are ignored, as a tunnel may lead here from another one.
-    fn is_ours(&self, host: &str) -> bool {
+    /// Ports are ignored, as a tunnel may forward from a different one.
+    fn is_own_host(&self, host: &str) -> bool {
         let Ok(origin) = Origin::parse(&format!("http://{host}")) else { return false };
         let name = origin.host();
         let address = name.trim_start_matches('[').trim_end_matches(']').parse::<IpAddr>();
         match address {
-            // A site can redirect a name but not an IP address.
-            Ok(address) => address == self.listen || address.is_loopback() || self.listen.is_unspecified(),
+            // A site can rebind a name, but not an IP address.
+            Ok(address) => {
+                address == self.listen_ip || address.is_loopback() || self.listen_ip.is_unspecified()
+            }
             Err(_) => name == "localhost" || self.hosts.iter().any(|host| host == name),
         }
     }
 
-    /// The origin that may read the response; `None` if the request does not come from a page.
-    fn reader(&self, headers: &HeaderMap) -> Result<Option<HeaderValue>, String> {
+    /// The origin that may read the response; `None` if the request does not come from a web page.
+    fn allowed_origin(&self, headers: &HeaderMap) -> Result<Option<HeaderValue>, String> {
         if !headers.contains_key(header::ORIGIN) {
             let site = headers.get("sec-fetch-site").map(HeaderValue::as_bytes);
             return match site {
-                // A page that only embeds the response sends no origin.
+                // A web page that only embeds the response sends no origin.
                 Some(b"cross-site" | b"same-site") if !self.any_origin => {
                     Err("other sites may not embed or link to this".to_owned())
                 }
@@ -114,10 +124,10 @@ impl Rules {
         if self.any_origin {
             return Ok(Some(HeaderValue::from_static("*")));
         }
-        let origin = only(headers, &header::ORIGIN);
-        let known =
-            origin.filter(|origin| self.origins.iter().any(|known| known.as_bytes() == origin.as_bytes()));
-        known.cloned().map(Some).ok_or_else(|| {
+        let origin = single_header(headers, &header::ORIGIN);
+        let matched = origin
+            .filter(|origin| self.origins.iter().any(|allowed| allowed.as_bytes() == origin.as_bytes()));
+        matched.cloned().map(Some).ok_or_else(|| {
             let origin = origin.and_then(|origin| origin.to_str().ok()).unwrap_or_default();
             let origin = origin.chars().take(80).collect::<String>();
             format!(
@@ -127,28 +137,31 @@ impl Rules {
     }
 }
 
-fn step(ask: &Ask<'_>, has_reader: bool) -> Result<Step, (StatusCode, String)> {
-    let Some(page) = paths::find(ask.uri.path()) else {
-        let known = Vec::from_iter(paths::all().map(|page| page.path)).join(" ");
-        return Err((StatusCode::NOT_FOUND, format!("no such path here; there are {known}")));
+fn choose_action(
+    request: &RequestHead<'_>,
+    has_allowed_origin: bool,
+) -> Result<RelayAction, (StatusCode, String)> {
+    let Some(page) = paths::find(request.uri.path()) else {
+        let known_paths = Vec::from_iter(paths::all().map(|page| page.path)).join(" ");
+        return Err((StatusCode::NOT_FOUND, format!("no such path here; there are {known_paths}")));
     };
-    match *ask.method {
+    match *request.method {
         Method::GET => {}
-        Method::OPTIONS if has_reader => {
-            let wanted = ask.headers.get(header::ACCESS_CONTROL_REQUEST_METHOD);
-            return match wanted.map(HeaderValue::as_bytes) {
-                Some(b"GET") => Ok(Step::Preflight),
+        Method::OPTIONS if has_allowed_origin => {
+            let requested_method = request.headers.get(header::ACCESS_CONTROL_REQUEST_METHOD);
+            return match requested_method.map(HeaderValue::as_bytes) {
+                Some(b"GET") => Ok(RelayAction::Preflight),
                 _ => Err((StatusCode::METHOD_NOT_ALLOWED, "only GET is forwarded".to_owned())),
             };
         }
         _ => return Err((StatusCode::METHOD_NOT_ALLOWED, "only GET is forwarded".to_owned())),
     }
-    let query = page.check_query(ask.uri.query().unwrap_or_default());
-    query.map(|()| Step::Pass).map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
+    let query = page.check_query(request.uri.query().unwrap_or_default());
+    query.map(|()| RelayAction::Forward).map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
 }
 
 /// The value of a header, if it occurs exactly once.
-fn only<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'a HeaderValue> {
+fn single_header<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'a HeaderValue> {
     let mut values = headers.get_all(name).iter();
     values.next().filter(|_| values.next().is_none())
 }
@@ -157,43 +170,52 @@ fn only<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'a HeaderValue
 mod tests {
     use super::*;
 
-    const PAGE: &str = "https://docs.example";
+    const PAGE_ORIGIN: &str = "https://docs.example";
 
-    fn rules(listen: &str, allowed: &[&str]) -> Rules {
+    fn rules(listen: &str, allowed: &[&str]) -> RelayRules {
         let allowed = Vec::from_iter(allowed.iter().map(|origin| (*origin).to_owned()));
-        Rules::new(listen.parse().unwrap(), &allowed).unwrap()
+        RelayRules::new(listen.parse().unwrap(), &allowed).unwrap()
     }
 
-    fn decide(rules: &Rules, method: Method, uri: &str, headers: &[(&'static str, &str)]) -> Decision {
+    fn decide(
+        rules: &RelayRules,
+        method: Method,
+        uri: &str,
+        headers: &[(&'static str, &str)],
+    ) -> RelayDecision {
         let mut map = HeaderMap::new();
         for (name, value) in headers {
             map.append(*name, HeaderValue::from_str(value).unwrap());
         }
-        rules.decide(&Ask { method: &method, uri: &uri.parse().unwrap(), headers: &map })
+        rules.decide(&RequestHead { method: &method, uri: &uri.parse().unwrap(), headers: &map })
     }
 
-    fn status(decision: &Decision) -> u16 {
-        match &decision.step {
-            Step::Refuse(status, _) => status.as_u16(),
-            Step::Preflight => 204,
-            Step::Pass => 200,
+    fn status(decision: &RelayDecision) -> u16 {
+        match &decision.action {
+            RelayAction::Refuse(status, _) => status.as_u16(),
+            RelayAction::Preflight => 204,
+            RelayAction::Forward => 200,
         }
     }
 
     #[test]
-    fn the_allowed_origin_reads_every_page_and_its_answer_says_so() {
+    fn an_allowed_origin_may_read_every_page() {
         let rules = rules("127.0.0.1", &["https://other.example", "HTTPS://Docs.Example:443"]);
         for page in paths::all() {
-            let decision =
-                decide(&rules, Method::GET, page.path, &[("host", "127.0.0.1:3101"), ("origin", PAGE)]);
-            assert_eq!(decision.step, Step::Pass, "{}", page.path);
-            assert_eq!(decision.allow_origin.unwrap(), PAGE);
+            let decision = decide(
+                &rules,
+                Method::GET,
+                page.path,
+                &[("host", "127.0.0.1:3101"), ("origin", PAGE_ORIGIN)],
+            );
+            assert_eq!(decision.action, RelayAction::Forward, "{}", page.path);
+            assert_eq!(decision.allow_origin.unwrap(), PAGE_ORIGIN);
         }
     }
 
     #[test]
-    fn a_name_that_may_point_anywhere_is_not_our_host() {
-        let local = rules("127.0.0.1", &[PAGE]);
+    fn unknown_host_names_are_rejected() {
+        let local = rules("127.0.0.1", &[PAGE_ORIGIN]);
         for host in ["127.0.0.1:3101", "127.0.0.1", "localhost:9", "LOCALHOST", "[::1]:3101"] {
             assert_eq!(status(&decide(&local, Method::GET, "/ring", &[("host", host)])), 200, "{host}");
         }
@@ -214,20 +236,24 @@ mod tests {
             status(&decide(&local, Method::GET, "http://localhost/ring", &[("host", "localhost")])),
             403
         );
-        let named = rules("127.0.0.1", &[]).called(&["Ringside.Example".to_owned()]).unwrap();
+        let with_host = rules("127.0.0.1", &[]).with_hosts(&["Ringside.Example".to_owned()]).unwrap();
         for (host, expected) in
             [("ringside.example", 200), ("ringside.example:80", 200), ("evil.example", 403)]
         {
-            assert_eq!(status(&decide(&named, Method::GET, "/ring", &[("host", host)])), expected, "{host}");
+            assert_eq!(
+                status(&decide(&with_host, Method::GET, "/ring", &[("host", host)])),
+                expected,
+                "{host}"
+            );
         }
-        let exposed = rules("0.0.0.0", &[PAGE]);
+        let exposed = rules("0.0.0.0", &[PAGE_ORIGIN]);
         assert_eq!(status(&decide(&exposed, Method::GET, "/ring", &[("host", "10.0.0.1:3101")])), 200);
         assert_eq!(status(&decide(&exposed, Method::GET, "/ring", &[("host", "evil.example")])), 403);
     }
 
     #[test]
-    fn a_foreign_page_is_refused_and_cannot_read_why() {
-        let rules = rules("127.0.0.1", &[PAGE]);
+    fn a_foreign_origin_is_rejected_and_cannot_read_the_error() {
+        let rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
         let host = ("host", "localhost:3101");
         for origin in
             ["https://evil.example", "null", "https://docs.example.evil.example", "http://docs.example", "*"]
@@ -235,11 +261,11 @@ mod tests {
             let decision = decide(&rules, Method::GET, "/ring", &[host, ("origin", origin)]);
             assert_eq!((status(&decision), decision.allow_origin), (403, None), "{origin}");
         }
-        let embeds = [host, ("sec-fetch-site", "cross-site")];
-        assert_eq!(status(&decide(&rules, Method::GET, "/ring", &embeds)), 403);
-        let typed = [host, ("sec-fetch-site", "none")];
-        assert_eq!(status(&decide(&rules, Method::GET, "/ring", &typed)), 200);
-        let twice = [host, ("origin", PAGE), ("origin", "https://evil.example")];
+        let embedded = [host, ("sec-fetch-site", "cross-site")];
+        assert_eq!(status(&decide(&rules, Method::GET, "/ring", &embedded)), 403);
+        let address_bar = [host, ("sec-fetch-site", "none")];
+        assert_eq!(status(&decide(&rules, Method::GET, "/ring", &address_bar)), 200);
+        let twice = [host, ("origin", PAGE_ORIGIN), ("origin", "https://evil.example")];
         assert_eq!(status(&decide(&rules, Method::GET, "/ring", &twice)), 403);
     }
 
@@ -253,19 +279,19 @@ mod tests {
             &[("host", "localhost"), ("origin", "https://evil.example")],
         );
         assert_eq!((status(&decision), decision.allow_origin.unwrap()), (200, HeaderValue::from_static("*")));
-        assert!(Rules::new(IpAddr::from([127, 0, 0, 1]), &["docs.example".to_owned()]).is_err());
+        assert!(RelayRules::new(IpAddr::from([127, 0, 0, 1]), &["docs.example".to_owned()]).is_err());
     }
 
     #[test]
     fn no_other_method_path_or_query_passes() {
-        let rules = rules("127.0.0.1", &[PAGE]);
-        let headers = [("host", "localhost"), ("origin", PAGE)];
+        let rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
+        let headers = [("host", "localhost"), ("origin", PAGE_ORIGIN)];
         for method in
             [Method::POST, Method::HEAD, Method::PUT, Method::DELETE, Method::OPTIONS, Method::TRACE]
         {
             let decision = decide(&rules, method.clone(), "/ring", &headers);
             assert_eq!(status(&decision), 405, "{method}");
-            assert_eq!(decision.allow_origin.unwrap(), PAGE, "the page may read why");
+            assert_eq!(decision.allow_origin.unwrap(), PAGE_ORIGIN, "the page may read why");
         }
         for path in ["/", "/config", "/ring/", "/loki/api/v1/push", "/ring%2f", "/memberlist/../config"] {
             assert_eq!(status(&decide(&rules, Method::GET, path, &headers)), 404, "{path}");
@@ -274,14 +300,14 @@ mod tests {
     }
 
     #[test]
-    fn a_browsers_question_is_answered_here_and_only_for_get() {
-        let rules = rules("127.0.0.1", &[PAGE]);
-        let ask = |method| {
+    fn preflights_are_answered_locally_and_only_for_get() {
+        let rules = rules("127.0.0.1", &[PAGE_ORIGIN]);
+        let preflight = |method| {
             let headers =
-                [("host", "localhost"), ("origin", PAGE), ("access-control-request-method", method)];
+                [("host", "localhost"), ("origin", PAGE_ORIGIN), ("access-control-request-method", method)];
             status(&decide(&rules, Method::OPTIONS, "/ring", &headers))
         };
-        assert_eq!((ask("GET"), ask("POST"), ask("DELETE")), (204, 405, 405));
+        assert_eq!((preflight("GET"), preflight("POST"), preflight("DELETE")), (204, 405, 405));
         let no_origin = [("host", "localhost"), ("access-control-request-method", "GET")];
         assert_eq!(status(&decide(&rules, Method::OPTIONS, "/ring", &no_origin)), 405);
     }

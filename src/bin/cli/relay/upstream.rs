@@ -1,4 +1,4 @@
-//! Sends one GET to Loki, limited in time and size, without following redirects, and explains errors.
+//! The relay's HTTP client: sends one GET to Loki, limited in time and size, without following redirects.
 
 use std::fmt;
 use std::time::Duration;
@@ -10,14 +10,14 @@ use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ureq::{Agent, Error};
 
 /// The address of a Loki process: an origin, and a path prefix as with `kubectl proxy` or `server.http_path_prefix`.
-pub(crate) struct Base {
+pub(crate) struct BaseUrl {
     origin: Origin,
     path: String,
 }
 
-/// Why an address is not a valid [`Base`].
+/// Why an address is not a valid `BaseUrl`.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum BaseError {
+pub(crate) enum BaseUrlError {
     #[error(transparent)]
     Origin(#[from] OriginError),
     #[error(
@@ -30,39 +30,41 @@ pub(crate) enum BaseError {
     Path(String),
 }
 
-impl Base {
-    pub(crate) fn parse(text: &str) -> Result<Self, BaseError> {
+impl BaseUrl {
+    pub(crate) fn parse(text: &str) -> Result<Self, BaseUrlError> {
         // A password may contain a slash, and errors would quote its parts as a port or a path.
         if text.contains('@') {
             return Err(OriginError::User.into());
         }
         let text = text.strip_suffix('/').unwrap_or(text);
-        let host = text.find("://").map_or(0, |colon| colon + 3);
-        let (origin, path) = text.split_at(text[host..].find('/').map_or(text.len(), |slash| host + slash));
+        let host_start = text.find("://").map_or(0, |colon| colon + 3);
+        let (origin, path) =
+            text.split_at(text[host_start..].find('/').map_or(text.len(), |slash| host_start + slash));
         let origin = Origin::parse(origin)?;
         if origin.is_secure() {
-            return Err(BaseError::Https);
+            return Err(BaseUrlError::Https);
         }
-        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.:".contains(&byte);
-        let is_name = |part: &str| !matches!(part, "" | "." | "..") && part.bytes().all(is_plain);
-        if !path.split('/').skip(1).all(is_name) {
-            return Err(BaseError::Path(path.chars().take(80).collect()));
+        let is_segment_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.:".contains(&byte);
+        let is_segment =
+            |segment: &str| !matches!(segment, "" | "." | "..") && segment.bytes().all(is_segment_byte);
+        if !path.split('/').skip(1).all(is_segment) {
+            return Err(BaseUrlError::Path(path.chars().take(80).collect()));
         }
         let pages = paths::all().filter(|page| path.ends_with(page.path));
         match pages.max_by_key(|page| page.path.len()) {
-            Some(page) => Err(BaseError::Page(page.path)),
+            Some(page) => Err(BaseUrlError::Page(page.path)),
             None => Ok(Self { origin, path: path.to_owned() }),
         }
     }
 }
 
-impl fmt::Display for Base {
+impl fmt::Display for BaseUrl {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}", self.origin, self.path)
     }
 }
 
-/// A Loki process.
+/// The client for one Loki process.
 #[derive(Clone)]
 pub(super) struct Upstream {
     agent: Agent,
@@ -71,7 +73,7 @@ pub(super) struct Upstream {
 }
 
 /// The parts of a response that are forwarded.
-pub(super) struct Answer {
+pub(super) struct UpstreamResponse {
     pub(super) status: StatusCode,
     pub(super) content_type: Option<HeaderValue>,
     pub(super) body: Vec<u8>,
@@ -79,11 +81,11 @@ pub(super) struct Answer {
 
 /// Why there is no response to forward.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Failure {
+pub(super) enum UpstreamError {
     #[error("{base} did not respond within {timeout:?}: is it the right pod, and is the tunnel still up?")]
-    Late { base: String, timeout: Duration },
+    Timeout { base: String, timeout: Duration },
     #[error("cannot reach {base}: {error}; is it running, and is the tunnel still up?")]
-    Gone { base: String, error: Box<Error> },
+    Unreachable { base: String, error: Box<Error> },
     #[error("{base} sent more than {MAX_PAGE_BYTES} bytes, too large for a page of Loki")]
     TooLarge { base: String },
     #[error(
@@ -93,24 +95,24 @@ pub(super) enum Failure {
     Redirect { base: String, status: StatusCode },
 }
 
-impl Failure {
+impl UpstreamError {
     pub(super) fn status(&self) -> StatusCode {
         match self {
-            Self::Late { .. } => StatusCode::GATEWAY_TIMEOUT,
+            Self::Timeout { .. } => StatusCode::GATEWAY_TIMEOUT,
             _ => StatusCode::BAD_GATEWAY,
         }
     }
 }
 
-/// The headers that Loki gets: format, tenant and credentials.
-pub(super) fn passed(headers: &HeaderMap) -> Vec<(HeaderName, HeaderValue)> {
+/// The request headers that are forwarded to Loki: format, tenant and credentials.
+pub(super) fn forwarded_headers(headers: &HeaderMap) -> Vec<(HeaderName, HeaderValue)> {
     let names = [header::ACCEPT, HeaderName::from_static("x-scope-orgid"), header::AUTHORIZATION];
     let values = names.into_iter().filter_map(|name| headers.get(&name).cloned().map(|value| (name, value)));
     values.collect()
 }
 
 impl Upstream {
-    pub(super) fn new(base: &Base, timeout: Duration) -> Self {
+    pub(super) fn new(base: &BaseUrl, timeout: Duration) -> Self {
         let config = Agent::config_builder()
             .http_status_as_error(false)
             .max_redirects(0)
@@ -125,30 +127,34 @@ impl Upstream {
     }
 
     /// `target` must start with a slash.
-    pub(super) fn get(&self, target: &str, headers: &[(HeaderName, HeaderValue)]) -> Result<Answer, Failure> {
+    pub(super) fn get(
+        &self,
+        target: &str,
+        headers: &[(HeaderName, HeaderValue)],
+    ) -> Result<UpstreamResponse, UpstreamError> {
         let mut request = self.agent.get(format!("{}{target}", self.base));
         for (name, value) in headers {
             request = request.header(name, value);
         }
-        let response = request.call().map_err(|error| self.failure(error))?;
+        let response = request.call().map_err(|error| self.classify_error(error))?;
         let (head, mut body) = response.into_parts();
         if head.status.is_redirection() {
-            return Err(Failure::Redirect { base: self.base.clone(), status: head.status });
+            return Err(UpstreamError::Redirect { base: self.base.clone(), status: head.status });
         }
         let body = body.with_config().limit(MAX_PAGE_BYTES as u64).read_to_vec();
-        Ok(Answer {
+        Ok(UpstreamResponse {
             status: head.status,
             content_type: head.headers.get(header::CONTENT_TYPE).cloned(),
-            body: body.map_err(|error| self.failure(error))?,
+            body: body.map_err(|error| self.classify_error(error))?,
         })
     }
 
-    fn failure(&self, error: Error) -> Failure {
+    fn classify_error(&self, error: Error) -> UpstreamError {
         let base = self.base.clone();
         match error {
-            Error::Timeout(_) => Failure::Late { base, timeout: self.timeout },
-            Error::BodyExceedsLimit(_) => Failure::TooLarge { base },
-            error => Failure::Gone { base, error: Box::new(error) },
+            Error::Timeout(_) => UpstreamError::Timeout { base, timeout: self.timeout },
+            Error::BodyExceedsLimit(_) => UpstreamError::TooLarge { base },
+            error => UpstreamError::Unreachable { base, error: Box::new(error) },
         }
     }
 }
@@ -158,14 +164,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_before_lokis_own_stays_and_a_page_or_a_detour_does_not() {
+    fn a_path_prefix_is_kept_and_pages_and_traversals_are_rejected() {
         let pod = "http://127.0.0.1:3100/api/v1/namespaces/loki/pods/loki-write-0:3100/proxy";
-        for (typed, base) in
+        for (input, base) in
             [(pod, pod), ("http://loki:80/", "http://loki"), ("http://loki/a/", "http://loki/a")]
         {
-            assert_eq!(Base::parse(typed).unwrap().to_string(), base);
+            assert_eq!(BaseUrl::parse(input).unwrap().to_string(), base);
         }
-        for (typed, why) in [
+        for (input, expected) in [
             ("http://loki/compactor/ring", "remove /compactor/ring"),
             ("http://loki/a/../b", "a path may only have"),
             ("http://loki/a//b", "a path may only have"),
@@ -173,18 +179,18 @@ mod tests {
             ("http://loki?b", "an origin ends"),
             ("https://loki", "only supports plain http"),
         ] {
-            let error = Base::parse(typed).err().unwrap().to_string();
-            assert!(error.contains(why), "{typed}: {error}");
+            let error = BaseUrl::parse(input).err().unwrap().to_string();
+            assert!(error.contains(expected), "{input}: {error}");
         }
     }
 
     #[test]
-    fn neither_cookies_nor_the_pages_address_are_passed_on() {
+    fn cookies_referer_and_origin_are_not_forwarded() {
         let mut headers = HeaderMap::new();
         for name in ["accept", "x-scope-orgid", "authorization", "cookie", "referer", "origin", "host"] {
             headers.insert(name, HeaderValue::from_static("a"));
         }
-        let names = Vec::from_iter(passed(&headers).into_iter().map(|(name, _)| name.to_string()));
+        let names = Vec::from_iter(forwarded_headers(&headers).into_iter().map(|(name, _)| name.to_string()));
         assert_eq!(names, ["accept", "x-scope-orgid", "authorization"]);
     }
 }

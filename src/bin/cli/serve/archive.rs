@@ -15,86 +15,86 @@ use flate2::read::GzDecoder;
 use tokio::io::{AsyncRead, AsyncSeek, ReadBuf};
 use tower_http::services::fs::{Backend, File, Metadata};
 
-/// More than any site has. What is larger was not written by `make release`.
-const MOST_BYTES: u64 = 256 << 20;
+/// Larger than any site, so a larger archive was not written by `make release`.
+const MAX_BYTES: u64 = 256 << 20;
 
-/// The files by their paths, from a slash for the root of the site.
+/// The files by absolute path, with `/` as the root of the site.
 #[derive(Clone)]
-pub(super) struct Archive(Arc<BTreeMap<PathBuf, Entry>>);
+pub(super) struct SiteArchive(Arc<BTreeMap<PathBuf, ArchiveFile>>);
 
-/// A file, and how far it has been read.
+/// A file with its read position.
 #[derive(Clone)]
-pub(super) struct Entry {
+pub(super) struct ArchiveFile {
     content: Cursor<Bytes>,
-    changed: SystemTime,
+    modified: SystemTime,
 }
 
-/// What is known of a file or folder without reading it.
-pub(super) struct About {
-    is_folder: bool,
+pub(super) struct ArchiveMetadata {
+    is_dir: bool,
     bytes: u64,
-    changed: SystemTime,
+    modified: SystemTime,
 }
 
-impl Archive {
+impl SiteArchive {
     /// Reads a compressed tar archive.
     pub(super) fn read(archive: &[u8]) -> io::Result<Self> {
         let mut files = BTreeMap::new();
-        for entry in tar::Archive::new(GzDecoder::new(archive).take(MOST_BYTES)).entries()? {
+        for entry in tar::Archive::new(GzDecoder::new(archive).take(MAX_BYTES)).entries()? {
             let mut entry = entry?;
             if !entry.header().entry_type().is_file() {
                 continue;
             }
-            // They begin with `./`.
-            let is_name = |part: &Component<'_>| matches!(part, Component::Normal(_));
-            let path = Path::new("/").join(entry.path()?.components().filter(is_name).collect::<PathBuf>());
-            let changed = SystemTime::UNIX_EPOCH + Duration::from_secs(entry.header().mtime()?);
+            // Paths in the archive begin with `./`.
+            let is_normal = |component: &Component<'_>| matches!(component, Component::Normal(_));
+            let path = Path::new("/").join(entry.path()?.components().filter(is_normal).collect::<PathBuf>());
+            let modified = SystemTime::UNIX_EPOCH + Duration::from_secs(entry.header().mtime()?);
             let mut content = Vec::new();
             entry.read_to_end(&mut content)?;
-            files.insert(path, Entry { content: Cursor::new(content.into()), changed });
+            files.insert(path, ArchiveFile { content: Cursor::new(content.into()), modified });
         }
         Ok(Self(Arc::new(files)))
     }
 
-    pub(super) fn has(&self, path: &str) -> bool {
+    pub(super) fn contains(&self, path: &str) -> bool {
         self.0.contains_key(Path::new(path))
     }
 }
 
-impl Backend for Archive {
-    type File = Entry;
-    type Metadata = About;
-    type OpenFuture = Ready<io::Result<Entry>>;
-    type MetadataFuture = Ready<io::Result<About>>;
+impl Backend for SiteArchive {
+    type File = ArchiveFile;
+    type Metadata = ArchiveMetadata;
+    type OpenFuture = Ready<io::Result<ArchiveFile>>;
+    type MetadataFuture = Ready<io::Result<ArchiveMetadata>>;
 
     fn open(&self, path: PathBuf) -> Self::OpenFuture {
         ready(self.0.get(&path).cloned().ok_or_else(|| ErrorKind::NotFound.into()))
     }
 
     fn metadata(&self, path: PathBuf) -> Self::MetadataFuture {
-        // What is in a folder follows it.
+        // In sorted order, a folder's files directly follow the folder's own path.
         let next = self.0.range(path.clone()..).next().filter(|(next, _)| next.starts_with(&path));
-        let about = next.map(|(next, entry)| About { is_folder: *next != path, ..entry.about() });
-        ready(about.ok_or_else(|| ErrorKind::NotFound.into()))
+        let metadata =
+            next.map(|(next, entry)| ArchiveMetadata { is_dir: *next != path, ..entry.file_metadata() });
+        ready(metadata.ok_or_else(|| ErrorKind::NotFound.into()))
     }
 }
 
-impl Entry {
-    fn about(&self) -> About {
-        About { is_folder: false, bytes: self.content.get_ref().len() as u64, changed: self.changed }
+impl ArchiveFile {
+    fn file_metadata(&self) -> ArchiveMetadata {
+        ArchiveMetadata { is_dir: false, bytes: self.content.get_ref().len() as u64, modified: self.modified }
     }
 }
 
-impl File for Entry {
-    type Metadata = About;
-    type MetadataFuture<'a> = Ready<io::Result<About>>;
+impl File for ArchiveFile {
+    type Metadata = ArchiveMetadata;
+    type MetadataFuture<'a> = Ready<io::Result<ArchiveMetadata>>;
 
     fn metadata(&self) -> Self::MetadataFuture<'_> {
-        ready(Ok(self.about()))
+        ready(Ok(self.file_metadata()))
     }
 }
 
-impl AsyncRead for Entry {
+impl AsyncRead for ArchiveFile {
     fn poll_read(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
@@ -104,7 +104,7 @@ impl AsyncRead for Entry {
     }
 }
 
-impl AsyncSeek for Entry {
+impl AsyncSeek for ArchiveFile {
     fn start_seek(mut self: Pin<&mut Self>, position: SeekFrom) -> io::Result<()> {
         Pin::new(&mut self.content).start_seek(position)
     }
@@ -114,13 +114,13 @@ impl AsyncSeek for Entry {
     }
 }
 
-impl Metadata for About {
+impl Metadata for ArchiveMetadata {
     fn is_dir(&self) -> bool {
-        self.is_folder
+        self.is_dir
     }
 
     fn modified(&self) -> io::Result<SystemTime> {
-        Ok(self.changed)
+        Ok(self.modified)
     }
 
     fn len(&self) -> u64 {

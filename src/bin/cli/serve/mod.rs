@@ -1,4 +1,5 @@
-//! `serve`: the whole site from this program, and on the same server the ring pages of Loki, so that browsers let it read them.
+//! The `serve` command: serves the whole site, and proxies Loki's ring pages on the same origin, so that
+//! browsers let the web UI read them.
 
 mod archive;
 mod policy;
@@ -15,20 +16,21 @@ use axum::{Router, routing};
 use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::query;
-use ringside::cluster::access::address::{MOST_IN_LINK, RELAYED, without_scheme};
+use ringside::cluster::access::address::{MAX_ADDRESSES_IN_LINK, RELAY_PREFIX, without_scheme};
 use ringside::cluster::access::origin::OriginError;
 use site::SiteError;
 
 use crate::listen::{self, ListenError};
-use crate::relay::{self, Base, BaseError, Deadlines, Rules};
-use crate::{Outcome, terminal};
+use crate::relay::{self, BaseUrl, BaseUrlError, DeadlineListener, RelayRules};
+use crate::{CommandOutcome, terminal};
 
-/// How long a client may take to read a response: a phone on a bad line reads the program of the page.
-const READER: Duration = Duration::from_secs(120);
+/// How long a client may take to read a response. It is long enough for a phone on a bad connection to
+/// download the WASM module.
+const CLIENT_READ_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Serve the site, and show your Loki in it. It works offline.
 #[derive(Args)]
-pub(crate) struct Serve {
+pub(crate) struct ServeCommand {
     /// Loki processes to show, such as http://127.0.0.1:3100, with a path prefix if they have one; plain http only
     #[arg(value_name = "ADDRESS")]
     loki: Vec<String>,
@@ -53,9 +55,9 @@ pub(crate) struct Serve {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ServeError {
     #[error("ADDRESS: {0}")]
-    Loki(#[from] BaseError),
+    Loki(#[from] BaseUrlError),
     #[error(
-        "ADDRESS: {0} are too many: the page shows {MOST_IN_LINK} at most, and each knows the whole ring"
+        "ADDRESS: {0} are too many: the page shows {MAX_ADDRESSES_IN_LINK} at most, and each knows the whole ring"
     )]
     TooMany(usize),
     #[error("--host: {0}")]
@@ -68,53 +70,54 @@ pub(crate) enum ServeError {
     Stopped(#[from] io::Error),
 }
 
-impl Serve {
+impl ServeCommand {
     /// Serves until the process ends, or returns an error.
-    pub(crate) fn run(self) -> Result<(String, Outcome), ServeError> {
+    pub(crate) fn run(self) -> Result<(String, CommandOutcome), ServeError> {
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
         runtime.block_on(self.serve())?;
-        Ok((String::new(), Outcome::Healthy))
+        Ok((String::new(), CommandOutcome::Healthy))
     }
 
     async fn serve(self) -> Result<(), ServeError> {
-        let rings = self.rings()?;
-        let shows_rings = !self.loki.is_empty();
-        listen::guard(self.listen, self.expose || !shows_rings)?;
-        let router = rings.fallback_service(site::router(self.site.as_deref())?);
-        let listener = listen::listen(self.listen).await?;
+        let proxy = self.proxy_router()?;
+        let has_loki = !self.loki.is_empty();
+        listen::check_exposure(self.listen, self.expose || !has_loki)?;
+        let router = proxy.fallback_service(site::router(self.site.as_deref())?);
+        let listener = listen::bind(self.listen).await?;
         let address = listener.local_addr()?;
-        let url = listen::from_here(address);
+        let url = listen::local_address(address);
         let mut text = format!("Ringside is at http://{url}/ (Ctrl-C stops it)\n");
-        if shows_rings {
-            let warning = if address.ip().is_loopback() { "" } else { listen::WARNING };
+        if has_loki {
+            let warning = if address.ip().is_loopback() { "" } else { listen::EXPOSED_WARNING };
             text.push_str(&format!("Your cluster is at http://{url}/cluster{warning}\n"));
         }
-        terminal::answer(&text)?;
-        Ok(axum::serve(Deadlines { listener, limit: READER }, router).await?)
+        terminal::print_stdout(&text)?;
+        Ok(axum::serve(DeadlineListener { listener, limit: CLIENT_READ_TIMEOUT }, router).await?)
     }
 
-    /// The ring pages of each process, below its own path, and a short way to the page that shows them all.
-    fn rings(&self) -> Result<Router, ServeError> {
-        let rules = Arc::new(Rules::new(self.listen.ip(), &[])?.called(&self.host)?);
+    /// Routes that proxy each process's ring pages under its own path, and `/cluster`, which redirects to the
+    /// view of them all.
+    fn proxy_router(&self) -> Result<Router, ServeError> {
+        let rules = Arc::new(RelayRules::new(self.listen.ip(), &[])?.with_hosts(&self.host)?);
         // A path prefix may have a segment that begins with a colon.
         let mut router = Router::new().without_v07_checks();
         let mut pages = Vec::new();
         for address in &self.loki {
-            let base = Base::parse(address)?;
-            let path = format!("{RELAYED}{}", without_scheme(&base.to_string()));
+            let base = BaseUrl::parse(address)?;
+            let path = format!("{RELAY_PREFIX}{}", without_scheme(&base.to_string()));
             let page = format!("{path}/ring");
             if !pages.contains(&page) {
                 router = router.nest_service(&path, relay::router(&base, Arc::clone(&rules), self.timeout));
                 pages.push(page);
             }
         }
-        if pages.len() > MOST_IN_LINK {
+        if pages.len() > MAX_ADDRESSES_IN_LINK {
             return Err(ServeError::TooMany(pages.len()));
         }
         if pages.is_empty() {
             return Ok(router);
         }
-        let link = format!("./#/cluster?{}", query::write(pages.iter().map(|page| ("url", &**page))));
+        let link = format!("./#/cluster?{}", query::encode(pages.iter().map(|page| ("url", &**page))));
         Ok(router.route("/cluster", routing::get(Redirect::temporary(&link))))
     }
 }

@@ -1,4 +1,5 @@
-//! The files of the site, with the types, compression, caching and policy that docs/hosting.md asks of any server.
+//! Serves the site's files with the content types, compression, caching and policy that docs/hosting.md
+//! requires of any server.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -11,18 +12,18 @@ use axum::response::Response;
 use tower_http::services::ServeDir;
 use tower_http::services::fs::{Backend, DefaultServeDirFallback};
 
-use super::archive::Archive;
-use super::policy::POLICY;
+use super::archive::SiteArchive;
+use super::policy::CSP;
 use crate::hashed::is_hashed;
 
-/// The site inside this program: the archive that `make release` wrote before it compiled this.
+/// The site bundled into this binary: the archive that `make release` wrote before compiling it.
 #[cfg(feature = "bundled")]
-const INSIDE: &[u8] = include_bytes!(env!(
+const BUNDLED_SITE: &[u8] = include_bytes!(env!(
     "RINGSIDE_SITE",
     "the feature `bundled` is for `make release`, which builds the site"
 ));
 #[cfg(not(feature = "bundled"))]
-const INSIDE: &[u8] = &[];
+const BUNDLED_SITE: &[u8] = &[];
 
 /// Why there is no site to serve.
 #[derive(Debug, thiserror::Error)]
@@ -31,58 +32,61 @@ pub(crate) enum SiteError {
         "this program was built without the site: add --site with a folder that `make page` wrote, or with \
          ringside-site.tar.gz from `make release`"
     )]
-    NotInside,
+    NotBundled,
     #[error("--site {}: {source}", path.display())]
     Unreadable { path: PathBuf, source: io::Error },
     #[error("--site {}: there is no index.html in it; `make page` builds the site in dist/", .0.display())]
-    NoPage(PathBuf),
+    NoIndex(PathBuf),
 }
 
-/// Serves a folder or an archive; without one, the site inside this program.
+/// Serves a folder or an archive or, without one, the bundled site.
 pub(super) fn router(site: Option<&Path>) -> Result<Router, SiteError> {
     let Some(path) = site else {
-        let inside = Some(INSIDE).filter(|archive| !archive.is_empty()).ok_or(SiteError::NotInside)?;
-        return in_memory(inside, Path::new("the site inside this program"));
+        let bundled =
+            Some(BUNDLED_SITE).filter(|archive| !archive.is_empty()).ok_or(SiteError::NotBundled)?;
+        return archive_router(bundled, Path::new("the site inside this program"));
     };
     let unreadable = |source| SiteError::Unreadable { path: path.to_owned(), source };
     if !fs::metadata(path).map_err(unreadable)?.is_dir() {
-        return in_memory(&fs::read(path).map_err(unreadable)?, path);
+        return archive_router(&fs::read(path).map_err(unreadable)?, path);
     }
     match path.join("index.html").is_file() {
         true => Ok(with_headers(ServeDir::new(path))),
-        false => Err(SiteError::NoPage(path.to_owned())),
+        false => Err(SiteError::NoIndex(path.to_owned())),
     }
 }
 
-fn in_memory(archive: &[u8], path: &Path) -> Result<Router, SiteError> {
+fn archive_router(archive: &[u8], path: &Path) -> Result<Router, SiteError> {
     let unreadable = |source| SiteError::Unreadable { path: path.to_owned(), source };
-    let archive = Archive::read(archive).map_err(unreadable)?;
-    match archive.has("/index.html") {
+    let archive = SiteArchive::read(archive).map_err(unreadable)?;
+    match archive.contains("/index.html") {
         true => Ok(with_headers(ServeDir::with_backend("/", archive))),
-        false => Err(SiteError::NoPage(path.to_owned())),
+        false => Err(SiteError::NoIndex(path.to_owned())),
     }
 }
 
 fn with_headers<B: Backend>(files: ServeDir<DefaultServeDirFallback, B>) -> Router {
     Router::new()
         .fallback_service(files.precompressed_br().precompressed_gzip())
-        .layer(middleware::from_fn(cache_by_name))
-        .layer(middleware::map_response(under_policy))
+        .layer(middleware::from_fn(add_cache_control))
+        .layer(middleware::map_response(add_policy_headers))
 }
 
-/// Sent with every response, as a worker uses the policy of its own script. Pages of others may load a figure.
-async fn under_policy(mut response: Response) -> Response {
+/// Adds the policy to every response, because a worker uses the policy of its own script. CORS is open, so
+/// that other sites can load a figure.
+async fn add_policy_headers(mut response: Response) -> Response {
     let headers = response.headers_mut();
-    headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(POLICY));
+    headers.insert(header::CONTENT_SECURITY_POLICY, HeaderValue::from_static(CSP));
     headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
     response
 }
 
-/// The content of a hashed name never changes, so browsers may keep it. They check all other files again.
-async fn cache_by_name(request: Request, next: Next) -> Response {
-    let kept = is_hashed(request.uri().path());
+/// A file with a hashed name never changes, so browsers may cache it forever. They revalidate all other
+/// files.
+async fn add_cache_control(request: Request, next: Next) -> Response {
+    let is_immutable = is_hashed(request.uri().path());
     let mut response = next.run(request).await;
-    let control = if kept && !response.status().is_client_error() {
+    let control = if is_immutable && !response.status().is_client_error() {
         "public, max-age=31536000, immutable"
     } else {
         "no-cache"

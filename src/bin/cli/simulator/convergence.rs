@@ -8,12 +8,12 @@ use clap::Args;
 use ringside::dskit::memberlist::Config;
 use ringside::sim::experiment::convergence::{self, Comparison, Metric, Reference, Samples};
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::InputError;
 
 /// Measure how fast simulated clusters converge, and compare with real ones.
 #[derive(Args)]
-pub(crate) struct Convergence {
+pub(crate) struct ConvergenceCommand {
     /// Samples of real clusters to compare with
     #[arg(long, value_name = "SAMPLES.json")]
     against: PathBuf,
@@ -26,10 +26,10 @@ pub(crate) struct Convergence {
 }
 
 /// The number of trials that one thread takes at a time.
-const CHUNK: u32 = 10;
+const TRIALS_PER_CHUNK: u32 = 10;
 
-impl Convergence {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
+impl ConvergenceCommand {
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let path = || self.against.display().to_string();
         let text =
             std::fs::read_to_string(&self.against).map_err(|error| InputError::unusable(path(), error))?;
@@ -40,58 +40,63 @@ impl Convergence {
             "{:>5}  {:<24}{:>42}   {:>42}   {:>6}  {:>6}\n",
             "nodes", "metric", "ours: p50, p95, max", "theirs", "KS", "limit"
         );
-        let mut misses = 0;
+        let mut mismatches = 0;
         for case in &reference.cases {
-            let samples = self.samples(case.nodes);
+            let samples = self.run_trials(case.nodes);
             for metric in Metric::ALL {
-                let comparison = Comparison::new(samples.of(metric), case.of(metric));
-                misses += usize::from(!comparison.agrees());
+                let comparison = Comparison::new(samples.get(metric), case.samples(metric));
+                mismatches += usize::from(!comparison.agrees());
                 write_row(&mut text, case.nodes, metric, &comparison);
             }
         }
         let compared = reference.cases.len() * Metric::ALL.len();
-        let _ = match misses {
+        let _ = match mismatches {
             0 => writeln!(text, "all {compared} distributions agree ({} trials each)", self.trials),
-            _ => writeln!(text, "{misses} of {compared} distributions differ ({} trials each)", self.trials),
+            _ => writeln!(
+                text,
+                "{mismatches} of {compared} distributions differ ({} trials each)",
+                self.trials
+            ),
         };
-        Ok((text, if misses == 0 { Outcome::Healthy } else { Outcome::Unhealthy }))
+        Ok((text, if mismatches == 0 { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 
-    /// The trials of one size, on all processors. The order does not depend on their number.
-    fn samples(&self, nodes: usize) -> Samples {
+    /// Runs the trials for one cluster size on all CPUs. The order of the samples does not depend on the
+    /// number of threads.
+    fn run_trials(&self, nodes: usize) -> Samples {
         let config = Config::dskit();
         let next = AtomicU32::new(0);
-        let chunks = self.trials.div_ceil(CHUNK);
+        let chunks = self.trials.div_ceil(TRIALS_PER_CHUNK);
         let work = || {
-            let mut done = Vec::new();
+            let mut results = Vec::new();
             loop {
                 let chunk = next.fetch_add(1, Ordering::Relaxed);
                 if chunk >= chunks {
-                    return done;
+                    return results;
                 }
-                let trials = chunk * CHUNK..self.trials.min((chunk + 1) * CHUNK);
-                done.push((chunk, convergence::run(&config, nodes, self.seed, trials)));
+                let trials = chunk * TRIALS_PER_CHUNK..self.trials.min((chunk + 1) * TRIALS_PER_CHUNK);
+                results.push((chunk, convergence::run(&config, nodes, self.seed, trials)));
             }
         };
         let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
-        let mut done = std::thread::scope(|scope| {
-            let others: Vec<_> = (1..threads).map(|_| scope.spawn(work)).collect();
-            let mut done = work();
-            // A panic has already been reported. The missing trials show in `samples`.
-            done.extend(others.into_iter().filter_map(|thread| thread.join().ok()).flatten());
-            done
+        let mut results = std::thread::scope(|scope| {
+            let handles: Vec<_> = (1..threads).map(|_| scope.spawn(work)).collect();
+            let mut results = work();
+            // A panic has already been reported. Its trials are simply missing from `samples`.
+            results.extend(handles.into_iter().filter_map(|thread| thread.join().ok()).flatten());
+            results
         });
-        done.sort_by_key(|(chunk, _)| *chunk);
+        results.sort_by_key(|(chunk, _)| *chunk);
         let mut samples = Samples::default();
-        done.into_iter().for_each(|(_, later)| samples.append(later));
+        results.into_iter().for_each(|(_, chunk_samples)| samples.append(chunk_samples));
         samples
     }
 }
 
 fn write_row(text: &mut String, nodes: usize, metric: Metric, comparison: &Comparison) {
     let Comparison { ours, theirs, distance, limit } = comparison;
-    let times = |summary: &convergence::Summary| {
-        [summary.p50, summary.p95, summary.max].map(|time| format!("{:>14}", seconds(time))).concat()
+    let times = |summary: &convergence::Percentiles| {
+        [summary.p50, summary.p95, summary.max].map(|time| format!("{:>14}", format_seconds(time))).concat()
     };
     let verdict = if comparison.agrees() { "ok" } else { "MISS" };
     let _ = writeln!(
@@ -103,6 +108,6 @@ fn write_row(text: &mut String, nodes: usize, metric: Metric, comparison: &Compa
     );
 }
 
-fn seconds(time: Duration) -> String {
+fn format_seconds(time: Duration) -> String {
     format!("{}.{:03}s", time.as_secs(), time.subsec_millis())
 }

@@ -5,13 +5,13 @@ use ringside::base::go::duration;
 use ringside::base::time::Instant;
 use ringside::sim::{self, Simulation};
 
-use super::run::load;
-use crate::Outcome;
+use super::run::load_scenario;
+use crate::CommandOutcome;
 use crate::input::InputError;
 
 /// Show a page of a simulated process at a given time, as JSON where Loki has it.
 #[derive(Args)]
-pub(crate) struct Page {
+pub(crate) struct PageCommand {
     /// A scenario file, or the name of a built-in scenario (see `scenarios`)
     scenario: String,
     /// The path, such as /ring, /memberlist?viewKey=collectors/ring&format=json, /metrics, /services or /ready
@@ -27,14 +27,14 @@ pub(crate) struct Page {
     headers: bool,
 }
 
-impl Page {
-    pub(crate) fn run(self) -> Result<(String, Outcome), InputError> {
-        let scenario = load(&self.scenario)?;
-        let mut simulation = Simulation::of(&scenario).map_err(InputError::scenario)?;
-        let pod = simulation.known_pod(&self.node).map_err(InputError::scenario)?;
+impl PageCommand {
+    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
+        let scenario = load_scenario(&self.scenario)?;
+        let mut simulation = Simulation::from_scenario(&scenario).map_err(InputError::scenario)?;
+        let pod = simulation.find_pod(&self.node).map_err(InputError::scenario)?;
         let at = self.at.unwrap_or(scenario.until.0);
         simulation.run_until(Instant::START + at);
-        let response = sim::page(&mut simulation, pod, &self.path);
+        let response = sim::http_get(&mut simulation, pod, &self.path);
         if response.status == 0 {
             let at = duration::format(at);
             return Err(InputError::scenario(format!(
@@ -49,7 +49,8 @@ impl Page {
             }
             false => String::new(),
         };
-        let outcome = if response.status == 200 { Outcome::Healthy } else { Outcome::Unhealthy };
+        let outcome =
+            if response.status == 200 { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
         Ok((head + &response.body, outcome))
     }
 }

@@ -4,18 +4,18 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use ringside::base::go::duration;
 use ringside::base::time::Instant;
-use ringside::doctor::input::unsupported::Foreign;
-use ringside::sim::experiment::{Report, catalog};
+use ringside::doctor::input::unsupported::UnsupportedInput;
+use ringside::sim::experiment::{ScenarioReport, catalog};
 use ringside::sim::{JournalEvent, Scenario, Simulation};
-use ringside::simulator::share::{LONGEST_FILE, Shared};
+use ringside::simulator::share::{MAX_FILE_BYTES, Permalink};
 use serde_json::{Value, json};
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::{self, InputError};
 
 /// Run a scenario: a whole cluster in virtual time.
 #[derive(Args)]
-pub(crate) struct Run {
+pub(crate) struct RunCommand {
     /// A scenario file, what the simulator's Share saves, or the name of a built-in scenario (see `scenarios`)
     scenario: String,
     /// Seed to use instead of the scenario's
@@ -25,11 +25,11 @@ pub(crate) struct Run {
     #[arg(long, value_parser = duration::parse)]
     until: Option<Duration>,
     /// Change a setting, such as replication_factor=1 or memberlist.rejoin_interval=1m; repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = setting)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
     /// What to print
-    #[arg(long, value_enum, default_value_t = Format::Summary)]
-    format: Format,
+    #[arg(long, value_enum, default_value_t = OutputFormat::Summary)]
+    format: OutputFormat,
     /// Show only this pod
     #[arg(long)]
     node: Option<String>,
@@ -37,7 +37,7 @@ pub(crate) struct Run {
 
 /// What `run` prints.
 #[derive(Clone, Copy, ValueEnum)]
-enum Format {
+enum OutputFormat {
     /// How the run ended
     Summary,
     /// One JSON object per event, then the summary
@@ -46,38 +46,38 @@ enum Format {
     Logfmt,
 }
 
-pub(crate) fn setting(text: &str) -> Result<(String, String), String> {
+pub(crate) fn parse_setting(text: &str) -> Result<(String, String), String> {
     let (key, value) = text.split_once('=').ok_or_else(|| format!("{text:?} is not KEY=VALUE"))?;
     Ok((key.to_owned(), value.to_owned()))
 }
 
 /// Reads a scenario from a file, or returns the built-in one with this name.
-pub(crate) fn load(name: &str) -> Result<Scenario, InputError> {
-    Ok(open(name)?.scenario)
+pub(crate) fn load_scenario(name: &str) -> Result<Scenario, InputError> {
+    Ok(load_permalink(name)?.scenario)
 }
 
-/// The same, with the instant that a saved file opens at.
-pub(crate) fn open(name: &str) -> Result<Shared, InputError> {
+/// Loads a scenario like `load_scenario`, together with the instant at which a saved file opens.
+pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
     if let Some(scenario) = catalog::find(name) {
-        return Ok(Shared::new(scenario));
+        return Ok(Permalink::new(scenario));
     }
     let path = Path::new(name);
     if name != "-" && !path.exists() && !name.ends_with(".json") {
-        let known = Vec::from_iter(catalog::names()).join(", ");
+        let known_names = Vec::from_iter(catalog::names()).join(", ");
         return Err(InputError::scenario(format!(
-            "there is no scenario {name:?}; there are {known}, or give a file"
+            "there is no scenario {name:?}; there are {known_names}, or give a file"
         )));
     }
-    let text = input::read(path, LONGEST_FILE)?;
-    Shared::from_file(&text).map_err(|error| {
+    let text = input::read(path, MAX_FILE_BYTES)?;
+    Permalink::from_file(&text).map_err(|error| {
         let error = InputError::scenario(format!("{}: {error}", input::name(path)));
-        input::misplaced(path, &text, Err(Foreign::Simulation), error)
+        input::wrong_command_or(path, &text, Err(UnsupportedInput::Simulation), error)
     })
 }
 
-impl Run {
-    pub(crate) fn run(self) -> Result<(String, Outcome), InputError> {
-        let mut scenario = load(&self.scenario)?;
+impl RunCommand {
+    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
+        let mut scenario = load_scenario(&self.scenario)?;
         if !self.settings.is_empty() {
             scenario = scenario.with_settings(&self.settings).map_err(InputError::scenario)?;
         }
@@ -88,47 +88,49 @@ impl Run {
             scenario.until.0 = until;
             scenario.expect.retain(|expectation| expectation.at.is_some_and(|at| at.0 <= until));
         }
-        if !matches!(self.format, Format::Summary) {
+        if !matches!(self.format, OutputFormat::Summary) {
             // Everything printed must be kept in the journal.
             scenario.options.journal = usize::MAX;
         }
-        let report = Report::of(&scenario).map_err(InputError::scenario)?;
+        let report = ScenarioReport::run(&scenario).map_err(InputError::scenario)?;
         let pod = match &self.node {
             None => None,
-            Some(name) => Some(report.simulation.known_pod(name).map_err(InputError::scenario)?),
+            Some(name) => Some(report.simulation.find_pod(name).map_err(InputError::scenario)?),
         };
-        let outcome = if report.is_as_expected() { Outcome::Healthy } else { Outcome::Unhealthy };
+        let outcome =
+            if report.is_as_expected() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
         let text = match self.format {
-            Format::Summary => report.to_text(),
-            Format::Jsonl => jsonl(&report, pod),
-            Format::Logfmt => logfmt(&report.simulation, pod),
+            OutputFormat::Summary => report.to_text(),
+            OutputFormat::Jsonl => format_jsonl(&report, pod),
+            OutputFormat::Logfmt => format_logfmt(&report.simulation, pod),
         };
         Ok((text, outcome))
     }
 }
 
-fn logfmt(simulation: &Simulation, pod: Option<u32>) -> String {
+fn format_logfmt(simulation: &Simulation, pod: Option<u32>) -> String {
     let mut out = String::new();
     for entry in simulation.world.journal.entries() {
         if let JournalEvent::Log { line, clock } = &entry.what
             && (pod.is_none() || entry.pod == pod)
         {
-            out.push_str(&line.logfmt(*clock));
+            out.push_str(&line.to_logfmt(*clock));
             out.push('\n');
         }
     }
     out
 }
 
-fn jsonl(report: &Report, pod: Option<u32>) -> String {
+fn format_jsonl(report: &ScenarioReport, pod: Option<u32>) -> String {
     let mut out = String::new();
     for entry in report.simulation.world.journal.entries() {
         if pod.is_some() && entry.pod != pod {
             continue;
         }
         let node = entry.pod.map(|pod| report.simulation.pods[pod as usize].name.to_string());
-        let mut object = json!({ "t": seconds(entry.at), "node": node, "kind": entry.what.kind() });
-        if let (Some(object), Value::Object(details)) = (object.as_object_mut(), details(&entry.what, report))
+        let mut object = json!({ "t": to_seconds(entry.at), "node": node, "kind": entry.what.kind() });
+        if let (Some(object), Value::Object(details)) =
+            (object.as_object_mut(), event_details(&entry.what, report))
         {
             object.extend(details);
         }
@@ -140,14 +142,14 @@ fn jsonl(report: &Report, pod: Option<u32>) -> String {
     out
 }
 
-fn details(what: &JournalEvent, report: &Report) -> Value {
+fn event_details(event: &JournalEvent, report: &ScenarioReport) -> Value {
     let name = |pod: u32| report.simulation.pods[pod as usize].name.to_string();
-    match what {
+    match event {
         JournalEvent::Log { line, clock } => json!({
             "level": line.level.name(),
             "msg": line.message,
             "caller": line.caller,
-            "line": line.logfmt(*clock),
+            "line": line.to_logfmt(*clock),
         }),
         JournalEvent::Fault { text, .. } => json!({ "text": text }),
         JournalEvent::Started { run } => json!({ "run": run }),
@@ -166,34 +168,34 @@ fn details(what: &JournalEvent, report: &Report) -> Value {
             json!({ "ok": error.is_none(), "error": error, "asked": asked })
         }
         JournalEvent::Packet { id, to, arrives, kind, messages, bytes, .. } => json!({
-            "id": id, "to": name(*to), "arrives": arrives.map(seconds), "head": kind.name(), "messages": messages,
+            "id": id, "to": name(*to), "arrives": arrives.map(to_seconds), "head": kind.name(), "messages": messages,
             "bytes": bytes,
         }),
         JournalEvent::PushPull { id, to, arrives, answer, join, bytes, .. } => json!({
-            "id": id, "to": name(*to), "arrives": arrives.map(seconds), "answer": answer, "join": join,
+            "id": id, "to": name(*to), "arrives": arrives.map(to_seconds), "answer": answer, "join": join,
             "bytes": bytes,
         }),
     }
 }
 
-fn seconds(at: Instant) -> f64 {
+fn to_seconds(at: Instant) -> f64 {
     at.nanos() as f64 / 1e9
 }
 
 /// List the built-in scenarios.
 #[derive(Args)]
-pub(crate) struct Scenarios {
+pub(crate) struct ScenariosCommand {
     /// Print this scenario as JSON, as a starting point for your own
     name: Option<String>,
 }
 
-impl Scenarios {
-    pub(crate) fn run(self) -> Result<(String, Outcome), InputError> {
+impl ScenariosCommand {
+    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         if let Some(name) = self.name {
-            return Ok((format!("{}\n", load(&name)?.to_json()), Outcome::Healthy));
+            return Ok((format!("{}\n", load_scenario(&name)?.to_json()), CommandOutcome::Healthy));
         }
         let width = catalog::names().map(str::len).max().unwrap_or(0);
         let lines = catalog::all().map(|scenario| format!("{:width$}  {}\n", scenario.name, scenario.title));
-        Ok((lines.collect(), Outcome::Healthy))
+        Ok((lines.collect(), CommandOutcome::Healthy))
     }
 }

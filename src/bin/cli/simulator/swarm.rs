@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use clap::Args;
 use ringside::sim::experiment::swarm;
 
-use crate::Outcome;
+use crate::CommandOutcome;
 use crate::input::InputError;
 
 /// Run random clusters with random faults, and check that every invariant holds.
 #[derive(Args)]
-pub(crate) struct Swarm {
+pub(crate) struct SwarmCommand {
     /// How many seeds
     #[arg(long, default_value_t = 100)]
     seeds: u64,
@@ -23,12 +23,12 @@ pub(crate) struct Swarm {
     print: bool,
 }
 
-impl Swarm {
-    pub(crate) fn run(self) -> Result<(String, Outcome), InputError> {
+impl SwarmCommand {
+    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         if self.print {
-            return Ok((format!("{}\n", swarm::scenario(self.from).to_json()), Outcome::Healthy));
+            return Ok((format!("{}\n", swarm::scenario(self.from).to_json()), CommandOutcome::Healthy));
         }
-        let (failed, events, print) = self.run_all();
+        let (failed, events, fingerprint) = self.run_all();
         let mut out = String::new();
         for outcome in &failed {
             let failure = outcome.failure.as_deref().unwrap_or_default();
@@ -38,15 +38,16 @@ impl Swarm {
         let last = self.from.saturating_add(self.seeds).saturating_sub(1);
         let _ = writeln!(
             out,
-            "seeds {} to {last}: {} failed, {events} events, fingerprint {print:016x}",
+            "seeds {} to {last}: {} failed, {events} events, fingerprint {fingerprint:016x}",
             self.from,
             failed.len()
         );
-        Ok((out, if failed.is_empty() { Outcome::Healthy } else { Outcome::Unhealthy }))
+        Ok((out, if failed.is_empty() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 
-    /// The failures by seed, the number of events, and a fingerprint that does not depend on the number of threads.
-    fn run_all(&self) -> (Vec<swarm::Outcome>, u64, u64) {
+    /// Returns the failures sorted by seed, the number of events, and a fingerprint that does not depend on
+    /// the number of threads.
+    fn run_all(&self) -> (Vec<swarm::SwarmOutcome>, u64, u64) {
         let next = AtomicU64::new(0);
         let results = Mutex::new((Vec::new(), 0, 0));
         let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
@@ -69,9 +70,9 @@ impl Swarm {
                 });
             }
         });
-        let (mut failed, events, print): (Vec<swarm::Outcome>, u64, u64) =
+        let (mut failed, events, fingerprint): (Vec<swarm::SwarmOutcome>, u64, u64) =
             results.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
         failed.sort_by_key(|outcome| outcome.seed);
-        (failed, events, print)
+        (failed, events, fingerprint)
     }
 }

@@ -1,31 +1,32 @@
-//! Turns Markdown into HTML in which a tap on one of Loki's terms explains it.
+//! Renders Markdown as HTML in which a tap on one of Loki's terms shows its definition.
 
 use std::collections::BTreeMap;
 
 use pulldown_cmark::{CowStr, Event, Options, Parser, Tag, TagEnd, html};
-pub(super) use ringside::draw::svg::escaped;
+pub(super) use ringside::draw::svg::escape_xml;
 
-/// The meaning of each term, as HTML.
-pub(super) type Words = BTreeMap<String, String>;
+/// The definition of each term, as HTML.
+pub(super) type Glossary = BTreeMap<String, String>;
 
 /// The terms that a page has explained so far.
 #[derive(Debug, Default)]
-pub(super) struct Explained(Vec<String>);
+pub(super) struct ExplainedTerms(Vec<String>);
 
-/// A text without explanations.
-pub(super) fn paragraph(markdown: &str) -> String {
-    render(markdown, &Words::new(), &mut Explained::default())
+/// Renders Markdown without glossary buttons.
+pub(super) fn render_plain(markdown: &str) -> String {
+    render(markdown, &Glossary::new(), &mut ExplainedTerms::default())
 }
 
-/// Renders a text. The first time that a page uses a term, its meaning can be opened there.
-pub(super) fn render(markdown: &str, words: &Words, explained: &mut Explained) -> String {
-    // Inside these a word stays as it is.
-    let mut closed = 0_u32;
+/// Renders Markdown. The first time that a page uses a term, the term becomes a button that opens its
+/// definition.
+pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut ExplainedTerms) -> String {
+    // Terms inside links, code blocks and headings are left alone.
+    let mut skip_depth = 0_u32;
     let events = Parser::new_ext(markdown, Options::ENABLE_TABLES).flat_map(|event| {
         match &event {
-            Event::Start(Tag::Link { .. } | Tag::CodeBlock(_) | Tag::Heading { .. }) => closed += 1,
-            Event::End(TagEnd::Link | TagEnd::CodeBlock | TagEnd::Heading(_)) => closed -= 1,
-            Event::Text(text) if closed == 0 => return explained.link(text, words),
+            Event::Start(Tag::Link { .. } | Tag::CodeBlock(_) | Tag::Heading { .. }) => skip_depth += 1,
+            Event::End(TagEnd::Link | TagEnd::CodeBlock | TagEnd::Heading(_)) => skip_depth -= 1,
+            Event::Text(text) if skip_depth == 0 => return explained.link_terms(text, glossary),
             _ => {}
         }
         vec![event]
@@ -36,66 +37,63 @@ pub(super) fn render(markdown: &str, words: &Words, explained: &mut Explained) -
     out.replace("<pre>", "<pre tabindex=\"0\">")
 }
 
-impl Explained {
-    fn link<'t>(&mut self, text: &str, words: &Words) -> Vec<Event<'t>> {
-        let new = words.keys().filter(|word| !self.0.contains(word));
-        let found = new.filter_map(|word| Some((place_of(text, word)?, word))).min();
-        let Some((place, word)) = found else { return vec![Event::Text(CowStr::from(text.to_owned()))] };
-        self.0.push(word.clone());
-        // Lines may break beside a button, so the end of a plural belongs to it.
-        let rest = text[place + word.len()..].trim_start_matches('s');
+impl ExplainedTerms {
+    fn link_terms<'t>(&mut self, text: &str, glossary: &Glossary) -> Vec<Event<'t>> {
+        let unexplained = glossary.keys().filter(|term| !self.0.contains(term));
+        let found = unexplained.filter_map(|term| Some((find_whole_word(text, term)?, term))).min();
+        let Some((offset, term)) = found else { return vec![Event::Text(CowStr::from(text.to_owned()))] };
+        self.0.push(term.clone());
+        // A line may break next to a button, so a plural's "s" goes inside the button.
+        let rest = text[offset + term.len()..].trim_start_matches('s');
         let end = text.len() - rest.len();
         let button = format!(
             "<button type=\"button\" class=\"word\" popovertarget=\"word-{0}\">{1}</button>",
-            name_of(word),
-            escaped(&text[place..end])
+            anchor_id(term),
+            escape_xml(&text[offset..end])
         );
         let mut events = vec![
-            Event::Text(CowStr::from(text[..place].to_owned())),
+            Event::Text(CowStr::from(text[..offset].to_owned())),
             Event::InlineHtml(CowStr::from(button)),
         ];
-        events.extend(self.link(rest, words));
+        events.extend(self.link_terms(rest, glossary));
         events
     }
 
-    /// The meanings that the page can open.
-    pub(super) fn meanings(&self, words: &Words) -> String {
-        let meaning = |word: &String| {
+    /// The popovers with the definitions of the terms that the page uses.
+    pub(super) fn render_popovers(&self, glossary: &Glossary) -> String {
+        let popover = |term: &String| {
             format!(
-                "<div popover id=\"word-{}\" class=\"meaning\"><strong>{word}</strong> {}</div>",
-                name_of(word),
-                words[word]
+                "<div popover id=\"word-{}\" class=\"meaning\"><strong>{term}</strong> {}</div>",
+                anchor_id(term),
+                glossary[term]
             )
         };
-        self.0.iter().map(meaning).collect()
+        self.0.iter().map(popover).collect()
     }
 }
 
-/// A heading as it is shown: without its own name for addresses, `{#name}`.
-pub(super) fn title_of(heading: &str) -> &str {
+/// A heading without its explicit anchor, `{#name}`.
+pub(super) fn heading_text(heading: &str) -> &str {
     heading.split_once(" {#").map_or(heading, |(title, _)| title)
 }
 
-/// The name of a word or heading in addresses. A heading that was reworded keeps its old one at its end: `{#name}`.
-pub(super) fn name_of(text: &str) -> String {
+/// The URL anchor for a term or a heading. A reworded heading keeps its old anchor by ending in `{#name}`.
+pub(super) fn anchor_id(text: &str) -> String {
     if let Some((_, name)) = text.strip_suffix('}').and_then(|text| text.split_once(" {#")) {
         return name.to_owned();
     }
-    let letters = text
-        .chars()
-        .map(|letter| if letter.is_ascii_alphanumeric() { letter.to_ascii_lowercase() } else { '-' });
-    let name = String::from_iter(letters);
+    let chars = text.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' });
+    let name = String::from_iter(chars);
     let parts = name.split('-').filter(|part| !part.is_empty());
     Vec::from_iter(parts).join("-")
 }
 
-/// Where a text has a whole word; a plural counts.
-fn place_of(text: &str, word: &str) -> Option<usize> {
-    let is_edge =
-        |letter: Option<char>| letter.is_none_or(|letter| !letter.is_alphanumeric() && letter != '_');
-    text.match_indices(word).map(|(place, _)| place).find(|place| {
-        let after = text[place + word.len()..].trim_start_matches('s');
-        is_edge(text[..*place].chars().next_back()) && is_edge(after.chars().next())
+/// The offset of the first whole-word occurrence of `term`, in the singular or the plural.
+fn find_whole_word(text: &str, term: &str) -> Option<usize> {
+    let is_boundary = |c: Option<char>| c.is_none_or(|c| !c.is_alphanumeric() && c != '_');
+    text.match_indices(term).map(|(offset, _)| offset).find(|offset| {
+        let after = text[offset + term.len()..].trim_start_matches('s');
+        is_boundary(text[..*offset].chars().next_back()) && is_boundary(after.chars().next())
     })
 }
 
@@ -104,15 +102,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_word_is_explained_once_and_never_in_code_links_or_headings() {
-        let words = Words::from([("ring".to_owned(), "Who owns <b>what</b>.".to_owned())]);
-        let mut explained = Explained::default();
-        let html = render("`ring` [ring](a) strings, rings and ring", &words, &mut explained);
+    fn a_term_is_explained_once_and_never_in_code_links_or_headings() {
+        let glossary = Glossary::from([("ring".to_owned(), "Who owns <b>what</b>.".to_owned())]);
+        let mut explained = ExplainedTerms::default();
+        let html = render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained);
         assert_eq!(html.matches("popovertarget").count(), 1, "{html}");
         assert!(html.contains("strings, <button") && html.contains(">rings</button> and ring"), "{html}");
-        assert!(explained.meanings(&words).contains("id=\"word-ring\""));
-        assert_eq!(name_of("too many unhealthy…  rings!"), "too-many-unhealthy-rings");
+        assert!(explained.render_popovers(&glossary).contains("id=\"word-ring\""));
+        assert_eq!(anchor_id("too many unhealthy…  rings!"), "too-many-unhealthy-rings");
         let reworded = "The states {#who-is-asked}";
-        assert_eq!((title_of(reworded), &*name_of(reworded)), ("The states", "who-is-asked"));
+        assert_eq!((heading_text(reworded), &*anchor_id(reworded)), ("The states", "who-is-asked"));
     }
 }

@@ -1,23 +1,24 @@
-//! Shows how much fails when ingesters are lost, for every size of a ring: two sliders and the whole table.
+//! Renders the widget that shows how many streams fail when ingesters are lost, for each ring size: two
+//! sliders and the full table.
 
 use std::fmt::Write as _;
 
-use ringside::base::text::percent;
-use ringside::loki::odds::streams_refused;
+use ringside::base::text::format_percent;
+use ringside::loki::odds::refused_share;
 
-const COPIES: usize = 3;
-const SIZES: std::ops::RangeInclusive<usize> = 3..=30;
-const MOST_LOST: usize = 6;
+const REPLICATION_FACTOR: usize = 3;
+const RING_SIZES: std::ops::RangeInclusive<usize> = 3..=30;
+const MAX_LOST: usize = 6;
 
-/// The sliders with their sentence and the table that they read.
-pub(super) fn html() -> String {
+/// The sliders, a placeholder for their result, and the table that the script reads it from.
+pub(super) fn render() -> String {
     let mut rows = String::new();
-    for ingesters in SIZES {
+    for ingesters in RING_SIZES {
         let _ = write!(rows, "<tr><th scope=\"row\">{ingesters}</th>");
-        for lost in 1..=MOST_LOST {
+        for lost in 1..=MAX_LOST {
             match lost <= ingesters {
                 true => {
-                    let share = percent(streams_refused(ingesters, lost, COPIES) * 100.0);
+                    let share = format_percent(refused_share(ingesters, lost, REPLICATION_FACTOR) * 100.0);
                     let _ = write!(rows, "<td>{share}</td>");
                 }
                 false => rows.push_str("<td></td>"),
@@ -25,10 +26,10 @@ pub(super) fn html() -> String {
         }
         rows.push_str("</tr>");
     }
-    let heads = (1..=MOST_LOST).map(|lost| format!("<th scope=\"col\">{lost} lost</th>"));
-    let slider = |name: &str, word: &str, from: usize, to: usize, value: usize| {
+    let headers = (1..=MAX_LOST).map(|lost| format!("<th scope=\"col\">{lost} lost</th>"));
+    let slider = |name: &str, label: &str, min: usize, max: usize, value: usize| {
         format!(
-            "<label>{word} <output>{value}</output><input type=\"range\" name=\"{name}\" min=\"{from}\" max=\"{to}\" value=\"{value}\"></label>"
+            "<label>{label} <output>{value}</output><input type=\"range\" name=\"{name}\" min=\"{min}\" max=\"{max}\" value=\"{value}\"></label>"
         )
     };
     format!(
@@ -36,8 +37,8 @@ pub(super) fn html() -> String {
          class=\"losses-table\"><summary>Streams whose pushes fail, as a \
          table</summary><table><thead><tr><th \
          scope=\"col\">ingesters</th>{}</tr></thead><tbody>{rows}</tbody></table></details>",
-        slider("ingesters", "Ingesters", *SIZES.start(), *SIZES.end(), 6),
-        slider("lost", "Lost at once", 1, MOST_LOST, 2),
-        heads.collect::<String>(),
+        slider("ingesters", "Ingesters", *RING_SIZES.start(), *RING_SIZES.end(), 6),
+        slider("lost", "Lost at once", 1, MAX_LOST, 2),
+        headers.collect::<String>(),
     )
 }

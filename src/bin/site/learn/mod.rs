@@ -1,5 +1,5 @@
-//! Writes the lessons: Markdown from `content/` becomes pages that also work without JavaScript and in print. Every
-//! number that a text gives about a cluster comes from running it.
+//! Builds the lessons: Markdown from `content/` becomes pages that also work without JavaScript and in print.
+//! Every number that a text gives about a cluster comes from simulating it.
 
 mod gallery;
 mod html;
@@ -14,16 +14,16 @@ use std::path::{Path, PathBuf};
 use std::thread;
 
 use gallery::Gallery;
-use html::Words;
+use html::Glossary;
 use lesson::Lesson;
-use page_layout::Frame;
-use source::Source;
+use page_layout::PageLayout;
+use source::LessonSource;
 
 use crate::pack::{self, PackError};
-use crate::pictures::{self, Moment};
+use crate::pictures::{self, ScenarioMoment};
 use crate::questions;
 
-/// Why there are no lessons.
+/// Why the lessons could not be built.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum LearnError {
     #[error(transparent)]
@@ -32,92 +32,104 @@ pub(crate) enum LearnError {
     Text { path: PathBuf, what: String },
 }
 
-/// A page of the folder `learn/`.
-struct Page {
+/// A file to write to `learn/`.
+struct OutputFile {
     /// The file's name, such as `ring.html`.
     file: String,
     content: String,
 }
 
-/// Writes `learn/` into the folder of a built page. `address` is the address of the site, for link previews. Returns the
-/// scenarios of which the pages show a picture.
-pub(crate) fn write(dist: &Path, content: &Path, address: Option<&str>) -> Result<Vec<Moment>, LearnError> {
+/// Writes `learn/` into the built site in `dist`. `base_url` is the site's URL, for link previews. Returns
+/// the scenarios of which the pages show an image.
+pub(crate) fn write(
+    dist: &Path,
+    content: &Path,
+    base_url: Option<&str>,
+) -> Result<Vec<ScenarioMoment>, LearnError> {
     let index = dist.join("index.html");
     let home = pack::read(&index)?;
-    let frame = Frame::of(&home, address, "nav-learn", "learn");
-    let gallery = parse(&content.join("scenarios.md"), |_, source| Gallery::read(&source))?;
-    let pages = pages(content, &frame, &gallery)?;
-    if let Some(address) = address {
+    let layout = PageLayout::from_index(&home, base_url, "nav-learn", "learn");
+    let gallery = parse(&content.join("scenarios.md"), |_, source| Gallery::from_source(&source))?;
+    let pages = build_pages(content, &layout, &gallery)?;
+    if let Some(base_url) = base_url {
         let questions = ["index"].into_iter().chain(questions::names());
         let questions = questions.map(|name| format!("whatif/{name}.html"));
         let lessons = pages.iter().map(|page| format!("learn/{}", page.file));
-        let map = lists::sitemap(address, lessons.chain(questions));
+        let map = lists::sitemap(base_url, lessons.chain(questions));
         pack::write(&dist.join("sitemap.xml"), map)?;
-        pack::write(&index, frame.announced(&home))?;
+        pack::write(&index, layout.add_preview_tags(&home))?;
     }
-    pack::write(&dist.join("messages.json"), lists::meanings())?;
-    for Page { file, content } in pages {
+    pack::write(&dist.join("messages.json"), lists::messages_json())?;
+    for OutputFile { file, content } in pages {
         pack::write(&dist.join("learn").join(file), content)?;
     }
     Ok(gallery.questions().map(|question| question.moment.clone()).collect())
 }
 
-/// Reads a file of `content/`. Every error names the file.
-fn parse<T>(path: &Path, parse: impl FnOnce(&str, Source) -> Result<T, String>) -> Result<T, LearnError> {
+/// Reads and parses a file of `content/`. Every error names the file.
+fn parse<T>(
+    path: &Path,
+    parse: impl FnOnce(&str, LessonSource) -> Result<T, String>,
+) -> Result<T, LearnError> {
     let text = pack::read(path)?;
     let name = path.file_stem().and_then(|name| name.to_str()).unwrap_or_default();
-    let parsed = Source::parse(&text).and_then(|source| parse(name, source));
+    let parsed = LessonSource::parse(&text).and_then(|source| parse(name, source));
     parsed.map_err(|what| LearnError::Text { path: path.to_owned(), what })
 }
 
-fn pages(content: &Path, frame: &Frame, gallery: &Gallery) -> Result<Vec<Page>, LearnError> {
-    let words = parse(&content.join("words.md"), |_, source| Ok(words(&source)))?;
-    let mut lessons = pack::files(&content.join("lessons"))?;
-    lessons.sort_by_key(|path| number(path));
-    // Each runs a dozen clusters.
+fn build_pages(
+    content: &Path,
+    layout: &PageLayout,
+    gallery: &Gallery,
+) -> Result<Vec<OutputFile>, LearnError> {
+    let glossary = parse(&content.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
+    let mut lessons = pack::list_files(&content.join("lessons"))?;
+    lessons.sort_by_key(|path| lesson_number(path));
+    // Each lesson runs about a dozen simulations, so they are built in parallel.
     let lessons = thread::scope(|scope| {
-        let words = &words;
-        let running = lessons
-            .iter()
-            .map(|path| scope.spawn(move || parse(path, |name, source| Lesson::run(name, &source, words))));
-        let running = Vec::from_iter(running);
-        let join = |lesson: thread::ScopedJoinHandle<'_, _>| {
-            lesson.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        let glossary = &glossary;
+        let handles = lessons.iter().map(|path| {
+            scope.spawn(move || parse(path, |name, source| Lesson::build(name, &source, glossary)))
+        });
+        let handles = Vec::from_iter(handles);
+        let join = |handle: thread::ScopedJoinHandle<'_, _>| {
+            handle.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         };
-        running.into_iter().map(join).collect::<Result<Vec<Lesson>, LearnError>>()
+        handles.into_iter().map(join).collect::<Result<Vec<Lesson>, LearnError>>()
     })?;
     let mut pages = Vec::new();
-    for (place, lesson) in lessons.iter().enumerate() {
-        pages.push(Page {
+    for (index, lesson) in lessons.iter().enumerate() {
+        pages.push(OutputFile {
             file: format!("{}.html", lesson.name),
-            content: lesson.page(frame, place, &lessons),
+            content: lesson.render_page(layout, index, &lessons),
         });
-        let covers =
-            pictures::files(&lesson.name).into_iter().zip(lesson.cover.clone().into_iter().flatten());
+        let covers = pictures::themed_file_names(&lesson.name)
+            .into_iter()
+            .zip(lesson.cover.clone().into_iter().flatten());
         let pictures = lesson.stills.iter().cloned().chain(covers);
-        pages.extend(pictures.map(|(file, content)| Page { file, content }));
+        pages.extend(pictures.map(|(file, content)| OutputFile { file, content }));
     }
-    let page = |file: &str, content| Page { file: file.to_owned(), content };
-    pages.push(page("index.html", lists::index(frame, &lessons)));
-    pages.push(page("words.html", lists::words(frame, &words)));
-    pages.push(page("messages.html", lists::messages(frame)));
-    pages.push(page(gallery::FILE, gallery.page(frame)));
-    pages.push(page("search.json", lists::search(&lessons, &words, gallery)));
+    let page = |file: &str, content| OutputFile { file: file.to_owned(), content };
+    pages.push(page("index.html", lists::index_page(layout, &lessons)));
+    pages.push(page("words.html", lists::glossary(layout, &glossary)));
+    pages.push(page("messages.html", lists::messages_page(layout)));
+    pages.push(page(gallery::GALLERY_FILE, gallery.render_page(layout)));
+    pages.push(page("search.json", lists::search_index(&lessons, &glossary, gallery)));
     Ok(pages)
 }
 
-/// The number before a lesson's name. By name alone, 10 would come before 2.
-fn number(path: &Path) -> Option<u32> {
+/// The number that a lesson's file name starts with. Sorted by name alone, 10 would come before 2.
+fn lesson_number(path: &Path) -> Option<u32> {
     let (number, _) = path.file_stem()?.to_str()?.split_once('-')?;
     number.parse().ok()
 }
 
-/// The terms of `content/words.md`, each with its meaning.
-fn words(source: &Source) -> Words {
-    let text = |parts: &[source::Part]| {
+/// The terms of `content/words.md`, each with its definition.
+fn parse_glossary(source: &LessonSource) -> Glossary {
+    let text = |parts: &[source::ContentPart]| {
         let texts = parts.iter().map(|part| match part {
-            source::Part::Text(text) => html::paragraph(text),
-            source::Part::Block { .. } => String::new(),
+            source::ContentPart::Text(text) => html::render_plain(text),
+            source::ContentPart::Block { .. } => String::new(),
         });
         texts.collect::<String>().trim().to_owned()
     };
@@ -140,23 +152,26 @@ mod tests {
     #[test]
     fn lessons_come_in_the_order_of_their_numbers() {
         let mut files = ["10-c.md", "2-b.md", "1-a.md"].map(PathBuf::from);
-        files.sort_by_key(|path| number(path));
+        files.sort_by_key(|path| lesson_number(path));
         assert_eq!(files, ["1-a.md", "2-b.md", "10-c.md"].map(PathBuf::from));
     }
 
     #[test]
     fn every_lesson_runs_and_every_link_leads_somewhere() {
         let content = Path::new(env!("CARGO_MANIFEST_DIR")).join("content");
-        let gallery = parse(&content.join("scenarios.md"), |_, source| Gallery::read(&source)).unwrap();
-        let pages = pages(&content, &Frame::of(INDEX, None, "nav-learn", "learn"), &gallery).unwrap();
-        let mut places = BTreeSet::new();
+        let gallery =
+            parse(&content.join("scenarios.md"), |_, source| Gallery::from_source(&source)).unwrap();
+        let pages =
+            build_pages(&content, &PageLayout::from_index(INDEX, None, "nav-learn", "learn"), &gallery)
+                .unwrap();
+        let mut targets = BTreeSet::new();
         for page in pages.iter().filter(|page| page.file.ends_with(".html")) {
-            places.insert(page.file.clone());
-            places.extend(
+            targets.insert(page.file.clone());
+            targets.extend(
                 between(&page.content, " id=\"", "\"").iter().map(|id| format!("{}#{id}", page.file)),
             );
         }
-        places.extend(pages.iter().map(|page| page.file.clone()));
+        targets.extend(pages.iter().map(|page| page.file.clone()));
         for page in pages.iter().filter(|page| page.file.ends_with(".html")) {
             let links = between(&page.content, " href=\"", "\"").into_iter().chain(between(
                 &page.content,
@@ -166,7 +181,7 @@ mod tests {
             for link in links.filter(|link| !link.starts_with("https://") && !link.starts_with("../")) {
                 let link =
                     if link.starts_with('#') { format!("{}{link}", page.file) } else { link.to_owned() };
-                assert!(places.contains(&link), "{}: there is no {link}", page.file);
+                assert!(targets.contains(&link), "{}: there is no {link}", page.file);
             }
             for scenario in between(&page.content, "simulate?scenario=", "\"") {
                 assert!(

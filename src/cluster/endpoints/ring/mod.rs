@@ -1,8 +1,9 @@
-//! Reads the JSON of a ring page, and recognises what else people paste instead.
+//! Parses the JSON of a ring page, and recognises other things that users paste instead.
 //!
-//! Models dskit ring/ring_http.go:32-178. Also accepts the value from `/memberlist?viewKey=…&format=json` (a plain
-//! `ring.Desc`), responses saved with headers, and pages of older versions with missing fields. UNHEALTHY hides the
-//! state the instance wrote. Such an entry is read as ACTIVE, and its heartbeat decides.
+//! Models dskit ring/ring_http.go:32-178. Also accepts the value from `/memberlist?viewKey=…&format=json` (a
+//! plain `ring.Desc`), responses saved with headers, and pages of older versions with missing fields.
+//! UNHEALTHY hides the state that the instance wrote. Such an entry is parsed as ACTIVE, and its heartbeat
+//! decides whether it is healthy.
 
 mod rendered;
 
@@ -15,18 +16,18 @@ use std::time::Duration;
 use serde::Deserialize;
 use serde::de::{Deserializer, Error as _, IgnoredAny, Visitor};
 
-use super::page_text::spelled;
-use super::response::Saved;
+use super::page_text::parse_go_time;
+use super::response::SavedResponse;
 use crate::base::json::{self, JsonError};
 use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::cluster::platform::unmark_commands;
-use crate::dskit::ring::{Desc, HeartbeatHealth, InstanceDesc, InstanceState, ShownState, Tokens};
+use crate::dskit::ring::{Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
 
 /// Size limit, enough for about 3,000 instances with 512 tokens.
 pub const MAX_PAGE_BYTES: usize = 32 << 20;
 
-/// The content of a page.
+/// A parsed ring page.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RingPage {
     /// The instances, without tombstones.
@@ -34,7 +35,7 @@ pub struct RingPage {
     /// The server's clock, if the page has it.
     pub now: Option<WallTime>,
     /// The state on the page for each instance, including `UNHEALTHY`.
-    pub reported: BTreeMap<Arc<str>, ShownState>,
+    pub reported: BTreeMap<Arc<str>, DisplayedState>,
     /// IDs of tombstones, which only the raw value of a key contains.
     pub tombstones: Vec<Arc<str>>,
 }
@@ -48,10 +49,10 @@ pub enum PageError {
     /// More than [`MAX_PAGE_BYTES`].
     #[error("this is {} MiB; a ring page may be at most {} MiB", .bytes >> 20, MAX_PAGE_BYTES >> 20)]
     TooLarge { bytes: usize },
-    /// The human-readable page.
+    /// An HTML page that contains no ring.
     #[error("this is an HTML page without a ring; it may be a login page")]
     Html,
-    /// The page of a ring that is not used, with the reason.
+    /// The page says that the ring is not in use. Holds the reason.
     #[error("there is no such ring: {0}")]
     Unused(&'static str),
     /// A ring page as a browser shows it, without tokens or without the time.
@@ -65,7 +66,7 @@ pub enum PageError {
     /// Not JSON at all.
     #[error("this is not JSON: it starts with {start:?}")]
     NotJson {
-        /// Its first characters, to show what it is.
+        /// The first characters of the text, to help identify it.
         start: String,
     },
     /// JSON that is cut off.
@@ -89,15 +90,15 @@ pub enum PageError {
     /// Valid JSON, but not a ring.
     #[error("this is JSON, but not a ring: expected an object with \"shards\" and \"now\", found {found}")]
     OtherJson {
-        /// What it has instead.
+        /// A description of what was found instead.
         found: String,
     },
     /// A field with the wrong type or value.
     #[error("{path}: {message} (line {line}, column {column})")]
     Field {
-        /// Where, such as `shards[3].tokens[17]`.
+        /// The field's path, such as `shards[3].tokens[17]`.
         path: String,
-        /// What is wrong with it.
+        /// The parser's message.
         message: String,
         /// Line, from 1.
         line: usize,
@@ -135,14 +136,14 @@ impl PageError {
     }
 }
 
-/// Reads a ring from whatever was pasted.
+/// Parses a ring from pasted text in any supported format.
 pub fn parse(text: &str) -> Result<RingPage, PageError> {
     if text.len() > MAX_PAGE_BYTES {
         return Err(PageError::TooLarge { bytes: text.len() });
     }
     let text = redact(text);
     let text = unmark_commands(&text);
-    let body = body(&text)?;
+    let body = response_body(&text)?;
     if !body.starts_with('{')
         && let Some(json) = rendered::to_json(body)
     {
@@ -151,24 +152,24 @@ pub fn parse(text: &str) -> Result<RingPage, PageError> {
     let start: String = body.chars().take(40).collect();
     match body.chars().next() {
         None => return Err(PageError::Empty),
-        Some('<') => return Err(unused(body).map_or(PageError::Html, PageError::Unused)),
+        Some('<') => return Err(unused_ring_reason(body).map_or(PageError::Html, PageError::Unused)),
         Some('{') => {}
-        Some('[' | '"') => return Err(PageError::OtherJson { found: found_instead(body) }),
+        Some('[' | '"') => return Err(PageError::OtherJson { found: describe_other_json(body) }),
         Some(_) if body.starts_with("404 ") => return Err(PageError::Status { status: start }),
         Some(_) => return Err(PageError::NotJson { start }),
     }
 
-    let page: Page = json::read(body).map_err(|error| explain(body, error))?;
+    let page: RingPageJson = json::parse(body).map_err(|error| to_page_error(body, error))?;
     match (page.shards, page.ingesters) {
-        (Some(shards), _) => ring_of_shards(shards.0, page.now.0),
-        (None, Some(ingesters)) => ring_of_entries(ingesters.0),
-        (None, None) => Err(PageError::OtherJson { found: found_instead(body) }),
+        (Some(shards), _) => page_from_shards(shards.0, page.now.0),
+        (None, Some(ingesters)) => page_from_entries(ingesters.0),
+        (None, None) => Err(PageError::OtherJson { found: describe_other_json(body) }),
     }
 }
 
-/// Why a process has no such ring, if its page says that.
-fn unused(body: &str) -> Option<&'static str> {
-    const SAID: [(&str, &str); 2] = [
+/// The reason why the process has no such ring, if the page says so.
+fn unused_ring_reason(body: &str) -> Option<&'static str> {
+    const REASONS: [(&str, &str); 2] = [
         (
             "ring not being used by the Distributor",
             "each distributor limits rates by itself (limits_config.ingestion_rate_strategy: local)",
@@ -178,12 +179,12 @@ fn unused(body: &str) -> Option<&'static str> {
             "rulers don't share their rule groups (ruler.enable_sharding is off)",
         ),
     ];
-    SAID.into_iter().find(|(said, _)| body.contains(said)).map(|(_, why)| why)
+    REASONS.into_iter().find(|(marker, _)| body.contains(marker)).map(|(_, reason)| reason)
 }
 
-/// The text without byte order mark, headers and surrounding white space.
-fn body(text: &str) -> Result<&str, PageError> {
-    let saved = Saved::read(text);
+/// The text without byte order mark, headers and surrounding white space. Fails if the status isn't 200.
+fn response_body(text: &str) -> Result<&str, PageError> {
+    let saved = SavedResponse::parse(text);
     match saved.status {
         Some(status) if !saved.is_ok() => {
             Err(PageError::Status { status: status.chars().take(80).collect() })
@@ -192,12 +193,12 @@ fn body(text: &str) -> Result<&str, PageError> {
     }
 }
 
-pub(crate) fn explain(body: &str, JsonError { path, reason: message, source }: JsonError) -> PageError {
+pub(crate) fn to_page_error(body: &str, JsonError { path, reason: message, source }: JsonError) -> PageError {
     let (line, column) = (source.line(), source.column());
     match source.classify() {
         serde_json::error::Category::Eof => PageError::Truncated { line, column },
         serde_json::error::Category::Data if path == "." => {
-            PageError::OtherJson { found: found_instead(body) }
+            PageError::OtherJson { found: describe_other_json(body) }
         }
         serde_json::error::Category::Data => PageError::Field { path, message, line, column },
         serde_json::error::Category::Syntax | serde_json::error::Category::Io => {
@@ -207,17 +208,17 @@ pub(crate) fn explain(body: &str, JsonError { path, reason: message, source }: J
 }
 
 /// Describes a JSON text that is not a ring.
-fn found_instead(body: &str) -> String {
-    const SHOWN: usize = 6;
+fn describe_other_json(body: &str) -> String {
+    const MAX_KEYS: usize = 6;
     match serde_json::from_str::<BTreeMap<String, IgnoredAny>>(body) {
         Ok(object) if object.is_empty() => "an empty object".to_owned(),
         Ok(object) => {
             let keys: Vec<String> = object
                 .keys()
-                .take(SHOWN)
+                .take(MAX_KEYS)
                 .map(|key| format!("{:?}", key.chars().take(40).collect::<String>()))
                 .collect();
-            let more = if object.len() > SHOWN { ", …" } else { "" };
+            let more = if object.len() > MAX_KEYS { ", …" } else { "" };
             format!("an object with {}{more}", keys.join(", "))
         }
         Err(_) if body.starts_with('[') => "a list".to_owned(),
@@ -225,14 +226,14 @@ fn found_instead(body: &str) -> String {
     }
 }
 
-fn ring_of_shards(shards: Vec<Shard<'_>>, now: Option<WallTime>) -> Result<RingPage, PageError> {
+fn page_from_shards(shards: Vec<Shard<'_>>, now: Option<WallTime>) -> Result<RingPage, PageError> {
     let mut page = RingPage { desc: Desc::default(), now, reported: BTreeMap::new(), tombstones: Vec::new() };
     for shard in shards {
         let id: Arc<str> = shard.id.into();
         let instance = InstanceDesc {
             addr: shard.address.0.into(),
             zone: shard.zone.0.into(),
-            state: shard.state.assumed(),
+            state: shard.state.assumed_state(),
             timestamp: shard.timestamp.0,
             registered_timestamp: shard.registered_timestamp.0,
             read_only: shard.read_only.0,
@@ -240,12 +241,12 @@ fn ring_of_shards(shards: Vec<Shard<'_>>, now: Option<WallTime>) -> Result<RingP
             tokens: Tokens::from(shard.tokens.0),
         };
         page.reported.insert(Arc::clone(&id), shard.state);
-        page.take(id, instance)?;
+        page.add_instance(id, instance)?;
     }
     Ok(page)
 }
 
-fn ring_of_entries(entries: BTreeMap<String, Entry<'_>>) -> Result<RingPage, PageError> {
+fn page_from_entries(entries: BTreeMap<String, StoredEntry<'_>>) -> Result<RingPage, PageError> {
     let mut page =
         RingPage { desc: Desc::default(), now: None, reported: BTreeMap::new(), tombstones: Vec::new() };
     for (id, entry) in entries {
@@ -260,42 +261,47 @@ fn ring_of_entries(entries: BTreeMap<String, Entry<'_>>) -> Result<RingPage, Pag
             read_only_updated_timestamp: entry.read_only_updated_timestamp,
             tokens: Tokens::from(entry.tokens.0),
         };
-        page.reported.insert(Arc::clone(&id), ShownState::Stated(instance.state));
-        page.take(id, instance)?;
+        page.reported.insert(Arc::clone(&id), DisplayedState::Stated(instance.state));
+        page.add_instance(id, instance)?;
     }
     Ok(page)
 }
 
 impl RingPage {
-    /// The zones of its instances. Whether copies are spread over them is a setting, which no ring page has.
+    /// The zones of the instances. Whether replicas are spread over them is a setting that no ring page
+    /// shows.
     pub fn zones(&self) -> BTreeSet<&str> {
         let zones = self.desc.ingesters.values().map(|instance| &*instance.zone);
         zones.filter(|zone| !zone.is_empty()).collect()
     }
 
-    /// The state on the page for one of its instances.
-    pub fn shown_state(&self, id: &str) -> ShownState {
-        self.reported.get(id).copied().unwrap_or(ShownState::Unhealthy)
+    /// The state that the page shows for an instance.
+    pub fn shown_state(&self, id: &str) -> DisplayedState {
+        self.reported.get(id).copied().unwrap_or(DisplayedState::Unhealthy)
     }
 
-    /// Whether `later` may be a later copy of the same process: in its own ring neither the clock nor a heartbeat goes back.
-    pub fn may_become(&self, later: &Self) -> bool {
+    /// Whether `later` could be a later page of the same process. In one process's copy, neither the clock
+    /// nor a heartbeat goes backwards.
+    pub fn could_precede(&self, later: &Self) -> bool {
         let goes_back = |(id, desc): (&Arc<str>, &InstanceDesc)| {
-            later.desc.ingesters.get(id).is_some_and(|now| now.timestamp < desc.timestamp)
+            later.desc.ingesters.get(id).is_some_and(|later_desc| later_desc.timestamp < desc.timestamp)
         };
         self.now <= later.now && !self.desc.ingesters.iter().any(goes_back)
     }
 
-    /// Reads it as it would look at another time.
-    pub fn read_at(&mut self, now: WallTime, heartbeat_timeout: Duration) {
+    /// Re-evaluates the page as it would look at `now`.
+    pub fn evaluate_at(&mut self, now: WallTime, heartbeat_timeout: Duration) {
         let health = HeartbeatHealth::at(now, heartbeat_timeout);
         self.now = Some(now);
-        let states =
-            self.desc.ingesters.iter().map(|(id, desc)| (Arc::clone(id), ShownState::of(desc, health)));
+        let states = self
+            .desc
+            .ingesters
+            .iter()
+            .map(|(id, desc)| (Arc::clone(id), DisplayedState::from_instance(desc, health)));
         self.reported = states.collect();
     }
 
-    fn take(&mut self, id: Arc<str>, instance: InstanceDesc) -> Result<(), PageError> {
+    fn add_instance(&mut self, id: Arc<str>, instance: InstanceDesc) -> Result<(), PageError> {
         if instance.state == InstanceState::Left {
             self.tombstones.push(id);
             return Ok(());
@@ -308,30 +314,30 @@ impl RingPage {
 }
 
 #[derive(Deserialize)]
-struct Page<'a> {
+struct RingPageJson<'a> {
     #[serde(borrow, default, deserialize_with = "present")]
     shards: Option<OrNull<Vec<Shard<'a>>>>,
     #[serde(borrow, default, deserialize_with = "present")]
-    ingesters: Option<OrNull<BTreeMap<String, Entry<'a>>>>,
+    ingesters: Option<OrNull<BTreeMap<String, StoredEntry<'a>>>>,
     #[serde(default)]
-    now: Now,
+    now: OptionalTime,
 }
 
 #[derive(Deserialize)]
 struct Shard<'a> {
     #[serde(borrow)]
     id: Cow<'a, str>,
-    state: ShownState,
+    state: DisplayedState,
     #[serde(borrow, default)]
     address: OrNull<Cow<'a, str>>,
     #[serde(default)]
-    timestamp: Seconds,
+    timestamp: UnixSeconds,
     #[serde(default)]
-    registered_timestamp: Seconds,
+    registered_timestamp: UnixSeconds,
     #[serde(default)]
     read_only: OrNull<bool>,
     #[serde(default)]
-    read_only_updated_timestamp: Seconds,
+    read_only_updated_timestamp: UnixSeconds,
     #[serde(borrow, default)]
     zone: OrNull<Cow<'a, str>>,
     #[serde(default)]
@@ -340,7 +346,7 @@ struct Shard<'a> {
 
 /// An entry in the raw value of a key. Go omits zero values.
 #[derive(Deserialize)]
-struct Entry<'a> {
+struct StoredEntry<'a> {
     #[serde(borrow, default)]
     addr: OrNull<Cow<'a, str>>,
     #[serde(default)]
@@ -388,55 +394,55 @@ impl<'de> Deserialize<'de> for StateNumber {
 
 /// RFC 3339 as Unix seconds. Go's zero time, an empty text and `null` are 0.
 #[derive(Default)]
-pub(crate) struct Seconds(pub(crate) i64);
+pub(crate) struct UnixSeconds(pub(crate) i64);
 
 /// Go's `time.Time{}`: 0001-01-01T00:00:00Z.
 const GO_ZERO_SECONDS: i64 = -62_135_596_800;
 
-impl<'de> Deserialize<'de> for Seconds {
+impl<'de> Deserialize<'de> for UnixSeconds {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let seconds = Now::deserialize(deserializer)?.0.map_or(0, WallTime::unix_secs);
+        let seconds = OptionalTime::deserialize(deserializer)?.0.map_or(0, WallTime::unix_secs);
         Ok(Self(if seconds == GO_ZERO_SECONDS { 0 } else { seconds }))
     }
 }
 
 /// RFC 3339, Unix seconds, or nothing.
 #[derive(Default)]
-struct Now(Option<WallTime>);
+struct OptionalTime(Option<WallTime>);
 
-impl<'de> Deserialize<'de> for Now {
+impl<'de> Deserialize<'de> for OptionalTime {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct TimeVisitor;
 
         impl Visitor<'_> for TimeVisitor {
-            type Value = Now;
+            type Value = OptionalTime;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a time such as \"2026-08-22T10:11:12Z\"")
             }
 
-            fn visit_unit<E>(self) -> Result<Now, E> {
-                Ok(Now(None))
+            fn visit_unit<E>(self) -> Result<OptionalTime, E> {
+                Ok(OptionalTime(None))
             }
 
-            fn visit_i64<E>(self, seconds: i64) -> Result<Now, E> {
-                Ok(Now(Some(WallTime::from_unix_secs(seconds))))
+            fn visit_i64<E>(self, seconds: i64) -> Result<OptionalTime, E> {
+                Ok(OptionalTime(Some(WallTime::from_unix_secs(seconds))))
             }
 
-            fn visit_u64<E: serde::de::Error>(self, seconds: u64) -> Result<Now, E> {
+            fn visit_u64<E: serde::de::Error>(self, seconds: u64) -> Result<OptionalTime, E> {
                 i64::try_from(seconds)
                     .map_err(|_| E::custom("too many seconds"))
-                    .and_then(|s| self.visit_i64(s))
+                    .and_then(|seconds| self.visit_i64(seconds))
             }
 
-            fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<Now, E> {
+            fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<OptionalTime, E> {
                 match text {
-                    "" => Ok(Now(None)),
+                    "" => Ok(OptionalTime(None)),
                     text => match WallTime::parse_rfc3339(text) {
-                        Ok(time) => Ok(Now(Some(time))),
-                        Err(error) => {
-                            spelled(text).map(|time| Now(Some(time))).ok_or_else(|| E::custom(error))
-                        }
+                        Ok(time) => Ok(OptionalTime(Some(time))),
+                        Err(error) => parse_go_time(text)
+                            .map(|time| OptionalTime(Some(time)))
+                            .ok_or_else(|| E::custom(error)),
                     },
                 }
             }

@@ -1,6 +1,7 @@
-//! The ring page as a browser shows it, saved as HTML or copied as text. It becomes the JSON that the same page is for programs.
+//! Converts the ring page as a browser shows it, saved as HTML or copied as text, to the JSON form of the
+//! same page.
 //!
-//! Models dskit ring/ring_status.gohtml. Columns have come and gone, so they are known by their names.
+//! Models dskit ring/ring_status.gohtml. The columns differ between versions, so they are looked up by name.
 
 use serde_json::{Value, json};
 
@@ -8,25 +9,25 @@ use super::PageError;
 use crate::base::go::duration;
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::page_text;
-use crate::cluster::endpoints::page_text::Row;
+use crate::cluster::endpoints::page_text::TableRow;
 
-const DAY: i64 = 86_400;
+const SECONDS_PER_DAY: i64 = 86_400;
 
-/// The page as JSON; nothing if it is another one.
+/// The page as JSON; `None` if it isn't a ring page.
 pub(super) fn to_json(page: &str) -> Option<Result<String, PageError>> {
-    let text = page_text::shown(page);
-    let (rows, rest) = page_text::table(&text, "Instance ID")?;
-    let tokens = page_text::tokens(rest, &["Instance: "]);
-    let has_all = |row: &Row<'_>| {
+    let text = page_text::rendered_text(page);
+    let (rows, rest) = page_text::parse_table(&text, "Instance ID")?;
+    let tokens = page_text::parse_tokens(rest, &["Instance: "]);
+    let has_tokens = |row: &TableRow<'_>| {
         // Rings that don't use tokens have no such column.
         row.get("Tokens").is_none_or(|count| *count == "0")
             || row.get("Instance ID").is_some_and(|id| tokens.contains_key(id))
     };
-    let now = page_text::now(&text).filter(|_| rows.iter().all(has_all));
+    let now = page_text::parse_current_time(&text).filter(|_| rows.iter().all(has_tokens));
     let Some(now) = now else { return Some(Err(PageError::Partial)) };
     let shards = rows.iter().map(|row| {
         let cell = |name: &str| row.get(name).copied().unwrap_or_default();
-        let time = |cell: &str| heartbeat(now, cell).map(|at| WallTime::from_unix_secs(at).to_rfc3339());
+        let time = |cell: &str| parse_relative_time(now, cell).map(|at| WallTime::from_unix_secs(at).to_rfc3339());
         let read_only_updated = cell("Read-Only Updated");
         json!({
             "id": cell("Instance ID"),
@@ -36,7 +37,7 @@ pub(super) fn to_json(page: &str) -> Option<Result<String, PageError>> {
             "timestamp": time(cell("Last Heartbeat")),
             "registered_timestamp": cell("Registered At"),
             "read_only": cell("Read-Only") == "true",
-            // While it is read-only, the page says how long ago that began.
+            // For a read-only instance, the page shows how long ago it became read-only.
             "read_only_updated_timestamp": time(read_only_updated).unwrap_or_else(|| read_only_updated.to_owned()),
             "tokens": tokens.get(cell("Instance ID")),
         })
@@ -44,18 +45,20 @@ pub(super) fn to_json(page: &str) -> Option<Result<String, PageError>> {
     Some(Ok(json!({ "now": now.to_rfc3339(), "shards": Value::from_iter(shards) }).to_string()))
 }
 
-/// `1m46s ago (16:17:06)` as Unix seconds: the length tells the day, and the clock the second.
-fn heartbeat(now: WallTime, cell: &str) -> Option<i64> {
+/// Converts `1m46s ago (16:17:06)` to Unix seconds. The age determines the day, and the time of day
+/// determines the second.
+fn parse_relative_time(now: WallTime, cell: &str) -> Option<i64> {
     let (ago, clock) = cell.split_once(" ago (")?;
-    // One from the future has a minus.
-    let length = i64::try_from(duration::parse(ago.trim_start_matches('-')).ok()?.as_secs()).ok()?;
-    let ago = if ago.starts_with('-') { -length } else { length };
+    // A time in the future has a minus sign.
+    let age_secs = i64::try_from(duration::parse(ago.trim_start_matches('-')).ok()?.as_secs()).ok()?;
+    let ago = if ago.starts_with('-') { -age_secs } else { age_secs };
     let mut clock =
         clock.trim_end_matches(')').split(':').map_while(|part| part.parse::<u32>().ok()).map(i64::from);
-    let at = clock.next()? * 3_600 + clock.next()? * 60 + clock.next()?;
-    let about = now.unix_secs() - ago;
-    let off = (about - at + DAY / 2).rem_euclid(DAY) - DAY / 2;
-    Some(about - off).filter(|at| *at > 0)
+    let second_of_day = clock.next()? * 3_600 + clock.next()? * 60 + clock.next()?;
+    let estimate = now.unix_secs() - ago;
+    let error =
+        (estimate - second_of_day + SECONDS_PER_DAY / 2).rem_euclid(SECONDS_PER_DAY) - SECONDS_PER_DAY / 2;
+    Some(estimate - error).filter(|at| *at > 0)
 }
 
 #[cfg(test)]
@@ -93,25 +96,28 @@ mod tests {
         {"id":"a<b","state":"UNHEALTHY","address":"10.0.0.2:9095","zone":"z","timestamp":"2026-11-30T23:59:10Z","tokens":[5]}]}"#;
 
     #[test]
-    fn a_page_says_the_same_saved_and_copied_from_a_browser() {
+    fn html_text_and_json_parse_to_the_same_page() {
         assert_eq!(parse(HTML), parse(JSON));
         assert_eq!(parse(TEXT), parse(JSON));
     }
 
     #[test]
-    fn a_read_only_instance_says_since_when_and_a_ring_without_tokens_needs_none() {
+    fn parses_read_only_times_and_a_ring_without_a_tokens_column() {
         let page = "Ring Status\nCurrent time: 2026-12-02 00:00:10.8 +0000 UTC m=+242.1\n\n\
             Instance ID\tAvailability Zone\tState\tAddress\tRegistered At\tRead-Only\tRead-Only Updated\tLast Heartbeat\tActions\n\
             a-0\t\tACTIVE\t10.0.0.1:9095\t2026-12-01T16:14:50Z\ttrue\t2h0m5s ago (22:00:05)\t5s ago (00:00:05)\tForget\n\
             a-1\t\tACTIVE\t10.0.0.2:9095\t2026-12-01T16:14:50Z\tfalse\t2026-12-01T17:00:00Z\t5s ago (00:00:05)\tForget\n";
         let page = parse(page).unwrap();
-        let read_only =
-            page.desc.ingesters.values().map(|one| (one.read_only, one.read_only_updated_timestamp));
+        let read_only = page
+            .desc
+            .ingesters
+            .values()
+            .map(|instance| (instance.read_only, instance.read_only_updated_timestamp));
         assert_eq!(Vec::from_iter(read_only), [(true, 1_796_162_405), (false, 1_796_144_400)]);
     }
 
     #[test]
-    fn without_tokens_or_its_time_it_is_asked_for_again() {
+    fn a_page_without_tokens_or_time_is_partial() {
         let (start, _) = TEXT.split_once("Instance: ").unwrap();
         let (_, end) = TEXT.split_once("Instance ID").unwrap();
         for part in [start, &format!("Instance ID{end}")] {

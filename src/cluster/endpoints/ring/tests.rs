@@ -1,28 +1,28 @@
 use super::*;
 
-const ONE: &str = r#"{"shards":[{"id":"loki-1","state":"ACTIVE","address":"10.0.0.1:9095",
+const ONE_INSTANCE_PAGE: &str = r#"{"shards":[{"id":"loki-1","state":"ACTIVE","address":"10.0.0.1:9095",
     "timestamp":"2026-11-22T09:54:56Z","registered_timestamp":"0001-01-01T00:00:00Z","read_only":false,
     "read_only_updated_timestamp":"0001-01-01T00:00:00Z","zone":"","tokens":[3,1,2]}],
     "now":"2026-11-22T10:55:03.094612473+01:00"}"#;
 
 #[test]
 fn a_ring_page_gives_its_instances_and_its_clock() {
-    let page = parse(ONE).unwrap();
+    let page = parse(ONE_INSTANCE_PAGE).unwrap();
     let instance = &page.desc.ingesters["loki-1"];
     assert_eq!(instance.tokens.as_slice(), [1, 2, 3]);
     assert_eq!(instance.timestamp, 1_795_341_296);
     assert_eq!(instance.registered_timestamp, 0);
     assert_eq!(page.now.unwrap().to_rfc3339(), "2026-11-22T09:55:03.094612473Z");
-    assert_eq!(page.reported["loki-1"], ShownState::ACTIVE);
+    assert_eq!(page.reported["loki-1"], DisplayedState::ACTIVE);
 }
 
 #[test]
-fn null_lists_missing_fields_and_unhealthy_are_taken() {
+fn null_lists_missing_fields_and_unhealthy_are_accepted() {
     assert!(parse(r#"{"shards":null,"now":"2026-11-22T09:55:03Z"}"#).unwrap().desc.ingesters.is_empty());
     let page =
         parse(r#"{"shards":[{"id":"a","state":"UNHEALTHY","tokens":null,"versions":{"1":2}}]}"#).unwrap();
     assert_eq!(page.desc.ingesters["a"].state, InstanceState::Active);
-    assert_eq!(page.reported["a"], ShownState::Unhealthy);
+    assert_eq!(page.reported["a"], DisplayedState::Unhealthy);
     assert_eq!(page.now, None);
 }
 
@@ -44,7 +44,7 @@ fn headers_around_the_page_do_not_matter() {
         "### request\nGET /ring HTTP/1.1\n### response\nHTTP/1.1 200 OK\n\n",
         "\u{feff}  \n",
     ] {
-        assert_eq!(parse(&format!("{head}{ONE}\n")), parse(ONE));
+        assert_eq!(parse(&format!("{head}{ONE_INSTANCE_PAGE}\n")), parse(ONE_INSTANCE_PAGE));
     }
 }
 
@@ -59,7 +59,7 @@ fn each_kind_of_bad_input_has_its_own_message() {
             "the server answered \"HTTP/1.1 405 Method Not Allowed\" instead of a ring",
         ),
         ("level=error msg=x", "this is not JSON: it starts with \"level=error msg=x\""),
-        (&ONE[..300], "the JSON is cut off at line 4, column 39: copy all of it"),
+        (&ONE_INSTANCE_PAGE[..300], "the JSON is cut off at line 4, column 39: copy all of it"),
         ("{\"shards\":[}", "the JSON is broken at line 1, column 12: expected value"),
         (
             "{\"status\":\"success\",\"data\":[]}",
@@ -98,7 +98,10 @@ fn each_kind_of_bad_input_has_its_own_message() {
             "instance \"a\" is in the list twice",
         ),
         (r#"{"shards":{}}"#, "shards: invalid type: map, expected a sequence (line 1, column 10)"),
-        (&format!("{ONE}\nand\nmore"), "the JSON is broken at line 5, column 1: trailing characters"),
+        (
+            &format!("{ONE_INSTANCE_PAGE}\nand\nmore"),
+            "the JSON is broken at line 5, column 1: trailing characters",
+        ),
     ] {
         assert_eq!(parse(text).map_err(|error| error.to_string()), Err(message.to_owned()), "{text}");
     }
@@ -117,7 +120,7 @@ fn fifty_megabytes_and_deep_nesting_are_refused() {
 
 #[test]
 fn pages_of_older_versions_and_of_other_products_are_read() {
-    // Cortex and the first versions of dskit print times as Go spells them.
+    // Cortex and the first versions of dskit print times in Go's default format.
     let page = parse(
         r#"{"shards":[{"id":"ingester-1","state":"ACTIVE","address":"10.0.0.1:9095","timestamp":"2021-03-01 10:00:00.5 +0000 UTC",
         "registered_timestamp":"","zone":"","tokens":[1,2],"num_tokens":2,"ownership":100,"versions":{}}],

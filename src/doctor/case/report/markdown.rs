@@ -1,110 +1,114 @@
-//! All of it as Markdown, for a ticket.
+//! Renders a diagnosis and its report as Markdown, for a ticket.
 
 use std::fmt::Write as _;
 
-use super::{ConfigPart, Report, Urgency};
-use crate::base::markdown::{block, words};
-use crate::doctor::config::{EffectiveValue, Finding, Origin};
+use super::{InputsReport, NamedConfigReport, Urgency};
+use crate::base::markdown::{code_block, escape};
+use crate::doctor::config::{ConfigFinding, EffectiveValue, ValueOrigin};
 use crate::doctor::logs::report::markdown as log_report;
-use crate::doctor::rings::Situation;
+use crate::doctor::rings::ClusterDiagnosis;
 
-/// Maximum number of effective values.
-const MOST_VALUES: usize = 100;
+/// The maximum number of effective config values to list.
+const MAX_VALUES: usize = 100;
 
-/// A note on an incident: what, since when, what to do first, why, and on what that rests; then all that was found.
-pub fn markdown(situation: &Situation, report: &Report) -> String {
-    let Situation { verdict, headline, since, first, avoid, findings, rests_on } = situation;
-    let mut out = format!("# {}: {}\n", verdict.title(), words(headline));
+/// Renders an incident note: what is wrong, since when, what to do first, why, and on which inputs that is
+/// based. The details of all findings follow.
+pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> String {
+    let ClusterDiagnosis { verdict, headline, since, first, avoid, findings, rests_on } = diagnosis;
+    let mut out = format!("# {}: {}\n", verdict.title(), escape(headline));
     if let Some(since) = since {
         let _ = writeln!(out, "\n**Since:** about {}", since.to_rfc3339());
     }
     if !first.what.is_empty() {
-        let _ = writeln!(out, "\n**First:** {}", words(&first.what));
+        let _ = writeln!(out, "\n**First:** {}", escape(&first.what));
         if let Some(command) = &first.command {
-            let _ = write!(out, "\n{}", block(command, "sh"));
+            let _ = write!(out, "\n{}", code_block(command, "sh"));
         }
     }
-    if let Some((word, fix)) = situation.then() {
-        let _ = writeln!(out, "\n**{word}:** {}", words(fix));
+    if let Some((label, fix)) = diagnosis.follow_up() {
+        let _ = writeln!(out, "\n**{label}:** {}", escape(fix));
     }
     if let Some(avoid) = avoid {
-        let _ = writeln!(out, "\n{}", words(avoid));
+        let _ = writeln!(out, "\n{}", escape(avoid));
     }
     let mut findings = findings.iter();
-    if let Some(why) = findings.next().map(|first| situation.reason(first)).filter(|why| !why.is_empty()) {
-        let _ = writeln!(out, "\n**Why:** {}", words(&why));
+    if let Some(reason) =
+        findings.next().map(|first| diagnosis.reason(first)).filter(|reason| !reason.is_empty())
+    {
+        let _ = writeln!(out, "\n**Why:** {}", escape(&reason));
     }
     for finding in findings {
-        let _ = write!(out, "\n- **{}** {}", words(&finding.what), words(&situation.reason(finding)));
-        for (word, text) in finding.steps() {
-            let _ = write!(out, " **{word}:** {}", words(text));
+        let _ = write!(out, "\n- **{}** {}", escape(&finding.what), escape(&diagnosis.reason(finding)));
+        for (label, text) in finding.steps() {
+            let _ = write!(out, " **{label}:** {}", escape(text));
         }
         out.push('\n');
     }
-    let _ = writeln!(out, "\n{}", words(rests_on));
+    let _ = writeln!(out, "\n{}", escape(rests_on));
     if !report.together.is_empty() {
         out.push_str("\n## Compared with each other\n");
-        report.together.iter().for_each(|found| contradiction(&mut out, found));
+        report.together.iter().for_each(|finding| write_contradiction(&mut out, finding));
     }
-    report.configs.iter().for_each(|part| config(&mut out, part));
+    report.configs.iter().for_each(|part| write_config(&mut out, part));
     if let Some(log) = &report.log {
         let _ = write!(out, "\n{}", log_report::markdown(log));
     }
     out
 }
 
-fn contradiction(out: &mut String, found: &Finding) {
-    let Finding { rule, severity, what, why, advice, .. } = found;
-    let word = Urgency::from(*severity).title();
-    let _ = writeln!(out, "\n### {word}: {} ({rule})\n\n{}\n", words(what), words(why));
-    let _ = writeln!(out, "- **Check:** {}", words(advice));
+fn write_contradiction(out: &mut String, finding: &ConfigFinding) {
+    let ConfigFinding { rule, severity, what, why, advice, .. } = finding;
+    let label = Urgency::from(*severity).title();
+    let _ = writeln!(out, "\n### {label}: {} ({rule})\n\n{}\n", escape(what), escape(why));
+    let _ = writeln!(out, "- **Check:** {}", escape(advice));
 }
 
-fn config(out: &mut String, part: &ConfigPart) {
+fn write_config(out: &mut String, part: &NamedConfigReport) {
     let _ = writeln!(
         out,
         "\n## Configuration: {}\n\n{}.",
-        words(&part.name),
-        super::counts(&part.examined.findings)
+        escape(&part.name),
+        super::format_counts(&part.examined.findings)
     );
-    part.examined.findings.iter().for_each(|finding| config_finding(out, &part.name, finding));
-    let told = Vec::from_iter(part.examined.effective.iter().filter(|value| value.origin != Origin::Default));
-    if told.is_empty() {
+    part.examined.findings.iter().for_each(|finding| write_config_finding(out, &part.name, finding));
+    let non_default =
+        Vec::from_iter(part.examined.effective.iter().filter(|value| value.origin != ValueOrigin::Default));
+    if non_default.is_empty() {
         return;
     }
     out.push_str("\n| Key | Value | From |\n| --- | --- | --- |\n");
-    for value in told.iter().take(MOST_VALUES) {
+    for value in non_default.iter().take(MAX_VALUES) {
         let _ = writeln!(
             out,
             "| {} | {} | {} |",
-            words(&value.key),
-            words(&value.value.to_string()),
-            words(&origin(value))
+            escape(&value.key),
+            escape(&value.value.to_string()),
+            escape(&describe_origin(value))
         );
     }
-    if told.len() > MOST_VALUES {
-        let _ = writeln!(out, "\n… and {} more", told.len() - MOST_VALUES);
+    if non_default.len() > MAX_VALUES {
+        let _ = writeln!(out, "\n… and {} more", non_default.len() - MAX_VALUES);
     }
 }
 
-fn config_finding(out: &mut String, name: &str, finding: &Finding) {
-    let Finding { rule, severity, line, what, why, advice, source, fix } = finding;
-    let word = Urgency::from(*severity).title();
+fn write_config_finding(out: &mut String, name: &str, finding: &ConfigFinding) {
+    let ConfigFinding { rule, severity, line, what, why, advice, source, fix } = finding;
+    let label = Urgency::from(*severity).title();
     let line = line.map_or_else(String::new, |line| format!(", line {line}"));
-    let _ = writeln!(out, "\n### {word}: {} ({rule}{line})\n\n{}\n", words(what), words(why));
-    let _ = writeln!(out, "- **Do:** {}\n- **See:** {source}", words(advice));
+    let _ = writeln!(out, "\n### {label}: {} ({rule}{line})\n\n{}\n", escape(what), escape(why));
+    let _ = writeln!(out, "- **Do:** {}\n- **See:** {source}", escape(advice));
     if let Some(fix) = fix {
-        let _ = write!(out, "\n{}", block(&fix.diff(name), "diff"));
+        let _ = write!(out, "\n{}", code_block(&fix.diff(name), "diff"));
     }
 }
 
-/// The origin of a value, in words.
-pub fn origin(value: &EffectiveValue) -> String {
+/// Describes where an effective value comes from, such as `line 12` or `default`.
+pub fn describe_origin(value: &EffectiveValue) -> String {
     let from = match &value.origin {
-        Origin::Given { line } => format!("line {line}"),
-        Origin::Default => "default".to_owned(),
-        Origin::Derived { from, line: Some(line) } => format!("{from}, line {line}"),
-        Origin::Derived { from, line: None } => from.clone(),
+        ValueOrigin::Given { line } => format!("line {line}"),
+        ValueOrigin::Default => "default".to_owned(),
+        ValueOrigin::Derived { from, line: Some(line) } => format!("{from}, line {line}"),
+        ValueOrigin::Derived { from, line: None } => from.clone(),
     };
     match value.note.as_str() {
         "" => from,
@@ -115,17 +119,20 @@ pub fn origin(value: &EffectiveValue) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::case::report::tests::{DEAD_LIST, MISTAKES, report};
-    use crate::doctor::rings::{Assumed, judge_all};
+    use crate::doctor::case::report::tests::{DEAD_JOIN_LIST_LOG, FAULTY_CONFIG, build_report};
+    use crate::doctor::rings::{RingAssumptions, diagnose_all};
 
-    fn note(report: &Report) -> String {
+    fn render_note(report: &InputsReport) -> String {
         let configs = Vec::from_iter(report.configs.iter().map(|part| &part.examined));
-        markdown(&judge_all(&[], &Assumed::default(), report.log.as_ref(), &configs), report)
+        render_markdown(
+            &diagnose_all(&[], &RingAssumptions::default(), report.log.as_ref(), &configs),
+            report,
+        )
     }
 
     #[test]
     fn a_note_begins_with_the_verdict_and_ends_with_every_finding() {
-        let text = note(&report(&[DEAD_LIST], &[], &[MISTAKES]));
+        let text = render_note(&build_report(&[DEAD_JOIN_LIST_LOG], &[], &[FAULTY_CONFIG]));
         assert!(text.starts_with("# Act now: "), "{text}");
         for part in
             ["**First:** ", "## Configuration: config", "```diff\n", "| Key | Value | From |", "## Act: "]
@@ -135,10 +142,10 @@ mod tests {
     }
 
     #[test]
-    fn names_of_others_do_nothing_in_a_ticket() {
-        let mut both = report(&[DEAD_LIST], &[], &[MISTAKES]);
-        both.configs[0].name = "<img src=x> @team".to_owned();
-        let text = note(&both);
+    fn untrusted_names_are_escaped() {
+        let mut hostile_report = build_report(&[DEAD_JOIN_LIST_LOG], &[], &[FAULTY_CONFIG]);
+        hostile_report.configs[0].name = "<img src=x> @team".to_owned();
+        let text = render_note(&hostile_report);
         let outside_code = text.split("```").step_by(2).collect::<String>();
         assert!(outside_code.contains("## Configuration: \\<img"), "{text}");
         assert!(!outside_code.contains(" <img") && !outside_code.contains("@team"), "{text}");

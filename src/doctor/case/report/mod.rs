@@ -1,48 +1,55 @@
-//! What logs and configurations say, compared with the current rings, and all of it as a note for a ticket.
+//! A report on logs and configs, cross-checked with the current rings, and its Markdown form for a ticket.
 //!
-//! The verdict is not made here but in [`crate::doctor::rings`].
+//! The verdict itself comes from the `evidence` module.
 
 pub(crate) mod markdown;
 
-pub use markdown::{markdown, origin};
+pub use markdown::{describe_origin, render_markdown};
 
 use super::config_causes;
-use super::diagnosis::{Judged, judge};
+use super::diagnosis::{CheckResult, check_all};
 use crate::base::time::WallTime;
-pub use crate::doctor::config::ConfigPart;
-use crate::doctor::config::{Finding, Severity};
+pub use crate::doctor::config::NamedConfigReport;
+use crate::doctor::config::{ConfigFinding, Severity};
 pub use crate::doctor::finding::Urgency;
-use crate::doctor::logs::Reading;
-use crate::doctor::rings::{Assumed, Witness};
+use crate::doctor::logs::LogReport;
+use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
 
-/// All of it.
+/// The analysed logs and configs of a cluster, and the contradictions between them and the rings.
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Report {
-    /// All logs, read together.
-    pub log: Option<Reading>,
-    pub configs: Vec<ConfigPart>,
-    /// What contradicts, most severe first.
-    pub together: Vec<Finding>,
+pub struct InputsReport {
+    /// All logs, decoded together.
+    pub log: Option<LogReport>,
+    pub configs: Vec<NamedConfigReport>,
+    /// Contradictions between pages, logs and configs, most severe first.
+    pub together: Vec<ConfigFinding>,
 }
 
-impl Report {
-    /// Compares logs and configurations with what these processes show. Rings without a time of their own are read at `now`.
-    pub fn new(log: Option<Reading>, witnesses: &[Witness], configs: Vec<ConfigPart>, now: WallTime) -> Self {
-        let log = log.map(|log| explained(log, &configs));
-        let assumed = Assumed::of(configs.iter().map(|part| &part.examined), witnesses);
-        let Judged { together, .. } = judge(witnesses, &assumed, log.as_ref(), &configs, now);
+impl InputsReport {
+    /// Cross-checks logs and configs with the pages of these processes. A ring page without a timestamp is
+    /// taken to be from `now`.
+    pub fn new(
+        log: Option<LogReport>,
+        processes: &[ProcessEvidence],
+        configs: Vec<NamedConfigReport>,
+        now: WallTime,
+    ) -> Self {
+        let log = log.map(|log| link_to_configs(log, &configs));
+        let assumptions =
+            RingAssumptions::from_evidence(configs.iter().map(|part| &part.examined), processes);
+        let CheckResult { together, .. } = check_all(processes, &assumptions, log.as_ref(), &configs, now);
         Self { log, configs, together }
     }
 }
 
-/// Says in a log where in these configurations its cause is.
-pub fn explained(log: Reading, configs: &[ConfigPart]) -> Reading {
+/// Adds to a log report where in these configs the cause of its incidents is.
+pub fn link_to_configs(log: LogReport, configs: &[NamedConfigReport]) -> LogReport {
     let named = Vec::from_iter(configs.iter().map(|part| (part.name.as_str(), &part.examined)));
-    config_causes::explained(log, &named)
+    config_causes::link_to_configs(log, &named)
 }
 
-/// The number of findings per severity, in words.
-pub fn counts(findings: &[Finding]) -> String {
+/// Formats the number of findings for each severity.
+pub fn format_counts(findings: &[ConfigFinding]) -> String {
     let count = |severity| findings.iter().filter(|finding| finding.severity == severity).count();
     match (count(Severity::Act), count(Severity::Look), count(Severity::Note)) {
         (0, 0, 0) => "nothing to report".to_owned(),
@@ -55,44 +62,46 @@ pub fn counts(findings: &[Finding]) -> String {
 mod tests {
     use super::*;
     use crate::doctor::config::examine;
-    use crate::doctor::logs::Decoder;
+    use crate::doctor::logs::LogDecoder;
     use crate::doctor::rings::facts::gather;
 
-    const ALONE: &str = include_str!("../../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
-    pub(super) const DEAD_LIST: &str = include_str!("../../../../public/samples/doctor/dead-join-list.log");
-    pub(super) const MISTAKES: &str = include_str!("../../../../public/samples/doctor/mistakes.yaml");
+    const SINGLE_INGESTER_PAGE: &str =
+        include_str!("../../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
+    pub(super) const DEAD_JOIN_LIST_LOG: &str =
+        include_str!("../../../../public/samples/doctor/dead-join-list.log");
+    pub(super) const FAULTY_CONFIG: &str = include_str!("../../../../public/samples/doctor/mistakes.yaml");
 
-    pub(super) fn report(logs: &[&str], pages: &[&str], configs: &[&str]) -> Report {
+    pub(super) fn build_report(logs: &[&str], pages: &[&str], configs: &[&str]) -> InputsReport {
         let log = (!logs.is_empty()).then(|| {
-            let mut decoder = Decoder::new();
-            for (place, log) in logs.iter().enumerate() {
-                decoder.begin_file(&format!("log-{place}"));
+            let mut decoder = LogDecoder::new();
+            for (index, log) in logs.iter().enumerate() {
+                decoder.begin_file(&format!("log-{index}"));
                 decoder.feed(log.as_bytes());
             }
             decoder.finish()
         });
-        let mut witnesses = Vec::new();
-        for (place, page) in pages.iter().enumerate() {
-            assert!(gather::add(&mut witnesses, &format!("pod-{place}"), page));
+        let mut processes = Vec::new();
+        for (index, page) in pages.iter().enumerate() {
+            assert!(gather::add_pages(&mut processes, &format!("pod-{index}"), page));
         }
         let configs = configs
             .iter()
-            .map(|config| ConfigPart { name: "config".into(), examined: examine(config).unwrap() });
-        Report::new(log, &witnesses, configs.collect(), WallTime::from_unix_secs(0))
+            .map(|config| NamedConfigReport { name: "config".into(), examined: examine(config).unwrap() });
+        InputsReport::new(log, &processes, configs.collect(), WallTime::from_unix_secs(0))
     }
 
     #[test]
     fn a_contradiction_between_two_pages_and_a_configuration_counts_once() {
-        let three = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
-        let both = report(&[], &[ALONE, ALONE], &[three]);
-        assert_eq!(Vec::from_iter(both.together.iter().map(|found| found.rule)), ["RING-FACTOR"]);
-        assert_eq!(report(&[], &[ALONE], &[&three.replace('3', "1")]).together, []);
+        let rf3_config = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
+        let two_pages = build_report(&[], &[SINGLE_INGESTER_PAGE, SINGLE_INGESTER_PAGE], &[rf3_config]);
+        assert_eq!(Vec::from_iter(two_pages.together.iter().map(|finding| finding.rule)), ["RING-FACTOR"]);
+        assert_eq!(build_report(&[], &[SINGLE_INGESTER_PAGE], &[&rf3_config.replace('3', "1")]).together, []);
     }
 
     #[test]
     fn a_look_is_less_urgent_than_waiting() {
         assert!(Urgency::Harmless < Urgency::Look && Urgency::Look < Urgency::Wait);
         assert_eq!(Urgency::from(Severity::Look), Urgency::Look);
-        assert_eq!(counts(&[]), "nothing to report");
+        assert_eq!(format_counts(&[]), "nothing to report");
     }
 }

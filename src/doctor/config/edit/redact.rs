@@ -1,53 +1,60 @@
-//! Takes out of a text what a link must not have: passwords, addresses, comments. Its lines and keys stay where they are.
+//! Removes from a configuration what must not appear in a link: passwords, addresses and comments. Keys and
+//! line numbers are preserved.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::changes::{has_secret_keys, is_harmless};
+use super::changes::{has_secret_keys, is_safe_to_show};
 use crate::base::redact::redact;
 use crate::doctor::config::source::wrapper;
-use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, Tree};
+use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
 
-/// The text with `x` for every value that may be a secret, and `y` on lines that differ from another text. Nothing if it is
-/// not only YAML.
-pub fn masked(text: &str, differing: &BTreeSet<usize>) -> Option<String> {
-    let mut tree = Tree::parse(text, 0..text.len(), 0).ok()?;
-    wrapper::unfold(&mut tree, text);
-    let mut mask =
-        Mask { text, tree: &tree, differing, words: Vec::new(), edits: Vec::new(), seen: BTreeSet::new() };
+/// Replaces every value that may be a secret with `x`, or with `y` on `changed_lines`, so that a comparison
+/// with another text still sees a change there. `None` unless the whole text consists of YAML mappings.
+pub fn redact_config(text: &str, changed_lines: &BTreeSet<usize>) -> Option<String> {
+    let mut tree = YamlTree::parse(text, 0..text.len(), 0).ok()?;
+    wrapper::expand_embedded_yaml(&mut tree, text);
+    let mut redactor = Redactor {
+        text,
+        tree: &tree,
+        changed_lines,
+        token_spans: Vec::new(),
+        edits: Vec::new(),
+        seen: BTreeSet::new(),
+    };
     if !tree.documents.iter().all(|document| tree.node(*document).is_map()) {
         return None;
     }
-    tree.documents.iter().for_each(|document| mask.node("", *document));
-    mask.comments();
-    let Mask { mut edits, .. } = mask;
+    tree.documents.iter().for_each(|document| redactor.visit_node("", *document));
+    redactor.remove_comments();
+    let Redactor { mut edits, .. } = redactor;
     edits.sort_by_key(|(range, _)| range.start);
-    let mut masked = String::with_capacity(text.len());
-    let mut at = 0;
-    for (range, with) in edits.iter().filter(|(range, _)| !range.is_empty()) {
-        if range.start < at {
+    let mut output = String::with_capacity(text.len());
+    let mut cursor = 0;
+    for (range, replacement) in edits.iter().filter(|(range, _)| !range.is_empty()) {
+        if range.start < cursor {
             continue;
         }
-        masked.push_str(text.get(at..range.start)?);
-        masked.push_str(with);
-        at = range.end;
+        output.push_str(text.get(cursor..range.start)?);
+        output.push_str(replacement);
+        cursor = range.end;
     }
-    masked.push_str(text.get(at..)?);
-    Some(redact(&masked).into_owned())
+    output.push_str(text.get(cursor..)?);
+    Some(redact(&output).into_owned())
 }
 
-struct Mask<'a> {
+struct Redactor<'a> {
     text: &'a str,
-    tree: &'a Tree,
-    differing: &'a BTreeSet<usize>,
-    /// Where keys and values are.
-    words: Vec<Range<usize>>,
+    tree: &'a YamlTree,
+    changed_lines: &'a BTreeSet<usize>,
+    /// The byte ranges of keys and scalar values. A `#` inside one doesn't start a comment.
+    token_spans: Vec<Range<usize>>,
     edits: Vec<(Range<usize>, String)>,
     seen: BTreeSet<NodeId>,
 }
 
-impl Mask<'_> {
-    fn node(&mut self, path: &str, id: NodeId) {
+impl Redactor<'_> {
+    fn visit_node(&mut self, path: &str, id: NodeId) {
         if !self.seen.insert(id) {
             return;
         }
@@ -55,48 +62,49 @@ impl Mask<'_> {
         match &node.kind {
             NodeKind::Map { entries, .. } => {
                 for (index, entry) in entries.iter().filter(|entry| !entry.value.is_alias).enumerate() {
-                    self.words.push(entry.span.clone());
+                    self.token_spans.push(entry.span.clone());
                     if has_secret_keys(path) {
                         self.edits.push((entry.span.clone(), format!("x{index}")));
                     }
-                    self.node(&format!("{path}.{}", entry.key), entry.value.node);
+                    self.visit_node(&format!("{path}.{}", entry.key), entry.value.node);
                 }
             }
             NodeKind::Seq { items, .. } => {
-                items.iter().filter(|item| !item.is_alias).for_each(|item| self.node(path, item.node));
+                items.iter().filter(|item| !item.is_alias).for_each(|item| self.visit_node(path, item.node));
             }
             NodeKind::Scalar { text, .. } => {
-                self.words.push(node.span.clone());
-                if node.is_null() || !node.is_template && !text.contains('\n') && is_harmless(path, text) {
+                self.token_spans.push(node.span.clone());
+                if node.is_null() || !node.is_template && !text.contains('\n') && is_safe_to_show(path, text)
+                {
                     return;
                 }
-                let written = self.text.get(node.span.clone()).unwrap_or_default();
-                let word = match (node.is_template, self.differing.contains(&node.line)) {
+                let source = self.text.get(node.span.clone()).unwrap_or_default();
+                let placeholder = match (node.is_template, self.changed_lines.contains(&node.line)) {
                     (true, _) => "${x}",
                     (_, true) => "y",
                     _ => "x",
                 };
-                // Later lines keep their numbers.
-                let with = format!("{word}{}", "\n".repeat(written.matches('\n').count()));
-                self.edits.push((node.span.clone(), with));
+                // Keeps the newlines, so that later lines keep their numbers.
+                let replacement = format!("{placeholder}{}", "\n".repeat(source.matches('\n').count()));
+                self.edits.push((node.span.clone(), replacement));
             }
         }
     }
 
-    fn comments(&mut self) {
-        self.words.sort_by_key(|word| word.start);
+    fn remove_comments(&mut self) {
+        self.token_spans.sort_by_key(|span| span.start);
         let mut end = 0;
-        for (at, _) in self.text.match_indices('#') {
-            let before = self.text[..at].chars().next_back();
-            let next = self.words.partition_point(|word| word.start <= at);
-            let is_inside = next > 0 && self.words[next - 1].end > at;
-            if at < end || is_inside || before.is_some_and(|before| !before.is_whitespace()) {
+        for (offset, _) in self.text.match_indices('#') {
+            let before = self.text[..offset].chars().next_back();
+            let next = self.token_spans.partition_point(|span| span.start <= offset);
+            let is_inside = next > 0 && self.token_spans[next - 1].end > offset;
+            if offset < end || is_inside || before.is_some_and(|before| !before.is_whitespace()) {
                 continue;
             }
-            end = self.text[at..].find('\n').map_or(self.text.len(), |length| at + length);
-            // This one says which release of the chart it is.
-            if !self.text[at..end].contains("helm.sh/chart") {
-                self.edits.push((at..end, String::new()));
+            end = self.text[offset..].find('\n').map_or(self.text.len(), |length| offset + length);
+            // This comment is kept, because it names the chart version.
+            if !self.text[offset..end].contains("helm.sh/chart") {
+                self.edits.push((offset..end, String::new()));
             }
         }
     }
@@ -107,13 +115,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn secrets_and_comments_go_and_lines_stay() {
+    fn secrets_and_comments_are_removed_and_line_numbers_kept() {
         let text = "# ask bob, hunter1\n# helm.sh/chart: loki-6.55.0\nloki:\n  storage: {s3: {secretAccessKey: \"hunter2#\", region: eu}} # hunter3\n  \
                     config: |\n    password: hunter4\n    {{ .Values.x }}\nwrite:\n  replicas: 3\n  extraEnv: [{name: A, value: hunter5}]\n";
-        let masked = masked(text, &BTreeSet::from([4])).unwrap();
-        assert!(!masked.contains("hunter") && !masked.contains("bob"), "{masked}");
-        assert!(masked.contains("loki-6.55.0") && masked.contains("secretAccessKey: y"), "{masked}");
+        let redacted = redact_config(text, &BTreeSet::from([4])).unwrap();
+        assert!(!redacted.contains("hunter") && !redacted.contains("bob"), "{redacted}");
+        assert!(redacted.contains("loki-6.55.0") && redacted.contains("secretAccessKey: y"), "{redacted}");
         let line = |text: &str| text.lines().position(|line| line == "  replicas: 3");
-        assert_eq!(line(&masked), line(text), "{masked}");
+        assert_eq!(line(&redacted), line(text), "{redacted}");
     }
 }

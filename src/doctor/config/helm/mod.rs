@@ -1,53 +1,53 @@
-//! What the values of Loki's Helm chart deploy, and where they contain Loki's configuration.
+//! Works out which pods the values of Loki's Helm chart deploy, and where the values hold Loki's
+//! configuration.
 //!
-//! From the chart's `templates/_helpers.tpl`, `_workload.tpl` and `validate.yaml`. What differs between its releases, and
-//! the defaults of missing values, are in `releases.json`.
+//! Follows the chart's `templates/_helpers.tpl`, `_workload.tpl` and `validate.yaml`. Differences between
+//! chart versions, and the defaults of missing values, are in `releases.json`.
 
 pub(super) mod updates;
 pub(super) mod versions;
 
 use std::collections::BTreeSet;
 
-use updates::Updates;
-use versions::{Pods, Release};
+use updates::RolloutSettings;
+use versions::{ChartVersion, ComponentSpec};
 
-use super::syntax::yaml::{Node, Values};
-use super::value::truth;
+use super::syntax::yaml::{Node, Subtree};
+use super::value::parse_bool;
 use crate::sim::Target;
 
-/// `deploymentMode`.
+/// The chart's `deploymentMode`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mode {
     /// One process runs everything.
     SingleBinary,
-    /// read, write and backend.
+    /// The `read`, `write` and `backend` targets.
     SimpleScalable,
     /// One target per process.
     Distributed,
-    /// In migration from one mode to another, a template, or one that the chart does not have.
+    /// A migration between two modes, a template, or a mode that the chart doesn't have.
     Between,
 }
 
-/// Pods of one kind.
+/// The pods of one component.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replicas {
-    /// The chart's name for them, such as `write`.
+    /// The chart's name for the component, such as `write`.
     pub name: &'static str,
     pub target: Target,
     /// Number of pods; `None` if autoscaling or a template decides.
     pub count: Option<usize>,
-    /// The key that sets it.
+    /// The line of the key that sets `count`.
     pub line: Option<usize>,
 }
 
-/// What the values deploy.
+/// The deployment that a values file describes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Topology {
-    /// `deploymentMode`.
     pub mode: Mode,
-    /// Its line, unless it is the default.
+    /// The line of `deploymentMode`; `None` if the default applies.
     pub mode_line: Option<usize>,
-    /// The pods by kind, ingesters first, without kinds that have no pods.
+    /// The pods by component, ingesters first. Components without pods are omitted.
     pub pods: Vec<Replicas>,
     /// Number of ingesters; `None` if unknown.
     pub ingesters: Option<usize>,
@@ -60,41 +60,41 @@ pub struct Topology {
     /// Loki's version from `loki.image.tag`.
     pub version: Option<(u32, u32)>,
     /// How an upgrade restarts the ingesters.
-    pub updates: Updates,
+    pub updates: RolloutSettings,
 }
 
-/// Larger numbers of pods are ignored. No cluster of Kubernetes runs that many.
-const MOST: usize = 1_000_000;
+/// Larger replica counts are ignored, because no Kubernetes cluster runs that many pods.
+const MAX_REPLICAS: usize = 1_000_000;
 
-/// From this release on, `enabled: false` takes away the pods of any kind.
-const SWITCHES: Release = (18, 5, 0);
+/// From this chart version on, `enabled: false` removes the pods of any component.
+const ENABLED_FLAG_SINCE: ChartVersion = (18, 5, 0);
 
-/// What the values deploy, in a release of the chart.
-pub(super) fn topology(values: Values<'_>, release: Release) -> Topology {
+/// Works out what the values deploy with the given chart version.
+pub(super) fn topology(values: Subtree<'_>, release: ChartVersion) -> Topology {
     let name = mode_name(values, release);
-    let deployed = name.and_then(|name| versions::mode(release, name));
-    let kinds = deployed.map_or(&[][..], |mode| mode.pods.as_slice());
-    let has = |name: &str| kinds.iter().any(|kind| kind == name);
-    let mode = match (has("singleBinary"), has("write"), has("ingester")) {
+    let mode_spec = name.and_then(|name| versions::find_mode(release, name));
+    let kinds = mode_spec.map_or(&[][..], |mode| mode.pods.as_slice());
+    let deploys = |name: &str| kinds.iter().any(|kind| kind == name);
+    let mode = match (deploys("singleBinary"), deploys("write"), deploys("ingester")) {
         (true, false, false) => Mode::SingleBinary,
         (false, true, false) => Mode::SimpleScalable,
         (false, false, true) => Mode::Distributed,
         _ => Mode::Between,
     };
     let is_zoned =
-        has("ingester") && boolean(values, "ingester.zoneAwareReplication.enabled", true) != Some(false);
+        deploys("ingester") && boolean(values, "ingester.zoneAwareReplication.enabled", true) != Some(false);
     // Only a single binary runs without an object store.
     let is_on_disk = has_object_store(values) == Some(false);
-    let kinds = kinds.iter().filter_map(|name| versions::pods(name));
+    let kinds = kinds.iter().filter_map(|name| versions::find_component(name));
     let kinds = kinds.filter(|kind| !is_on_disk || kind.target == Target::All);
     let mut pods = Vec::from_iter(kinds.map(|kind| replicas(values, kind, release)));
     let zoned = pods.iter_mut().find(|pods| is_zoned && pods.target == Target::Ingester);
     if let Some(ingesters) = zoned {
-        // Each of the three StatefulSets has a third, rounded up.
+        // Each of the three StatefulSets gets a third of the replicas, rounded up.
         ingesters.count = ingesters.count.map(|count| count.div_ceil(3) * 3);
     }
-    let holders = pods.iter().filter(|pods| pods.target.has_ingester());
-    let ingesters = holders.map(|pods| pods.count).sum::<Option<usize>>().filter(|_| name.is_some());
+    let with_ingester = pods.iter().filter(|pods| pods.target.has_ingester());
+    let ingesters = with_ingester.map(|pods| pods.count).sum::<Option<usize>>().filter(|_| name.is_some());
     pods.retain(|pods| pods.count != Some(0));
     let has_zones = is_zoned && pods.iter().any(|pods| pods.target == Target::Ingester);
     let ingesters_key = match mode {
@@ -104,9 +104,9 @@ pub(super) fn topology(values: Values<'_>, release: Release) -> Topology {
     };
     let mode_line = values.at("deploymentMode").map(|entry| entry.line);
     let publish_not_ready = boolean(values, "memberlist.service.publishNotReadyAddresses", false);
-    let version = image(values);
+    let version = image_version(values);
     let kind = ingesters_key.trim_end_matches(".replicas");
-    let updates = Updates::of(values, release, kind, has_zones);
+    let updates = RolloutSettings::from_values(values, release, kind, has_zones);
     Topology {
         mode,
         mode_line,
@@ -120,34 +120,34 @@ pub(super) fn topology(values: Values<'_>, release: Release) -> Topology {
     }
 }
 
-/// The release for which the values were most likely written.
-pub(super) fn guessed_release(values: Values<'_>) -> Release {
+/// Returns the chart version that the values were most likely written for.
+pub(super) fn guess_chart_version(values: Subtree<'_>) -> ChartVersion {
     let mode = scalar(values, "deploymentMode").and_then(Node::text).unwrap_or_default();
-    versions::guessed(|value| values.at(value).is_some(), mode, image(values))
+    versions::guess(|value| values.at(value).is_some(), mode, image_version(values))
 }
 
-/// Loki's version in `loki.image.tag`.
-fn image(values: Values<'_>) -> Option<(u32, u32)> {
-    scalar(values, "loki.image.tag").and_then(Node::text).and_then(versions::version)
+/// Returns Loki's version from `loki.image.tag`.
+fn image_version(values: Subtree<'_>) -> Option<(u32, u32)> {
+    scalar(values, "loki.image.tag").and_then(Node::text).and_then(versions::parse_loki_version)
 }
 
-/// The name of the deployment mode: empty for `null`, nothing if a template decides.
-pub(super) fn mode_name<'a>(values: Values<'a>, release: Release) -> Option<&'a str> {
+/// Returns the name of the deployment mode: empty for `null`, `None` if a template decides.
+pub(super) fn mode_name<'a>(values: Subtree<'a>, release: ChartVersion) -> Option<&'a str> {
     let node = values.at("deploymentMode").map(|entry| values.tree.node(entry.value.node));
-    match (node, versions::default(release, "deploymentMode")) {
+    match (node, versions::default_value(release, "deploymentMode")) {
         (Some(node), Some(_)) if node.is_template => None,
         (Some(node), Some(_)) => Some(node.text().unwrap_or_default()),
         (None, Some(default)) => Some(default),
-        // Before there were modes, the replicas and the storage decided.
+        // In chart versions without `deploymentMode`, the replicas and the storage type decide.
         (_, None) => {
-            let is_single = replicas_of(values, "singleBinary")? > 0 || !has_object_store(values)?;
+            let is_single = configured_replicas(values, "singleBinary")? > 0 || !has_object_store(values)?;
             Some(if is_single { "SingleBinary" } else { "SimpleScalable" })
         }
     }
 }
 
 /// Whether the storage is one that several pods can share; `None` if a template decides.
-pub(super) fn has_object_store(values: Values<'_>) -> Option<bool> {
+pub(super) fn has_object_store(values: Subtree<'_>) -> Option<bool> {
     const STORES: [&str; 7] = ["s3", "gcs", "azure", "swift", "alibabacloud", "cos", "bos"];
     match scalar(values, "loki.storage.type") {
         Some(node) if node.is_template => None,
@@ -156,28 +156,29 @@ pub(super) fn has_object_store(values: Values<'_>) -> Option<bool> {
     }
 }
 
-/// The number in the values for pods of one kind, or the chart's default; `None` if something else decides.
-pub(super) fn replicas_of(values: Values<'_>, name: &str) -> Option<usize> {
+/// Returns a component's `replicas` from the values, or the chart's default. `None` for a template or an
+/// invalid number.
+pub(super) fn configured_replicas(values: Subtree<'_>, name: &str) -> Option<usize> {
     let entry = values.at(&format!("{name}.replicas"));
     match entry.map(|entry| values.tree.node(entry.value.node)) {
         Some(node) if node.is_template => None,
-        Some(node) => node.text()?.parse().ok().filter(|count| *count <= MOST),
-        None => versions::pods(name).map(|kind| kind.replicas),
+        Some(node) => node.text()?.parse().ok().filter(|count| *count <= MAX_REPLICAS),
+        None => versions::find_component(name).map(|kind| kind.replicas),
     }
 }
 
-fn replicas(values: Values<'_>, kind: &'static Pods, release: Release) -> Replicas {
-    let Pods { name, target, .. } = kind;
-    let is = |path: &str, default| boolean(values, &format!("{name}.{path}"), default);
-    let scales = is("autoscaling.enabled", false) != Some(false)
-        || is("kedaAutoscaling.enabled", false) != Some(false)
-        // Ingesters without zones may run as well.
-        || is("zoneAwareReplication.migration.enabled", false).is_none();
-    let is_off = release >= SWITCHES && is("enabled", true) == Some(false);
-    let count = match (replicas_of(values, name), target) {
+fn replicas(values: Subtree<'_>, kind: &'static ComponentSpec, release: ChartVersion) -> Replicas {
+    let ComponentSpec { name, target, .. } = kind;
+    let flag = |path: &str, default| boolean(values, &format!("{name}.{path}"), default);
+    let is_dynamic = flag("autoscaling.enabled", false) != Some(false)
+        || flag("kedaAutoscaling.enabled", false) != Some(false)
+        // During a migration, ingesters without zones may also run.
+        || flag("zoneAwareReplication.migration.enabled", false).is_none();
+    let is_off = release >= ENABLED_FLAG_SINCE && flag("enabled", true) == Some(false);
+    let count = match (configured_replicas(values, name), target) {
         _ if is_off => Some(0),
-        _ if scales => None,
-        // One runs even if the number is 0, and never more on a disk of its own.
+        _ if is_dynamic => None,
+        // A single binary runs one pod even with `replicas: 0`, and exactly one without an object store.
         (Some(_), Target::All) if has_object_store(values) == Some(false) => Some(1),
         (Some(count), Target::All) => Some(count.max(1)),
         (count, _) => count,
@@ -186,71 +187,72 @@ fn replicas(values: Values<'_>, kind: &'static Pods, release: Release) -> Replic
     Replicas { name, target: *target, count, line }
 }
 
-/// One of the chart's own values, if set.
-pub(super) fn scalar<'a>(values: Values<'a>, path: &str) -> Option<&'a Node> {
+/// Returns one of the chart's own values, unless it is missing or null.
+pub(super) fn scalar<'a>(values: Subtree<'a>, path: &str) -> Option<&'a Node> {
     let node = values.tree.node(values.at(path)?.value.node);
     (!node.is_null()).then_some(node)
 }
 
-/// One of the chart's booleans; `None` if unknown.
-pub(super) fn boolean(values: Values<'_>, path: &str, default: bool) -> Option<bool> {
+/// Returns one of the chart's booleans, or `default` if it isn't set. `None` for a template or an invalid
+/// value.
+pub(super) fn boolean(values: Subtree<'_>, path: &str, default: bool) -> Option<bool> {
     match scalar(values, path) {
         None => Some(default),
         Some(node) if node.is_template => None,
-        Some(node) => truth(node.text()?),
+        Some(node) => parse_bool(node.text()?),
     }
 }
 
-/// Places in the values that can hold a key of Loki's configuration. The first one wins.
-pub(super) fn places(values: Values<'_>, key: &str) -> Vec<String> {
+/// Returns the paths in the values that can set a key of Loki's configuration, highest precedence first.
+pub(super) fn candidate_paths(values: Subtree<'_>, key: &str) -> Vec<String> {
     let (section, rest) = key.split_once('.').map_or((key, ""), |(section, rest)| (section, rest));
-    let within = |place: &str| match rest {
-        "" => format!("loki.{place}"),
-        rest => format!("loki.{place}.{rest}"),
+    let path_under = |parent: &str| match rest {
+        "" => format!("loki.{parent}"),
+        rest => format!("loki.{parent}.{rest}"),
     };
-    let mut places = vec![format!("loki.structuredConfig.{key}")];
+    let mut paths = vec![format!("loki.structuredConfig.{key}")];
     match section {
-        _ if has_config(values) => places.push(format!("loki.config.{key}")),
-        // The chart's own list replaces the one here.
-        "memberlist" if rest == "join_members" && !has_memberlist(values) => {}
-        "memberlist" if has_memberlist(values) => places.push(within("memberlistConfig")),
-        "memberlist" => places.push(within("extraMemberlistConfig")),
-        "common" => places.push(within("commonConfig")),
-        "ruler" => places.push(within("rulerConfig")),
-        _ => places.push(within(section)),
+        _ if overrides_config(values) => paths.push(format!("loki.config.{key}")),
+        // The chart's own join list overrides one in `extraMemberlistConfig`.
+        "memberlist" if rest == "join_members" && !overrides_memberlist(values) => {}
+        "memberlist" if overrides_memberlist(values) => paths.push(path_under("memberlistConfig")),
+        "memberlist" => paths.push(path_under("extraMemberlistConfig")),
+        "common" => paths.push(path_under("commonConfig")),
+        "ruler" => paths.push(path_under("rulerConfig")),
+        _ => paths.push(path_under(section)),
     }
-    places
+    paths
 }
 
-/// Where to add a key of Loki's configuration that is not set yet.
-pub(super) fn place(values: Values<'_>, key: &str) -> String {
+/// Returns the path at which to add a key of Loki's configuration that is not set yet.
+pub(super) fn insertion_path(values: Subtree<'_>, key: &str) -> String {
     let section = key.split('.').next().unwrap_or(key);
     let structured = format!("loki.structuredConfig.{section}");
-    let places = places(values, key);
+    let paths = candidate_paths(values, key);
     match values.at(&structured) {
-        Some(_) => places.into_iter().next(),
-        None => places.into_iter().next_back(),
+        Some(_) => paths.into_iter().next(),
+        None => paths.into_iter().next_back(),
     }
     .unwrap_or_default()
 }
 
 /// Whether `loki.memberlistConfig` replaces the chart's own memberlist settings.
-pub(super) fn has_memberlist(values: Values<'_>) -> bool {
+pub(super) fn overrides_memberlist(values: Subtree<'_>) -> bool {
     values
         .at("loki.memberlistConfig")
         .is_some_and(|entry| !values.tree.node(entry.value.node).entries().is_empty())
 }
 
 /// Whether `loki.config` replaces the configuration that the chart would write.
-pub(super) fn has_config(values: Values<'_>) -> bool {
+pub(super) fn overrides_config(values: Subtree<'_>) -> bool {
     values.at("loki.config").is_some_and(|entry| values.tree.node(entry.value.node).is_map())
 }
 
-/// The flags in `extraArgs`, without dashes and values.
-pub(super) fn flags(values: Values<'_>) -> BTreeSet<String> {
+/// Returns the names of the flags in all `extraArgs` lists, without leading dashes.
+pub(super) fn extra_arg_names(values: Subtree<'_>) -> BTreeSet<String> {
     let mut flags = BTreeSet::new();
-    for place in ["loki", "global", "defaults"].into_iter().chain(versions::kinds()) {
-        let Some(entry) = values.at(&format!("{place}.extraArgs")) else { continue };
+    for section in ["loki", "global", "defaults"].into_iter().chain(versions::component_names()) {
+        let Some(entry) = values.at(&format!("{section}.extraArgs")) else { continue };
         for item in values.tree.node(entry.value.node).items() {
             let text = values.tree.node(item.node).text().unwrap_or_default();
             let name = text.trim_start_matches('-').split(['=', ' ']).next().unwrap_or_default();

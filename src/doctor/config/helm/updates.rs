@@ -1,117 +1,130 @@
-//! How an upgrade of the chart restarts ingesters, and what they keep meanwhile.
+//! The Helm values that decide how an upgrade restarts ingesters, and whether their data survives it.
 
 use super::versions;
-use super::versions::Release;
-use crate::doctor::config::syntax::yaml::Values;
-use crate::doctor::config::value::truth;
-use crate::doctor::config::{EffectiveValue, Origin, Value};
+use super::versions::ChartVersion;
+use crate::doctor::config::syntax::yaml::Subtree;
+use crate::doctor::config::value::parse_bool;
+use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};
 
-/// The settings that decide it, each with its line.
+/// The values that determine how a rollout of the ingesters goes, each with its line.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Updates {
-    /// The release of the chart whose rules these are.
+pub struct RolloutSettings {
+    /// The chart version whose defaults are used.
     pub release: String,
-    /// Whether the text names that release. Otherwise it is a guess.
+    /// Whether the text names that chart version. Otherwise it is a guess.
     pub is_named: bool,
-    /// The start of the pods' names.
+    /// The prefix of the pod names.
     pub prefix: String,
-    /// `RollingUpdate` or `OnDelete`. The key is empty if this release has none for it.
+    /// `RollingUpdate` or `OnDelete`. The key is empty if this chart version has no setting for it.
     pub strategy: EffectiveValue,
     /// Whether the rollout operator runs, which deletes pods zone by zone.
     pub operator: EffectiveValue,
-    /// Whether ingesters run in three zones, if they are pods of their own.
+    /// Whether the ingesters run in three zones. This only applies if they are separate pods.
     pub zones: EffectiveValue,
-    /// How many pods of a zone it deletes at the same time, in percent.
+    /// The percentage of a zone's pods that the rollout operator deletes at once.
     pub percent_at_once: EffectiveValue,
     /// Whether the ingesters' volumes outlive their pods.
     pub persistence: EffectiveValue,
-    /// How many seconds a pod has to stop.
+    /// `terminationGracePeriodSeconds`.
     pub grace_seconds: EffectiveValue,
-    /// If the values keep ingesters without zones beside those in zones.
-    pub migration: Option<Migration>,
+    /// Set if the values keep ingesters without zones alongside the zoned ones.
+    pub migration: Option<ZoneMigration>,
 }
 
-/// How far the move to ingesters in zones is (`ingester.zoneAwareReplication.migration`).
+/// The progress of a migration to zoned ingesters (`ingester.zoneAwareReplication.migration`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Migration {
+pub struct ZoneMigration {
     /// Number of ingesters without zones; `None` if unknown.
     pub old: Option<usize>,
     /// Whether distributors spread copies over the zones.
     pub pushes: bool,
-    /// Whether queriers rely on that.
+    /// Whether queriers assume that copies are spread over the zones.
     pub queries: bool,
 }
 
-/// From this release on, every kind of pod has its `strategy`.
-const STRATEGIES: Release = (18, 5, 0);
+/// From this chart version on, every component has a `strategy` value.
+const STRATEGY_KEY_SINCE: ChartVersion = (18, 5, 0);
 
-impl Updates {
-    /// For pods of the kind with this name, such as `write`.
-    pub(crate) fn of(values: Values<'_>, release: Release, kind: &str, is_zoned: bool) -> Self {
-        let usual = "RollingUpdate";
-        let known = versions::zone_update(release).filter(|_| kind == "ingester");
-        let (key, default) = match known {
-            _ if release >= STRATEGIES => (format!("{kind}.strategy.type"), usual),
-            Some(known) if is_zoned || !known.value.is_empty() => (known.value.clone(), known.is.as_str()),
-            _ => (String::new(), usual),
+impl RolloutSettings {
+    /// Reads the settings for a component, such as `write`.
+    pub(crate) fn from_values(
+        values: Subtree<'_>,
+        release: ChartVersion,
+        component: &str,
+        is_zoned: bool,
+    ) -> Self {
+        let default_strategy = "RollingUpdate";
+        let zone_update = versions::zone_update(release).filter(|_| component == "ingester");
+        let (key, default) = match zone_update {
+            _ if release >= STRATEGY_KEY_SINCE => (format!("{component}.strategy.type"), default_strategy),
+            Some(update) if is_zoned || !update.value.is_empty() => {
+                (update.value.clone(), update.is.as_str())
+            }
+            _ => (String::new(), default_strategy),
         };
-        let persistence = match kind {
+        let persistence = match component {
             "write" => "write.persistence.volumeClaimsEnabled".to_owned(),
-            kind => format!("{kind}.persistence.enabled"),
+            other => format!("{other}.persistence.enabled"),
         };
-        let grace = if kind == "singleBinary" { 30 } else { 300 };
-        let set = |key: &str, default: Value| setting(values, key, default);
-        let moves = |name: &str| {
+        let grace = if component == "singleBinary" { 30 } else { 300 };
+        let read = |key: &str, default: ConfigValue| chart_setting(values, key, default);
+        let migration_flag = |name: &str| {
             let key = format!("ingester.zoneAwareReplication.migration.{name}");
-            set(&key, Value::Bool(false)).value == Value::Bool(true)
+            read(&key, ConfigValue::Bool(false)).value == ConfigValue::Bool(true)
         };
-        let old = || usize::try_from(set("ingester.replicas", Value::Int(0)).value.as_int()?).ok();
-        let migration = (is_zoned && moves("enabled")).then(|| Migration {
-            old: old(),
-            pushes: moves("writePath"),
-            queries: moves("readPath"),
+        let unzoned_count =
+            || usize::try_from(read("ingester.replicas", ConfigValue::Int(0)).value.as_int()?).ok();
+        let migration = (is_zoned && migration_flag("enabled")).then(|| ZoneMigration {
+            old: unzoned_count(),
+            pushes: migration_flag("writePath"),
+            queries: migration_flag("readPath"),
         });
         Self {
-            release: versions::shown(release),
+            release: versions::format_chart_version(release),
             is_named: false,
-            prefix: prefix(values),
-            strategy: set(&key, Value::Text(default.to_owned())),
-            operator: set("rollout_operator.enabled", Value::Bool(false)),
-            zones: set("ingester.zoneAwareReplication.enabled", Value::Bool(true)),
-            percent_at_once: set("ingester.zoneAwareReplication.maxUnavailablePct", Value::Int(33)),
-            persistence: set(&persistence, Value::Bool(kind != "ingester")),
+            prefix: full_name(values),
+            strategy: read(&key, ConfigValue::Text(default.to_owned())),
+            operator: read("rollout_operator.enabled", ConfigValue::Bool(false)),
+            zones: read("ingester.zoneAwareReplication.enabled", ConfigValue::Bool(true)),
+            percent_at_once: read("ingester.zoneAwareReplication.maxUnavailablePct", ConfigValue::Int(33)),
+            persistence: read(&persistence, ConfigValue::Bool(component != "ingester")),
             migration,
-            grace_seconds: set(&format!("{kind}.terminationGracePeriodSeconds"), Value::Int(grace)),
+            grace_seconds: read(
+                &format!("{component}.terminationGracePeriodSeconds"),
+                ConfigValue::Int(grace),
+            ),
         }
     }
 }
 
-/// One of the chart's own values. It has the type of its default.
-fn setting(values: Values<'_>, key: &str, default: Value) -> EffectiveValue {
+/// Reads one of the chart's own values, as the same type as its default.
+fn chart_setting(values: Subtree<'_>, key: &str, default: ConfigValue) -> EffectiveValue {
     let entry =
         values.at(key).filter(|entry| !key.is_empty() && !values.tree.node(entry.value.node).is_null());
     let (value, origin) = match entry {
-        None => (default, Origin::Default),
+        None => (default, ValueOrigin::Default),
         Some(entry) => {
             let node = values.tree.node(entry.value.node);
             let text = node.text().filter(|_| !node.is_template);
             let value = text.and_then(|text| match default {
-                Value::Bool(_) => truth(text).map(Value::Bool),
-                Value::Int(_) => text.parse().ok().map(Value::Int),
-                _ => Some(Value::Text(text.to_owned())),
+                ConfigValue::Bool(_) => parse_bool(text).map(ConfigValue::Bool),
+                ConfigValue::Int(_) => text.parse().ok().map(ConfigValue::Int),
+                _ => Some(ConfigValue::Text(text.to_owned())),
             });
-            (value.unwrap_or(Value::Unknown), Origin::Given { line: entry.line })
+            (value.unwrap_or(ConfigValue::Unknown), ValueOrigin::Given { line: entry.line })
         }
     };
     EffectiveValue { key: key.to_owned(), value, origin, note: "from the chart".into() }
 }
 
-/// The chart's `loki.fullname`, for a release that is called `loki`.
-fn prefix(values: Values<'_>) -> String {
-    let text = |key: &str| match setting(values, key, Value::Text(String::new())).value {
-        Value::Text(name) => Some(name).filter(|name| !name.is_empty()),
+/// Computes the chart's `loki.fullname` for a Helm release named `loki`.
+fn full_name(values: Subtree<'_>) -> String {
+    let text = |key: &str| match chart_setting(values, key, ConfigValue::Text(String::new())).value {
+        ConfigValue::Text(name) => Some(name).filter(|name| !name.is_empty()),
         _ => None,
     };
-    let named = text("nameOverride").filter(|name| !"loki".contains(name.as_str()));
-    text("fullnameOverride").or_else(|| named.map(|name| format!("loki-{name}"))).unwrap_or("loki".into())
+    let name_override = text("nameOverride").filter(|name| !"loki".contains(name.as_str()));
+    text("fullnameOverride")
+        .or_else(|| name_override.map(|name| format!("loki-{name}")))
+        .unwrap_or("loki".into())
 }

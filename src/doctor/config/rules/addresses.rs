@@ -2,206 +2,225 @@
 
 use std::net::IpAddr;
 
-use super::{Config, Member, quoted};
+use super::{MemberAddress, RuleContext, yaml_scalar};
 use crate::base::text::plain_plural;
 use crate::doctor::config::edit::Edit;
-use crate::doctor::config::value::shown;
-use crate::doctor::config::{Finding, Origin};
+use crate::doctor::config::value::display_value;
+use crate::doctor::config::{ConfigFinding, ValueOrigin};
 use crate::dskit::settings::RINGS;
 
-const BIND: &str = "memberlist.bind_addr";
-const ADVERTISE: &str = "memberlist.advertise_addr";
+const BIND_KEY: &str = "memberlist.bind_addr";
+const ADVERTISE_KEY: &str = "memberlist.advertise_addr";
 
-pub(super) fn find(config: &Config<'_>, findings: &mut Vec<Finding>) {
-    findings.extend(any(config));
-    findings.extend(loopback(config));
-    findings.extend(of_ring_only(config));
+pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(unspecified_address(config));
+    findings.extend(loopback_address(config));
+    findings.extend(address_only_for_ring(config));
     findings.extend(loopback_interface(config));
-    findings.extend(grpc(config));
-    findings.extend(ipv6(config));
-    of_memberlist(config, findings);
+    findings.extend(grpc_on_loopback(config));
+    findings.extend(ipv6_not_enabled(config));
+    check_memberlist(config, findings);
 }
 
-/// Checks what memberlist itself listens on and advertises.
-pub(super) fn of_memberlist(config: &Config<'_>, findings: &mut Vec<Finding>) {
-    findings.extend(brackets(config));
-    findings.extend(no_address(config));
-    findings.extend(bind(config));
-    findings.extend(two_addresses(config));
+/// Checks the addresses that memberlist itself listens on and advertises.
+pub(super) fn check_memberlist(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(bracketed_address(config));
+    findings.extend(invalid_advertise_addr(config));
+    findings.extend(bad_bind_addr(config));
+    findings.extend(bind_advertise_mismatch(config));
 }
 
-/// Keys for an advertised address, or for an interface if another field is given.
-fn told(config: &Config<'_>, field: &str, is_wrong: impl Fn(&Config<'_>, &str) -> bool) -> Vec<String> {
+/// Returns the explicitly set keys for the ring setting `field` (an address or interface names) for which
+/// `is_wrong` holds.
+fn offending_keys(
+    config: &RuleContext<'_>,
+    field: &str,
+    is_wrong: impl Fn(&RuleContext<'_>, &str) -> bool,
+) -> Vec<String> {
     let rings = RINGS.iter().map(|ring| ring.key(field));
     let common = [format!("common.{field}"), format!("common.ring.{field}")];
     let keys =
-        common.into_iter().chain(rings).chain((field == "instance_addr").then(|| ADVERTISE.to_owned()));
-    keys.filter(|key| config.is_given(key) && is_wrong(config, key)).collect()
+        common.into_iter().chain(rings).chain((field == "instance_addr").then(|| ADVERTISE_KEY.to_owned()));
+    keys.filter(|key| config.is_explicit(key) && is_wrong(config, key)).collect()
 }
 
-/// One finding for all keys with the same problem. It names the first and removes all of them.
-fn all_of(config: &Config<'_>, rule: &str, keys: &[String]) -> Option<Finding> {
-    let mut finding = config.found(rule, keys.first()?, &[]);
+/// Builds one finding for all keys with the same problem. It names the first key, and its fix removes all of
+/// them.
+fn combined_finding(config: &RuleContext<'_>, rule: &str, keys: &[String]) -> Option<ConfigFinding> {
+    let mut finding = config.finding_for(rule, keys.first()?, &[]);
     if let more @ 1.. = keys.len() - 1 {
         finding.what.push_str(&format!(" The same applies to {}.", plain_plural(more, "more key")));
     }
-    Some(finding.fixed_by(config.fix(keys.iter().map(|key| config.delete(key)))))
+    Some(finding.with_fix(config.fix(keys.iter().map(|key| config.delete(key)))))
 }
 
-fn any(config: &Config<'_>) -> Option<Finding> {
-    let is_any = |config: &Config<'_>, key: &str| {
+fn unspecified_address(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_wildcard = |config: &RuleContext<'_>, key: &str| {
         let address = config.text(key).and_then(|text| text.parse::<IpAddr>().ok());
         address.is_some_and(|address| address.is_unspecified())
     };
-    let keys = told(config, "instance_addr", is_any);
-    let is_gossips = keys.first()? == ADVERTISE;
-    all_of(config, if is_gossips { "ADDRESS-ANY/gossip" } else { "ADDRESS-ANY" }, &keys)
+    let keys = offending_keys(config, "instance_addr", is_wildcard);
+    let is_gossip_key = keys.first()? == ADVERTISE_KEY;
+    combined_finding(config, if is_gossip_key { "ADDRESS-ANY/gossip" } else { "ADDRESS-ANY" }, &keys)
 }
 
-fn loopback(config: &Config<'_>) -> Option<Finding> {
-    let is_shared = config.uses_memberlist() && config.is_spread() || shares_store(config);
-    let is_loopback = |config: &Config<'_>, key: &str| {
-        is_shared && config.text(key).is_some_and(|text| Member::of(text).is_loopback())
+fn loopback_address(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_shared = config.uses_memberlist() && config.is_multi_host() || has_remote_store(config);
+    let is_loopback = |config: &RuleContext<'_>, key: &str| {
+        is_shared && config.text(key).is_some_and(|text| MemberAddress::parse(text).is_loopback())
     };
-    all_of(config, "ADDRESS-LOOPBACK", &told(config, "instance_addr", is_loopback))
+    combined_finding(config, "ADDRESS-LOOPBACK", &offending_keys(config, "instance_addr", is_loopback))
 }
 
-/// Whether the ring is in a Consul or etcd on another host, which is there to be shared.
-fn shares_store(config: &Config<'_>) -> bool {
+/// Whether the ring is stored in Consul or etcd on another host, which implies that several machines share
+/// it.
+fn has_remote_store(config: &RuleContext<'_>) -> bool {
     let tree = &config.file.tree;
-    let is_elsewhere = |text: &str| {
+    let is_remote = |text: &str| {
         let host = text.rsplit("://").next().unwrap_or(text);
-        !host.is_empty() && !Member::of(host).is_loopback()
+        !host.is_empty() && !MemberAddress::parse(host).is_loopback()
     };
     let kvstores = ["common.ring.kvstore", "ingester.lifecycler.ring.kvstore"];
-    let hosts =
-        kvstores.iter().flat_map(|place| [format!("{place}.consul.host"), format!("{place}.etcd.endpoints")]);
-    let mut nodes = hosts.filter_map(|key| Some(tree.node(config.file.given(&key)?.value.node)));
+    let hosts = kvstores
+        .iter()
+        .flat_map(|kvstore| [format!("{kvstore}.consul.host"), format!("{kvstore}.etcd.endpoints")]);
+    let mut nodes = hosts.filter_map(|key| Some(tree.node(config.file.explicit_entry(&key)?.value.node)));
     matches!(config.store(&RINGS[0]), Some("consul" | "etcd"))
         && nodes.any(|node| {
             let mut items = node.items().iter().filter_map(|item| tree.node(item.node).text());
-            node.text().is_some_and(is_elsewhere) || items.any(is_elsewhere)
+            node.text().is_some_and(is_remote) || items.any(is_remote)
         })
 }
 
-/// Gossip starts even where no ring needs it, and takes its address from `common`, not from `common.ring`.
-fn of_ring_only(config: &Config<'_>) -> Option<Finding> {
-    const OWN: &str = "common.ring.instance_addr";
-    const COMMON: &str = "common.instance_addr";
+/// Memberlist starts even if no ring needs it, and takes its address from `common`, not from `common.ring`.
+fn address_only_for_ring(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    const RING_ADDR_KEY: &str = "common.ring.instance_addr";
+    const COMMON_ADDR_KEY: &str = "common.instance_addr";
 
-    let address = config.text(OWN).filter(|address| config.is_given(OWN) && !address.is_empty())?;
-    let has_none = config.text(COMMON)?.is_empty() && config.text(ADVERTISE)?.is_empty();
-    let edits = || [config.delete(OWN), config.set(COMMON, &quoted(address))];
-    (has_none && config.store(&RINGS[0]) == Some("inmemory"))
-        .then(|| config.found("ADDRESS-RING", OWN, &[]).fixed_by(config.fix(edits())))
+    let address = config
+        .text(RING_ADDR_KEY)
+        .filter(|address| config.is_explicit(RING_ADDR_KEY) && !address.is_empty())?;
+    let lacks_gossip_address =
+        config.text(COMMON_ADDR_KEY)?.is_empty() && config.text(ADVERTISE_KEY)?.is_empty();
+    let edits = || [config.delete(RING_ADDR_KEY), config.set(COMMON_ADDR_KEY, &yaml_scalar(address))];
+    (lacks_gossip_address && config.store(&RINGS[0]) == Some("inmemory"))
+        .then(|| config.finding_for("ADDRESS-RING", RING_ADDR_KEY, &[]).with_fix(config.fix(edits())))
 }
 
-fn loopback_interface(config: &Config<'_>) -> Option<Finding> {
-    let is_shared = config.uses_memberlist() && config.is_spread();
-    let is_loopback = |config: &Config<'_>, key: &str| {
+fn loopback_interface(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_shared = config.uses_memberlist() && config.is_multi_host();
+    let is_loopback = |config: &RuleContext<'_>, key: &str| {
         let names = config.list(key).unwrap_or_default();
-        let is_one = |name: &String| matches!(name.as_str(), "lo" | "lo0" | "loopback");
-        is_shared && !names.is_empty() && names.iter().all(is_one)
+        let is_loopback_name = |name: &String| matches!(name.as_str(), "lo" | "lo0" | "loopback");
+        is_shared && !names.is_empty() && names.iter().all(is_loopback_name)
     };
-    all_of(config, "INTERFACE-LOOPBACK", &told(config, "instance_interface_names", is_loopback))
+    combined_finding(
+        config,
+        "INTERFACE-LOOPBACK",
+        &offending_keys(config, "instance_interface_names", is_loopback),
+    )
 }
 
-/// An IPv6 address in brackets. Only an address with a port needs them.
-fn brackets(config: &Config<'_>) -> Option<Finding> {
-    let inner = |config: &Config<'_>, key: &str| {
+/// Reports an IPv6 address in brackets. Only an address with a port needs them.
+fn bracketed_address(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let unbracketed = |config: &RuleContext<'_>, key: &str| {
         let inner = config.text(key)?.strip_prefix('[')?.strip_suffix(']')?;
         inner.parse::<IpAddr>().is_ok().then(|| inner.to_owned())
     };
-    let keys = told(config, "instance_addr", |config, key| inner(config, key).is_some());
+    let keys = offending_keys(config, "instance_addr", |config, key| unbracketed(config, key).is_some());
     let first = keys.first()?;
-    let edits = keys.iter().map(|key| config.set(key, &format!("{:?}", inner(config, key)?)));
-    let found = config.found("ADDRESS-BRACKETS", first, &[("bare", &inner(config, first)?)]);
-    Some(found.fixed_by(config.fix(edits)))
+    let edits = keys.iter().map(|key| config.set(key, &format!("{:?}", unbracketed(config, key)?)));
+    let finding = config.finding_for("ADDRESS-BRACKETS", first, &[("bare", &unbracketed(config, first)?)]);
+    Some(finding.with_fix(config.fix(edits)))
 }
 
-fn no_address(config: &Config<'_>) -> Option<Finding> {
-    let text = config.text(ADVERTISE).filter(|text| !text.is_empty() && !text.starts_with('['))?;
-    // Only gossip reads it.
-    if text.parse::<IpAddr>().is_ok() || !config.is_given(ADVERTISE) && !config.uses_memberlist() {
+fn invalid_advertise_addr(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let text = config.text(ADVERTISE_KEY).filter(|text| !text.is_empty() && !text.starts_with('['))?;
+    // Only memberlist reads this address.
+    if text.parse::<IpAddr>().is_ok() || !config.is_explicit(ADVERTISE_KEY) && !config.uses_memberlist() {
         return None;
     }
-    Some(match &config.values.get(ADVERTISE)?.origin {
-        Origin::Derived { from, .. } => config.found("ADDRESS-FORM/common", from, &[]),
-        _ => config.found("ADDRESS-FORM", ADVERTISE, &[]),
+    Some(match &config.values.get(ADVERTISE_KEY)?.origin {
+        ValueOrigin::Derived { from, .. } => config.finding_for("ADDRESS-FORM/common", from, &[]),
+        _ => config.finding_for("ADDRESS-FORM", ADVERTISE_KEY, &[]),
     })
 }
 
-/// All processes connect to the address in the ring, even the one that listens there.
-fn grpc(config: &Config<'_>) -> Option<Finding> {
-    const LISTENS: &str = "server.grpc_listen_address";
+/// All processes connect to the address in the ring, including the one that listens on it.
+fn grpc_on_loopback(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    const LISTEN_KEY: &str = "server.grpc_listen_address";
 
-    config.text(LISTENS).filter(|text| Member::of(text).is_loopback())?;
-    let told = config.text(&RINGS[0].key("instance_addr"))?;
+    config.text(LISTEN_KEY).filter(|text| MemberAddress::parse(text).is_loopback())?;
+    let advertised = config.text(&RINGS[0].key("instance_addr"))?;
     let interfaces = config.list(&RINGS[0].key("instance_interface_names"))?;
-    let is_local = Member::of(told).is_loopback()
-        || told.is_empty() && interfaces.iter().any(|name| name.starts_with("lo"));
-    let other = match told {
+    let is_local = MemberAddress::parse(advertised).is_loopback()
+        || advertised.is_empty() && interfaces.iter().any(|name| name.starts_with("lo"));
+    let description = match advertised {
         "" => "the address of its network interface".to_owned(),
-        told => shown(told),
+        address => display_value(address),
     };
-    (!is_local).then(|| config.found("GRPC-LOOPBACK", LISTENS, &[("other", &other)]))
+    (!is_local).then(|| config.finding_for("GRPC-LOOPBACK", LISTEN_KEY, &[("other", &description)]))
 }
 
-fn bind(config: &Config<'_>) -> Option<Finding> {
-    let addresses = config.list(BIND).filter(|addresses| !addresses.is_empty())?;
+fn bad_bind_addr(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let addresses = config.list(BIND_KEY).filter(|addresses| !addresses.is_empty())?;
     if let Some(wrong) = addresses.iter().find(|address| address.parse::<IpAddr>().is_err()) {
-        return Some(config.found("BIND-FORM", BIND, &[("address", &shown(wrong))]));
+        return Some(config.finding_for("BIND-FORM", BIND_KEY, &[("address", &display_value(wrong))]));
     }
-    let is_first = |(at, one): &(usize, &String)| !addresses[..*at].contains(one);
-    let once = Vec::from_iter(addresses.iter().enumerate().filter(is_first).map(|(_, one)| one));
-    if once.len() < addresses.len() {
-        let fix = config.fix_by(BIND, &format!("{once:?}"));
-        return Some(config.found("BIND-TWICE", BIND, &[]).fixed_by(fix));
+    let is_first = |(index, address): &(usize, &String)| !addresses[..*index].contains(address);
+    let unique = Vec::from_iter(addresses.iter().enumerate().filter(is_first).map(|(_, address)| address));
+    if unique.len() < addresses.len() {
+        let fix = config.fix_value(BIND_KEY, &format!("{unique:?}"));
+        return Some(config.finding_for("BIND-TWICE", BIND_KEY, &[]).with_fix(fix));
     }
-    let is_loopback = addresses.iter().all(|address| Member::of(address).is_loopback());
-    (is_loopback && config.is_spread()).then(|| config.found("BIND-LOOPBACK", BIND, &[]))
+    let is_loopback = addresses.iter().all(|address| MemberAddress::parse(address).is_loopback());
+    (is_loopback && config.is_multi_host()).then(|| config.finding_for("BIND-LOOPBACK", BIND_KEY, &[]))
 }
 
-fn two_addresses(config: &Config<'_>) -> Option<Finding> {
-    let told = config.text(ADVERTISE)?.parse::<IpAddr>().ok().filter(|address| !address.is_unspecified())?;
-    let [bound] = config.list(BIND)? else { return None };
+fn bind_advertise_mismatch(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let advertised =
+        config.text(ADVERTISE_KEY)?.parse::<IpAddr>().ok().filter(|address| !address.is_unspecified())?;
+    let [bound] = config.list(BIND_KEY)? else { return None };
     let bound = bound.parse::<IpAddr>().ok()?;
-    (!bound.is_unspecified() && bound != told)
-        .then(|| config.found("BIND-ADVERTISE", BIND, &[("bound", &bound), ("told", &told)]))
+    (!bound.is_unspecified() && bound != advertised)
+        .then(|| config.finding_for("BIND-ADVERTISE", BIND_KEY, &[("bound", &bound), ("told", &advertised)]))
 }
 
-fn ipv6(config: &Config<'_>) -> Option<Finding> {
-    let is_v6 = |text: &String| Member::of(text).address().is_some_and(|address| address.is_ipv6());
-    let listens = config.list(BIND)?.iter().any(is_v6);
+fn ipv6_not_enabled(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_v6 = |text: &String| MemberAddress::parse(text).address().is_some_and(|address| address.is_ipv6());
+    let listens_on_v6 = config.list(BIND_KEY)?.iter().any(is_v6);
     let members = config.list("memberlist.join_members")?;
-    let joins = !members.is_empty() && members.iter().all(is_v6);
-    let enabled = "common.ring.instance_enable_ipv6";
-    let own = RINGS[0].key("instance_enable_ipv6");
+    let joins_over_v6 = !members.is_empty() && members.iter().all(is_v6);
+    let common_key = "common.ring.instance_enable_ipv6";
+    let ring_key = RINGS[0].key("instance_enable_ipv6");
     let is_off =
-        config.value(&own).as_bool() == Some(false) && config.value(enabled).as_bool() == Some(false);
+        config.value(&ring_key).as_bool() == Some(false) && config.value(common_key).as_bool() == Some(false);
     let has_address = !config.text(&RINGS[0].key("instance_addr"))?.is_empty();
-    if !(listens || joins) || !is_off || has_address {
+    if !(listens_on_v6 || joins_over_v6) || !is_off || has_address {
         return None;
     }
-    let key = if listens { BIND } else { "memberlist.join_members" };
-    let store = "common.ring.kvstore.store";
-    // Setting anything in common.ring makes all of it count, including the store.
-    let needs_store = !config.is_given(store) && config.values.get(store)?.origin == Origin::Default;
+    let key = if listens_on_v6 { BIND_KEY } else { "memberlist.join_members" };
+    let store_key = "common.ring.kvstore.store";
+    // Setting anything in `common.ring` makes the whole section apply, including its store.
+    let needs_store =
+        !config.is_explicit(store_key) && config.values.get(store_key)?.origin == ValueOrigin::Default;
     let fix = match needs_store {
-        true => config.fix([Some(merged_ring(config)?)]),
-        false => config.fix_by(enabled, "true"),
+        true => config.fix([Some(store_and_ipv6_edit(config)?)]),
+        false => config.fix_value(common_key, "true"),
     };
-    Some(config.found("IPV6-OFF", key, &[]).fixed_by(fix))
+    Some(config.finding_for("IPV6-OFF", key, &[]).with_fix(fix))
 }
 
-/// Both keys of `common.ring` in one edit, as two edits would be at the same place.
-fn merged_ring(config: &Config<'_>) -> Option<Edit> {
-    let first = config.set("common.ring.kvstore.store", "memberlist")?;
-    let second = config.set("common.ring.instance_enable_ipv6", "true")?;
-    if first.range != second.range {
+/// Sets the store and enables IPv6 in `common.ring` with one edit, because two edits would have the same
+/// offset.
+fn store_and_ipv6_edit(config: &RuleContext<'_>) -> Option<Edit> {
+    let store_edit = config.set("common.ring.kvstore.store", "memberlist")?;
+    let ipv6_edit = config.set("common.ring.instance_enable_ipv6", "true")?;
+    if store_edit.range != ipv6_edit.range {
         return None;
     }
-    let line = second.with.lines().find(|line| line.trim_start().starts_with("instance_enable_ipv6"))?;
-    let newline = if second.with.contains("\r\n") { "\r\n" } else { "\n" };
-    Some(Edit { range: first.range, with: format!("{}{line}{newline}", first.with) })
+    let line =
+        ipv6_edit.replacement.lines().find(|line| line.trim_start().starts_with("instance_enable_ipv6"))?;
+    let newline = if ipv6_edit.replacement.contains("\r\n") { "\r\n" } else { "\n" };
+    Some(Edit { range: store_edit.range, replacement: format!("{}{line}{newline}", store_edit.replacement) })
 }

@@ -1,86 +1,95 @@
-//! Checks what the chart grafana/loki makes of its values.
+//! Checks how the chart grafana/loki interprets its values.
 
-use super::{Config, text};
+use super::{RuleContext, text};
 use crate::base::text::plain_plural;
 use crate::doctor::config::helm::versions;
-use crate::doctor::config::helm::versions::{Known, ignored, shown};
-use crate::doctor::config::{Finding, Mode, helm};
+use crate::doctor::config::helm::versions::{VersionedValue, first_ignored_value, format_chart_version};
+use crate::doctor::config::{ConfigFinding, Mode, helm};
 
-pub(super) fn find(config: &Config<'_>, findings: &mut Vec<Finding>) {
+pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     if !config.is_helm() {
         return;
     }
-    findings.extend(list_lost(config));
-    findings.extend(too_new(config));
-    findings.extend(no_patterns(config));
-    findings.extend(zones(config));
-    findings.extend(text::unquoted(config));
-    findings.extend(unpublished(config));
+    findings.extend(join_list_overridden(config));
+    findings.extend(value_too_new(config));
+    findings.extend(no_pattern_ingesters(config));
+    findings.extend(zones_note(config));
+    findings.extend(text::config_is_mapping(config));
+    findings.extend(unready_pods_hidden(config));
 }
 
-/// `memberlistConfig` replaces what the chart would set.
-fn list_lost(config: &Config<'_>) -> Option<Finding> {
-    const REPLACING: &str = "loki.memberlistConfig";
+/// `memberlistConfig` replaces the chart's memberlist settings, including its join list.
+fn join_list_overridden(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    const OVERRIDE_KEY: &str = "loki.memberlistConfig";
 
     if !config.list("memberlist.join_members")?.is_empty() {
         return None;
     }
-    let entry = config.file.at(REPLACING)?;
-    let renamed = config.editor().rename(entry, "extraMemberlistConfig");
-    // An empty list would be renamed as well, and no pod would join another.
-    let edits = match config.file.tree.own(entry.value.node, "join_members") {
-        Some(empty) => config.fix([renamed, config.editor().delete(empty)]),
+    let entry = config.file.at(OVERRIDE_KEY)?;
+    let renamed = config.editor().rename_key(entry, "extraMemberlistConfig");
+    // An empty list is deleted; otherwise it would move along with the section, and no pod would join
+    // another.
+    let fix = match config.file.tree.own_entry(entry.value.node, "join_members") {
+        Some(empty) => config.fix([renamed, config.editor().delete_entry(empty)]),
         None => config.fix([renamed]),
     };
-    Some(config.found("CHART-MEMBERLIST", REPLACING, &[]).fixed_by(edits))
+    Some(config.finding_for("CHART-MEMBERLIST", OVERRIDE_KEY, &[]).with_fix(fix))
 }
 
-/// A value that the chart's release does not know yet.
-fn too_new(config: &Config<'_>) -> Option<Finding> {
-    let release = config.file.chart.version?;
-    let Known { value, from, .. } = ignored(release, |value| config.file.at(value).is_some())?;
-    Some(config.found("CHART-TOO-OLD", value, &[("release", &shown(release)), ("since", &shown(*from))]))
+/// Reports a value that was only introduced in a later chart version.
+fn value_too_new(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let version = config.file.chart.version?;
+    let VersionedValue { value, from, .. } =
+        first_ignored_value(version, |value| config.file.at(value).is_some())?;
+    Some(config.finding_for(
+        "CHART-TOO-OLD",
+        value,
+        &[("release", &format_chart_version(version)), ("since", &format_chart_version(*from))],
+    ))
 }
 
-fn no_patterns(config: &Config<'_>) -> Option<Finding> {
+fn no_pattern_ingesters(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     const KEY: &str = "pattern_ingester.enabled";
 
     let count = helm::scalar(config.file.values(), "patternIngester.replicas");
     let has_none = count.is_none_or(|count| count.text() == Some("0"));
-    (config.topology()?.mode == Mode::Distributed && config.is(KEY) && has_none)
-        .then(|| config.found("PATTERNS-NONE", KEY, &[]))
+    (config.topology()?.mode == Mode::Distributed && config.is_true(KEY) && has_none)
+        .then(|| config.finding_for("PATTERNS-NONE", KEY, &[]))
 }
 
-/// Explains the chart's zones, which none of the values mention.
-fn zones(config: &Config<'_>) -> Option<Finding> {
+/// Explains the zones that the chart creates even if the values don't mention them.
+fn zones_note(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let topology =
         config.topology().filter(|topology| topology.has_zones && topology.ingesters != Some(0))?;
-    let each = topology.ingesters.map(|count| format!(", {} in each", plain_plural(count / 3, "pod")));
-    let key = config.with_line("ingester.replicas", "deploymentMode");
-    Some(config.found("CHART-ZONES", key, &[("each", &each.unwrap_or_default())]))
+    let per_zone = topology.ingesters.map(|count| format!(", {} in each", plain_plural(count / 3, "pod")));
+    let key = config.key_with_line("ingester.replicas", "deploymentMode");
+    Some(config.finding_for("CHART-ZONES", key, &[("each", &per_zone.unwrap_or_default())]))
 }
 
-/// Pods that a starting one doesn't find, because they aren't ready yet either.
-fn unpublished(config: &Config<'_>) -> Option<Finding> {
-    const MEMBERS: &str = "memberlist.join_members";
-    const FAST: &str = "memberlist.abort_if_cluster_fast_join_fails";
-    const SLOW: &str = "memberlist.abort_if_cluster_join_fails";
-    const PUBLISH: &str = "memberlist.service.publishNotReadyAddresses";
+/// Without `publishNotReadyAddresses`, a starting pod can't discover other pods that are also not ready yet.
+fn unready_pods_hidden(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
+    const ABORT_FAST_JOIN_KEY: &str = "memberlist.abort_if_cluster_fast_join_fails";
+    const ABORT_JOIN_KEY: &str = "memberlist.abort_if_cluster_join_fails";
+    const PUBLISH_KEY: &str = "memberlist.service.publishNotReadyAddresses";
 
     let is_hidden = config.topology()?.publish_not_ready == Some(false) && config.uses_memberlist();
-    if !is_hidden || config.value(MEMBERS).is_empty() {
+    if !is_hidden || config.value(JOIN_MEMBERS_KEY).is_empty() {
         return None;
     }
-    if config.is_given(MEMBERS) && config.list(MEMBERS)?.iter().all(|member| !member.contains("memberlist")) {
+    if config.is_explicit(JOIN_MEMBERS_KEY)
+        && config.list(JOIN_MEMBERS_KEY)?.iter().all(|member| !member.contains("memberlist"))
+    {
         return None;
     }
-    // From release 13.1.0 on both are defaults, and most clusters start with them.
-    let is_usual = versions::written(config.file.release, SLOW) == Some("true");
-    let (rule, key) = match (config.is(FAST), config.is(SLOW)) {
-        (true, _) => ("ABORT-DEADLOCK", FAST),
-        (false, true) if !is_usual => ("ABORT-DEADLOCK/slow", SLOW),
-        (false, true) => ("NOT-READY-HIDDEN/exits", PUBLISH),
-        (false, false) => ("NOT-READY-HIDDEN", PUBLISH),
+    // From chart 13.1.0 on, aborting and hiding unready pods are both defaults, and most clusters start with
+    // them.
+    let is_chart_default = versions::config_default(config.file.release, ABORT_JOIN_KEY) == Some("true");
+    let (rule, key) = match (config.is_true(ABORT_FAST_JOIN_KEY), config.is_true(ABORT_JOIN_KEY)) {
+        (true, _) => ("ABORT-DEADLOCK", ABORT_FAST_JOIN_KEY),
+        (false, true) if !is_chart_default => ("ABORT-DEADLOCK/slow", ABORT_JOIN_KEY),
+        (false, true) => ("NOT-READY-HIDDEN/exits", PUBLISH_KEY),
+        (false, false) => ("NOT-READY-HIDDEN", PUBLISH_KEY),
     };
-    Some(config.found(rule, key, &[]))
+    Some(config.finding_for(rule, key, &[]))
 }

@@ -1,232 +1,251 @@
 //! Checks `memberlist.join_members`, where a starting node looks for the cluster.
 
-use super::{Config, Member, quoted};
-use crate::base::text::capital;
+use super::{MemberAddress, RuleContext, yaml_scalar};
+use crate::base::text::capitalize;
 use crate::doctor::config::Severity::{Act, Look};
 use crate::doctor::config::edit::Edit;
 use crate::doctor::config::syntax::yaml::Node;
-use crate::doctor::config::value::shown;
-use crate::doctor::config::{Finding, Flavour};
-use crate::doctor::finding::templates::Words;
+use crate::doctor::config::value::display_value;
+use crate::doctor::config::{ConfigFinding, ConfigFlavour};
+use crate::doctor::finding::templates::TemplateArgs;
 
-const KEY: &str = "memberlist.join_members";
-const NOWHERE: [&str; 8] =
+const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
+const PLACEHOLDER_MARKERS: [&str; 8] =
     ["example.com", "example.org", "changeme", "change-me", "todo", "<", "your-", "xxx"];
 const OTHER_PRODUCTS: [&str; 5] = ["mimir", "tempo", "cortex", "pyroscope", "thanos"];
 /// Ports used by other parts of Loki.
-const OTHER_PORTS: [&str; 6] = ["80", "443", "3100", "9095", "9096", "8500"];
+const NON_GOSSIP_PORTS: [&str; 6] = ["80", "443", "3100", "9095", "9096", "8500"];
 
-pub(super) fn find(config: &Config<'_>, findings: &mut Vec<Finding>) {
+pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(no_members(config));
-    listed(config, findings);
+    check_members(config, findings);
 }
 
-/// Checks the names in the list.
-pub(super) fn listed(config: &Config<'_>, findings: &mut Vec<Finding>) {
-    /// What can be wrong with a name. Only the first is said.
-    const FAULTS: [fn(&Place<'_, '_>) -> Option<Found>; 7] =
-        [form, nowhere, without_port, unlikely_port, loopback, other_product, plain_name];
+pub(super) fn check_members(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    /// Only the first check that fails is reported for each member.
+    const MEMBER_CHECKS: [fn(&JoinEntry<'_, '_>) -> Option<FindingWithEdit>; 7] = [
+        malformed_member,
+        placeholder_member,
+        missing_port,
+        unlikely_port,
+        loopback_member,
+        foreign_member,
+        name_without_lookup,
+    ];
 
-    let Some(members) = config.list(KEY).filter(|_| config.is_given(KEY)) else { return };
-    let mut found: Vec<(Finding, Vec<Option<Edit>>)> = Vec::new();
-    for index in 0..members.len().min(MOST) {
-        let place = Place::new(config, members, index);
-        let Some((finding, edit)) = FAULTS.iter().find_map(|fault| fault(&place)) else { continue };
-        match found.iter_mut().find(|(known, _)| known.rule == finding.rule) {
+    let Some(members) = config.list(JOIN_MEMBERS_KEY).filter(|_| config.is_explicit(JOIN_MEMBERS_KEY)) else {
+        return;
+    };
+    let mut by_rule: Vec<(ConfigFinding, Vec<Option<Edit>>)> = Vec::new();
+    for index in 0..members.len().min(MAX_CHECKED_MEMBERS) {
+        let entry = JoinEntry::new(config, members, index);
+        let Some((finding, edit)) = MEMBER_CHECKS.iter().find_map(|member_check| member_check(&entry)) else {
+            continue;
+        };
+        match by_rule.iter_mut().find(|(existing, _)| existing.rule == finding.rule) {
             Some((_, edits)) => edits.push(edit),
-            None => found.push((finding, vec![edit])),
+            None => by_rule.push((finding, vec![edit])),
         }
     }
-    findings.extend(found.into_iter().map(|(mut finding, edits)| {
-        let (more, takes_out) = (edits.len() - 1, edits.iter().flatten().any(|edit| edit.with.is_empty()));
+    findings.extend(by_rule.into_iter().map(|(mut finding, edits)| {
+        let (more, removes_items) =
+            (edits.len() - 1, edits.iter().flatten().any(|edit| edit.replacement.is_empty()));
         if more > 0 {
             let entries = if more == 1 { "entry" } else { "entries" };
             finding.what.push_str(&format!(" The same applies to {more} more {entries}."));
         }
         // Removing every item would be another mistake.
-        let fix = config.fix(edits).filter(|_| !takes_out || more + 1 < members.len());
-        finding.fixed_by(fix)
+        let fix = config.fix(edits).filter(|_| !removes_items || more + 1 < members.len());
+        finding.with_fix(fix)
     }));
-    findings.extend(moved_port(config, members));
+    findings.extend(custom_port_not_listed(config, members));
 }
 
-/// Maximum number of members checked. Real clusters have a handful.
-const MOST: usize = 100;
+/// Real clusters have a handful of members.
+const MAX_CHECKED_MEMBERS: usize = 100;
 
-type Found = (Finding, Option<Edit>);
+type FindingWithEdit = (ConfigFinding, Option<Edit>);
 
-/// An item of the list in the text.
-struct Place<'a, 'b> {
-    config: &'b Config<'a>,
+/// An item of `join_members`, with the context that is needed to report and edit it.
+struct JoinEntry<'a, 'b> {
+    config: &'b RuleContext<'a>,
     index: usize,
     is_only: bool,
-    member: Member<'b>,
+    member: MemberAddress<'b>,
 }
 
-impl<'a, 'b> Place<'a, 'b> {
-    fn new(config: &'b Config<'a>, members: &'b [String], index: usize) -> Self {
-        Self { config, index, is_only: members.len() < 2, member: Member::of(&members[index]) }
+impl<'a, 'b> JoinEntry<'a, 'b> {
+    fn new(config: &'b RuleContext<'a>, members: &'b [String], index: usize) -> Self {
+        Self { config, index, is_only: members.len() < 2, member: MemberAddress::parse(&members[index]) }
     }
 
-    fn list(&self) -> Option<&'a Node> {
+    fn list_node(&self) -> Option<&'a Node> {
         let file = self.config.file;
-        Some(file.tree.node(file.given(KEY)?.value.node))
+        Some(file.tree.node(file.explicit_entry(JOIN_MEMBERS_KEY)?.value.node))
     }
 
-    fn item(&self) -> Option<&'a Node> {
-        Some(self.config.file.tree.node(self.list()?.items().get(self.index)?.node))
+    fn item_node(&self) -> Option<&'a Node> {
+        Some(self.config.file.tree.node(self.list_node()?.items().get(self.index)?.node))
     }
 
-    fn edit(&self, text: &str) -> Option<Edit> {
-        self.config.editor().replace(self.item()?, &quoted(text))
+    fn replace_edit(&self, text: &str) -> Option<Edit> {
+        self.config.editor().replace(self.item_node()?, &yaml_scalar(text))
     }
 
-    fn removed(&self) -> Option<Edit> {
-        self.config.editor().remove(self.list()?, self.index)
+    fn remove_edit(&self) -> Option<Edit> {
+        self.config.editor().remove_item(self.list_node()?, self.index)
     }
 
-    /// What a rule says of this item, which is `{member}` in its sentences.
-    fn found(&self, rule: &str, words: &Words<'_>) -> Finding {
-        let member = shown(self.member.whole);
-        let words = [words, &[("member", &member)]].concat();
-        let found = self.config.found(rule, KEY, &words);
-        Finding { line: self.item().map(|item| item.line).or(found.line), ..found }
+    /// Builds a rule's finding for this item, which fills the placeholder `{member}`.
+    fn finding_for(&self, rule: &str, args: &TemplateArgs<'_>) -> ConfigFinding {
+        let member = display_value(self.member.raw);
+        let args = [args, &[("member", &member)]].concat();
+        let finding = self.config.finding_for(rule, JOIN_MEMBERS_KEY, &args);
+        ConfigFinding { line: self.item_node().map(|item| item.line).or(finding.line), ..finding }
     }
 }
 
-fn no_members(config: &Config<'_>) -> Option<Finding> {
-    let members = config.list(KEY)?;
+fn no_members(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let members = config.list(JOIN_MEMBERS_KEY)?;
     if config.is_helm() || !members.is_empty() || !config.uses_memberlist() {
         return None;
     }
     // A single process with its own ring is fine.
     let factor = config.replication_factor().filter(|factor| *factor > 1)?;
-    // A flag may set it, which the output of /config or an empty list would show.
-    let severity = if config.is_given(KEY) { Act } else { Look };
-    let key = config.with_line(KEY, "ingester.lifecycler.ring.kvstore.store");
-    Some(Finding { severity, ..config.found("JOIN-NONE", key, &[("factor", &factor)]) })
+    // If the key is absent, a flag may set it. An explicitly empty list, as in the output of /config, rules
+    // that out.
+    let severity = if config.is_explicit(JOIN_MEMBERS_KEY) { Act } else { Look };
+    let key = config.key_with_line(JOIN_MEMBERS_KEY, "ingester.lifecycler.ring.kvstore.store");
+    Some(ConfigFinding { severity, ..config.finding_for("JOIN-NONE", key, &[("factor", &factor)]) })
 }
 
-fn form(place: &Place<'_, '_>) -> Option<Found> {
-    let member = &place.member;
-    let text = member.whole;
+fn malformed_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
+    let member = &entry.member;
+    let text = member.raw;
     if let Some((_, rest)) = text.split_once("://") {
         let host = rest.split(['/', '?']).next().unwrap_or(rest);
         let lookup = member.lookup.map_or_else(String::new, |lookup| format!("{lookup}+"));
-        let edit = place.edit(&format!("{lookup}{}", memberlist_port(host)));
-        return Some((place.found("JOIN-FORM", &[]), edit));
+        let edit = entry.replace_edit(&format!("{lookup}{}", with_gossip_port(host)));
+        return Some((entry.finding_for("JOIN-FORM", &[]), edit));
     }
     if text.contains(',') || text.trim() != text || text.split_whitespace().count() > 1 {
         let parts = Vec::from_iter(text.split([',', ' ']).filter(|part| !part.is_empty()));
-        let list = parts.iter().map(|part| quoted(part)).collect::<Vec<_>>().join(", ");
-        let item = place.item().filter(|_| place.is_only && !parts.is_empty());
-        let edit = item.and_then(|_| place.config.set(KEY, &format!("[{list}]")));
-        return Some((place.found("JOIN-FORM/several", &[]), edit));
+        let list = parts.iter().map(|part| yaml_scalar(part)).collect::<Vec<_>>().join(", ");
+        let item = entry.item_node().filter(|_| entry.is_only && !parts.is_empty());
+        let edit = item.and_then(|_| entry.config.set(JOIN_MEMBERS_KEY, &format!("[{list}]")));
+        return Some((entry.finding_for("JOIN-FORM/several", &[]), edit));
     }
     let lookup = member.lookup?;
     if matches!(lookup, "dns" | "dnssrv" | "dnssrvnoa") {
         return None;
     }
-    let meant = match lookup {
+    let suggested = match lookup {
         "srv" | "dnssrv+" | "dns+srv" => "dnssrv",
         _ => "dns",
     };
-    let edit = place.edit(&format!("{meant}{}", &text[lookup.len()..]));
-    Some((place.found("JOIN-FORM/lookup", &[("lookup", &shown(lookup)), ("meant", &meant)]), edit))
+    let edit = entry.replace_edit(&format!("{suggested}{}", &text[lookup.len()..]));
+    Some((
+        entry.finding_for("JOIN-FORM/lookup", &[("lookup", &display_value(lookup)), ("meant", &suggested)]),
+        edit,
+    ))
 }
 
-fn memberlist_port(host: &str) -> String {
+fn with_gossip_port(host: &str) -> String {
     match host.rsplit_once(':') {
-        Some((host, port)) if OTHER_PORTS.contains(&port) => format!("{host}:7946"),
+        Some((host, port)) if NON_GOSSIP_PORTS.contains(&port) => format!("{host}:7946"),
         Some(_) => host.to_owned(),
         None => format!("{host}:7946"),
     }
 }
 
-fn nowhere(place: &Place<'_, '_>) -> Option<Found> {
-    let member = &place.member;
+fn placeholder_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
+    let member = &entry.member;
     let lower = member.host.to_ascii_lowercase();
-    let is_any = member.address().is_some_and(|address| address.is_unspecified());
-    let is_nowhere = is_any
+    let is_wildcard = member.address().is_some_and(|address| address.is_unspecified());
+    let is_placeholder = is_wildcard
         || member.host.is_empty()
-        || NOWHERE.iter().any(|part| lower.contains(part))
+        || PLACEHOLDER_MARKERS.iter().any(|part| lower.contains(part))
         || lower.ends_with(".svc") && lower.matches('.').count() < 2
         || lower.contains(".svc.cluster.local") && lower.split('.').nth(1) == Some("svc");
-    let rule = match (is_any, lower.contains(".svc")) {
+    let rule = match (is_wildcard, lower.contains(".svc")) {
         (true, _) => "JOIN-NOWHERE/any",
         (_, true) => "JOIN-NOWHERE/service",
         _ => "JOIN-NOWHERE",
     };
-    is_nowhere.then(|| (place.found(rule, &[]), place.removed()))
+    is_placeholder.then(|| (entry.finding_for(rule, &[]), entry.remove_edit()))
 }
 
-fn without_port(place: &Place<'_, '_>) -> Option<Found> {
-    let member = &place.member;
-    let edit = || place.edit(&format!("{}:7946", member.whole.trim_end_matches(':')));
+fn missing_port(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
+    let member = &entry.member;
+    let edit = || entry.replace_edit(&format!("{}:7946", member.raw.trim_end_matches(':')));
     (member.lookup == Some("dns") && member.port.is_none_or(str::is_empty))
-        .then(|| (place.found("JOIN-PORT-MISSING", &[]), edit()))
+        .then(|| (entry.finding_for("JOIN-PORT-MISSING", &[]), edit()))
 }
 
-fn unlikely_port(place: &Place<'_, '_>) -> Option<Found> {
-    let member = &place.member;
+fn unlikely_port(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
+    let member = &entry.member;
     let port = member.port?;
-    let own = [place.config.int("memberlist.bind_port")?, place.config.int("memberlist.advertise_port")?];
-    let is_own = port.parse().is_ok_and(|port| own.contains(&port));
-    if !OTHER_PORTS.contains(&port) || is_own || member.lookup.is_some_and(|lookup| lookup != "dns") {
+    let gossip_ports =
+        [entry.config.int("memberlist.bind_port")?, entry.config.int("memberlist.advertise_port")?];
+    let is_gossip_port = port.parse().is_ok_and(|port| gossip_ports.contains(&port));
+    if !NON_GOSSIP_PORTS.contains(&port)
+        || is_gossip_port
+        || member.lookup.is_some_and(|lookup| lookup != "dns")
+    {
         return None;
     }
-    let edit = place.edit(&format!("{}{}", member.whole.strip_suffix(port)?, own[0]));
-    Some((place.found("JOIN-PORT", &[("usual", &own[0]), ("port", &port)]), edit))
+    let edit = entry.replace_edit(&format!("{}{}", member.raw.strip_suffix(port)?, gossip_ports[0]));
+    Some((entry.finding_for("JOIN-PORT", &[("usual", &gossip_ports[0]), ("port", &port)]), edit))
 }
 
 /// Members without a port use 7946, even if this node uses another port.
-fn moved_port(config: &Config<'_>, members: &[String]) -> Option<Finding> {
+fn custom_port_not_listed(config: &RuleContext<'_>, members: &[String]) -> Option<ConfigFinding> {
     let port = config.int("memberlist.bind_port")?;
-    if !config.is_given("memberlist.bind_port") || port == 7946 {
+    if !config.is_explicit("memberlist.bind_port") || port == 7946 {
         return None;
     }
-    let places = (0..members.len()).map(|index| Place::new(config, members, index));
-    let places = Vec::from_iter(places.filter(|place| place.member.port.is_none()));
-    let is_moved =
-        |place: &&Place<'_, '_>| place.member.lookup.is_none() && !place.member.whole.contains("://");
-    let first = places.iter().find(is_moved)?;
-    let edits = places.iter().map(|place| place.edit(&format!("{}:{port}", place.member.whole)));
-    Some(first.found("JOIN-PORT-MOVED", &[("port", &port)]).fixed_by(config.fix(edits)))
+    let entries = (0..members.len()).map(|index| JoinEntry::new(config, members, index));
+    let entries = Vec::from_iter(entries.filter(|entry| entry.member.port.is_none()));
+    let uses_default_port =
+        |entry: &&JoinEntry<'_, '_>| entry.member.lookup.is_none() && !entry.member.raw.contains("://");
+    let first = entries.iter().find(uses_default_port)?;
+    let edits = entries.iter().map(|entry| entry.replace_edit(&format!("{}:{port}", entry.member.raw)));
+    Some(first.finding_for("JOIN-PORT-MOVED", &[("port", &port)]).with_fix(config.fix(edits)))
 }
 
-fn loopback(place: &Place<'_, '_>) -> Option<Found> {
-    let bound = place.config.list("memberlist.bind_addr")?;
-    let told = place.config.text("memberlist.advertise_addr")?;
-    // That is how several processes on one machine find each other.
-    let is_local =
-        Member::of(told).is_loopback() || bound.iter().any(|bound| Member::of(bound).is_loopback());
-    if !place.member.is_loopback() || is_local {
+fn loopback_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
+    let bound = entry.config.list("memberlist.bind_addr")?;
+    let advertised = entry.config.text("memberlist.advertise_addr")?;
+    // Several processes on one machine do find each other over loopback.
+    let is_local = MemberAddress::parse(advertised).is_loopback()
+        || bound.iter().any(|bound| MemberAddress::parse(bound).is_loopback());
+    if !entry.member.is_loopback() || is_local {
         return None;
     }
-    let severity = match place.config.ingesters() {
+    let severity = match entry.config.ingesters() {
         Some(1) => return None,
-        _ if place.is_only && place.config.replication_factor().is_some_and(|factor| factor > 1) => Act,
+        _ if entry.is_only && entry.config.replication_factor().is_some_and(|factor| factor > 1) => Act,
         _ => Look,
     };
-    Some((Finding { severity, ..place.found("JOIN-LOOPBACK", &[]) }, place.removed()))
+    Some((ConfigFinding { severity, ..entry.finding_for("JOIN-LOOPBACK", &[]) }, entry.remove_edit()))
 }
 
-fn other_product(place: &Place<'_, '_>) -> Option<Found> {
-    if let Flavour::Sibling(_) = place.config.file.flavour {
+fn foreign_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
+    if let ConfigFlavour::Sibling(_) = entry.config.file.flavour {
         return None;
     }
-    let lower = place.member.host.to_ascii_lowercase();
+    let lower = entry.member.host.to_ascii_lowercase();
     let product = OTHER_PRODUCTS.iter().find(|product| lower.contains(*product))?;
     (!lower.contains("loki"))
-        .then(|| (place.found("JOIN-OTHER", &[("product", &capital(product))]), place.removed()))
+        .then(|| (entry.finding_for("JOIN-OTHER", &[("product", &capitalize(product))]), entry.remove_edit()))
 }
 
-fn plain_name(place: &Place<'_, '_>) -> Option<Found> {
-    let member = &place.member;
+fn name_without_lookup(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
+    let member = &entry.member;
     if member.lookup.is_some() || member.address().is_some() || !member.host.contains('.') {
         return None;
     }
     let (host, port) = (member.host, member.port.unwrap_or("7946"));
-    let edit = place.edit(&format!("dns+{host}:{port}"));
-    Some((place.found("JOIN-PLAIN", &[("host", &host), ("port", &port)]), edit))
+    let edit = entry.replace_edit(&format!("dns+{host}:{port}"));
+    Some((entry.finding_for("JOIN-PLAIN", &[("host", &host), ("port", &port)]), edit))
 }

@@ -1,126 +1,133 @@
 //! Checks for unknown keys and invalid values.
 
-use super::{Config, MOST_KEYS, finding, misplaced, quoted};
+use super::{MAX_KEYS_PER_SECTION, RuleContext, finding, misplaced, yaml_scalar};
 use crate::base::go::duration;
 use crate::doctor::config::Severity::Look;
-use crate::doctor::config::effective::{Mistake, OWN_NUMBERS};
+use crate::doctor::config::effective::{FIXED_RING_VALUES, InvalidValue};
 use crate::doctor::config::keys::KEYS;
 use crate::doctor::config::syntax::paste;
-use crate::doctor::config::syntax::yaml::{Entry, Node};
-use crate::doctor::config::value::shown;
-use crate::doctor::config::{Finding, Flavour};
-use crate::dskit::settings::{KVSTORE, Kind, MEMBERLIST, SECTIONS, STORES};
+use crate::doctor::config::syntax::yaml::{MapEntry, Node};
+use crate::doctor::config::value::display_value;
+use crate::doctor::config::{ConfigFinding, ConfigFlavour};
+use crate::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORES, ValueKind};
 
-pub(super) fn find(config: &Config<'_>, findings: &mut Vec<Finding>) {
+pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for section in &SECTIONS {
         for entry in config.file.sections(section.path) {
-            within(config, section.path, entry, &section.names(), findings);
+            check_section(config, section.path, entry, &section.names(), findings);
         }
         let kvstore = format!("{}.kvstore", section.path);
         for entry in config.file.sections(&kvstore) {
-            within(config, &kvstore, entry, &KVSTORE, findings);
+            check_section(config, &kvstore, entry, &KVSTORE_KEYS, findings);
         }
     }
-    top(config, findings);
-    findings.extend(chart(config));
-    findings.extend(config.mistakes.iter().map(|mistake| wrong_value(config, mistake)));
+    check_top_level(config, findings);
+    findings.extend(ignored_by_chart(config));
+    findings.extend(config.invalid_values.iter().map(|invalid| invalid_value(config, invalid)));
     findings.extend(unknown_stores(config));
-    findings.extend(own_number(config));
-    findings.extend(no_schema(config));
+    findings.extend(fixed_value_changed(config));
+    findings.extend(missing_schema(config));
 }
 
-fn within(
-    config: &Config<'_>,
+fn check_section(
+    config: &RuleContext<'_>,
     path: &str,
-    section: &Entry,
+    section: &MapEntry,
     names: &[&'static str],
-    findings: &mut Vec<Finding>,
+    findings: &mut Vec<ConfigFinding>,
 ) {
     let node = config.file.tree.node(section.value.node);
-    for (index, entry) in node.entries().iter().enumerate().take(MOST_KEYS) {
+    for (index, entry) in node.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
         if entry.is_template || entry.key == "<<" {
             continue;
         }
         if !names.contains(&entry.key.as_str()) {
-            findings.push(unknown(config, path, node, entry, names));
+            findings.push(unknown_key(config, path, node, entry, names));
         }
-        findings.extend(twice(config, node, index, entry));
+        findings.extend(duplicate_key(config, node, index, entry));
     }
 }
 
-fn unknown(
-    config: &Config<'_>,
+fn unknown_key(
+    config: &RuleContext<'_>,
     path: &str,
     section: &Node,
-    entry: &Entry,
+    entry: &MapEntry,
     names: &[&'static str],
-) -> Finding {
+) -> ConfigFinding {
     let (key, line) = (entry.key.as_str(), Some(entry.line));
-    let name = shown(key);
-    let is_free = |name: &str| section.entries().iter().all(|entry| entry.key != name);
-    if let Some(found) = misplaced::one(config, path, section, entry) {
-        return found;
+    let name = display_value(key);
+    let is_unused = |name: &str| section.entries().iter().all(|entry| entry.key != name);
+    if let Some(misplaced_finding) = misplaced::check_entry(config, path, section, entry) {
+        return misplaced_finding;
     }
     if KEYS.not_settable.contains(&key) {
         return finding("KEY-FIXED", line, &[("path", &path), ("name", &name)])
-            .fixed_by(config.fix_line(config.editor().delete(entry), key));
+            .with_fix(config.fix_unknown_key(config.editor().delete_entry(entry), key));
     }
-    match meant(key, names).filter(|name| is_free(name)) {
-        Some(meant) => {
-            finding("KEY-UNKNOWN/name", line, &[("path", &path), ("name", &name), ("meant", &meant)])
-                .fixed_by(config.fix_line(config.editor().rename(entry, meant), key))
+    match suggest_key(key, names).filter(|name| is_unused(name)) {
+        Some(suggestion) => {
+            finding("KEY-UNKNOWN/name", line, &[("path", &path), ("name", &name), ("meant", &suggestion)])
+                .with_fix(config.fix_unknown_key(config.editor().rename_key(entry, suggestion), key))
         }
         None => finding("KEY-UNKNOWN", line, &[("path", &path), ("name", &name)]),
     }
 }
 
-fn twice(config: &Config<'_>, section: &Node, index: usize, entry: &Entry) -> Option<Finding> {
-    let is_twice = section.entries()[..index].iter().any(|before| before.key == entry.key);
+fn duplicate_key(
+    config: &RuleContext<'_>,
+    section: &Node,
+    index: usize,
+    entry: &MapEntry,
+) -> Option<ConfigFinding> {
+    let is_duplicate = section.entries()[..index].iter().any(|earlier| earlier.key == entry.key);
     // Only one branch of a template is used.
-    if !is_twice || config.file.tree.has_branches {
+    if !is_duplicate || config.file.tree.has_branches {
         return None;
     }
     let rule = if config.is_helm() { "KEY-TWICE/chart" } else { "KEY-TWICE" };
-    Some(finding(rule, Some(entry.line), &[("name", &shown(&entry.key))]))
+    Some(finding(rule, Some(entry.line), &[("name", &display_value(&entry.key))]))
 }
 
-fn top(config: &Config<'_>, findings: &mut Vec<Finding>) {
+fn check_top_level(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     let root = config.file.tree.node(config.file.root);
-    let is_loki = config.file.flavour == Flavour::Loki;
-    let mut is_promtails = false;
-    for (index, entry) in root.entries().iter().enumerate().take(MOST_KEYS) {
+    let is_loki = config.file.flavour == ConfigFlavour::Loki;
+    let mut seen_promtail_key = false;
+    for (index, entry) in root.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
         let key = entry.key.as_str();
         if KEYS.sections.contains(&key) {
-            findings.extend(twice(config, root, index, entry));
+            findings.extend(duplicate_key(config, root, index, entry));
         } else if is_loki && !entry.is_template && key != "<<" {
-            // One of its sections is enough to tell.
-            if !KEYS.promtail.contains(&key) || !is_promtails {
-                findings.push(no_section(config, root, entry));
+            // Only the first Promtail section is reported.
+            if !KEYS.promtail.contains(&key) || !seen_promtail_key {
+                findings.push(unknown_section(config, root, entry));
             }
-            is_promtails |= KEYS.promtail.contains(&key);
+            seen_promtail_key |= KEYS.promtail.contains(&key);
         }
     }
 }
 
-/// A section that Loki does not have.
-fn no_section(config: &Config<'_>, root: &Node, entry: &Entry) -> Finding {
-    let (key, line, name) = (entry.key.as_str(), Some(entry.line), shown(&entry.key));
+fn unknown_section(config: &RuleContext<'_>, root: &Node, entry: &MapEntry) -> ConfigFinding {
+    let (key, line, name) = (entry.key.as_str(), Some(entry.line), display_value(&entry.key));
     if KEYS.promtail.contains(&key) {
         return finding("KEY-UNKNOWN/promtail", line, &[("name", &name)]);
     }
     if let Some(section) = SECTIONS.iter().find(|section| section.has(key)) {
         return finding("KEY-UNKNOWN/place", line, &[("name", &name), ("path", &section.path)]);
     }
-    let is_free = |name: &&str| root.entries().iter().all(|entry| entry.key != *name);
-    match meant(key, &KEYS.sections).filter(is_free) {
-        Some(meant) => finding("KEY-UNKNOWN/section-name", line, &[("name", &name), ("meant", &meant)])
-            .fixed_by(config.fix_line(config.editor().rename(entry, meant), key)),
+    let is_unused = |name: &&str| root.entries().iter().all(|entry| entry.key != *name);
+    match suggest_key(key, &KEYS.sections).filter(is_unused) {
+        Some(suggestion) => {
+            finding("KEY-UNKNOWN/section-name", line, &[("name", &name), ("meant", &suggestion)])
+                .with_fix(config.fix_unknown_key(config.editor().rename_key(entry, suggestion), key))
+        }
         None => finding("KEY-UNKNOWN/section", line, &[("name", &name)]),
     }
 }
 
-/// Sections of Loki that have another name, or another place, in the values of its chart.
-const OF_CHART: [(&str, &str); 8] = [
+/// Loki's sections that have a different name or path in the chart's values, as (Loki's name, the chart's
+/// name).
+const CHART_SECTION_NAMES: [(&str, &str); 8] = [
     ("memberlist", "memberlistConfig"),
     ("common", "commonConfig"),
     ("ruler", "rulerConfig"),
@@ -131,123 +138,131 @@ const OF_CHART: [(&str, &str); 8] = [
     ("ruler_storage", "structuredConfig.ruler_storage"),
 ];
 
-/// Loki settings in places that the chart ignores.
-fn chart(config: &Config<'_>) -> Option<Finding> {
+/// Reports Loki settings at paths that the chart ignores.
+fn ignored_by_chart(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     if !config.is_helm() {
         return None;
     }
     let tree = &config.file.tree;
-    for (wrong, right) in OF_CHART {
+    for (wrong, right) in CHART_SECTION_NAMES {
         let key = format!("loki.{wrong}");
         let Some(entry) = config.file.at(&key) else { continue };
         let has_list = tree.get(entry.value.node, "join_members").is_some();
         let right = if wrong == "memberlist" && !has_list { "extraMemberlistConfig" } else { right };
-        let is_free = config.file.at(&format!("loki.{right}")).is_none() && !right.contains('.');
-        let fix = config.fix([config.editor().rename(entry, right).filter(|_| is_free)]);
+        let can_rename = config.file.at(&format!("loki.{right}")).is_none() && !right.contains('.');
+        let fix = config.fix([config.editor().rename_key(entry, right).filter(|_| can_rename)]);
         let rule = if wrong == "schema_config" { "CHART-IGNORED/schema" } else { "CHART-IGNORED" };
-        return Some(config.found(rule, &key, &[("meant", &right)]).fixed_by(fix));
+        return Some(config.finding_for(rule, &key, &[("meant", &right)]).with_fix(fix));
     }
     let node = tree.node(config.file.at("memberlist")?.value.node);
-    let key = node.entries().iter().find(|entry| MEMBERLIST.iter().any(|known| known.name == entry.key))?;
+    let key =
+        node.entries().iter().find(|entry| MEMBERLIST.iter().any(|setting| setting.name == entry.key))?;
     let name = format!("memberlist.{}", key.key);
     Some(finding("CHART-IGNORED/service", Some(key.line), &[("key", &name)]))
 }
 
-fn wrong_value(config: &Config<'_>, mistake: &Mistake) -> Finding {
-    let Mistake { key, line, kind, wanted, found } = mistake;
-    let is_bare =
-        matches!(kind, Kind::Span { .. }) && !found.is_empty() && found.chars().all(|c| c.is_ascii_digit());
+fn invalid_value(config: &RuleContext<'_>, invalid: &InvalidValue) -> ConfigFinding {
+    let InvalidValue { key, line, kind, expected: wanted, found } = invalid;
+    let lacks_unit = matches!(kind, ValueKind::Span { .. })
+        && !found.is_empty()
+        && found.chars().all(|c| c.is_ascii_digit());
     let fix = match kind {
-        Kind::Span { .. } if is_bare => config.fix_by(key, &format!("{found}s")),
-        Kind::Span { .. } => {
-            let tight: String = found.split_whitespace().collect();
-            let seconds =
-                tight.to_ascii_lowercase().replace("seconds", "s").replace("second", "s").replace("sec", "s");
+        ValueKind::Span { .. } if lacks_unit => config.fix_value(key, &format!("{found}s")),
+        ValueKind::Span { .. } => {
+            let compact: String = found.split_whitespace().collect();
+            let seconds = compact
+                .to_ascii_lowercase()
+                .replace("seconds", "s")
+                .replace("second", "s")
+                .replace("sec", "s");
             let text = seconds.replace("minutes", "m").replace("minute", "m").replace("min", "m");
-            duration::parse(&text).ok().and_then(|_| config.fix_by(key, &text))
+            duration::parse(&text).ok().and_then(|_| config.fix_value(key, &text))
         }
-        Kind::List if !found.is_empty() => config.fix_by(key, &format!("[{}]", quoted(found))),
+        ValueKind::List if !found.is_empty() => config.fix_value(key, &format!("[{}]", yaml_scalar(found))),
         _ => None,
     };
     let rule = match found.as_str() {
-        _ if is_bare => "DURATION-UNIT",
+        _ if lacks_unit => "DURATION-UNIT",
         "" => "VALUE-FORM/type",
         _ => "VALUE-FORM",
     };
     let found = format!("{found:?}");
-    finding(rule, Some(*line), &[("key", key), ("found", &found), ("wanted", wanted)]).fixed_by(fix)
+    finding(rule, Some(*line), &[("key", key), ("found", &found), ("wanted", wanted)]).with_fix(fix)
 }
 
-fn unknown_stores(config: &Config<'_>) -> Vec<Finding> {
-    let keys = config.values.iter().filter(|(key, known)| key.ends_with("kvstore.store") && known.is_given());
-    let wrong = keys.filter_map(|(key, known)| {
-        let store = known.value.as_text().filter(|store| !STORES.contains(store))?;
-        let meant = match store.to_ascii_lowercase().replace(['-', '_', ' '], "").as_str() {
+fn unknown_stores(config: &RuleContext<'_>) -> Vec<ConfigFinding> {
+    let keys = config
+        .values
+        .iter()
+        .filter(|(key, effective)| key.ends_with("kvstore.store") && effective.is_explicit());
+    let findings = keys.filter_map(|(key, effective)| {
+        let store = effective.value.as_text().filter(|store| !STORES.contains(store))?;
+        let suggestion = match store.to_ascii_lowercase().replace(['-', '_', ' '], "").as_str() {
             "gossip" | "memberlist" | "memberslist" => Some("memberlist"),
             "memory" | "inmemory" => Some("inmemory"),
-            other => STORES.into_iter().find(|name| is_near(other, name)),
+            other => STORES.into_iter().find(|name| is_typo_of(other, name)),
         };
-        let wanted = meant.map_or_else(|| format!("one of {}", STORES.join(", ")), str::to_owned);
-        let store = format!("{:?}", shown(store));
-        let found = config.found("STORE-UNKNOWN", key, &[("store", &store), ("wanted", &wanted)]);
-        Some(found.fixed_by(meant.and_then(|meant| config.fix_by(key, meant))))
+        let expected = suggestion.map_or_else(|| format!("one of {}", STORES.join(", ")), str::to_owned);
+        let store = format!("{:?}", display_value(store));
+        let finding = config.finding_for("STORE-UNKNOWN", key, &[("store", &store), ("wanted", &expected)]);
+        Some(finding.with_fix(suggestion.and_then(|suggestion| config.fix_value(key, suggestion))))
     });
-    wrong.collect()
+    findings.collect()
 }
 
-fn own_number(config: &Config<'_>) -> Option<Finding> {
-    let is_other = |(key, own): &&(&str, i64)| {
-        config.is_given(key) && config.int(key).is_some_and(|number| number != *own)
+fn fixed_value_changed(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_changed = |(key, fixed): &&(&str, i64)| {
+        config.is_explicit(key) && config.int(key).is_some_and(|number| number != *fixed)
     };
-    let (key, own) = OWN_NUMBERS.iter().find(is_other)?;
-    Some(config.found("KEY-OWN", key, &[("own", own)]))
+    let (key, fixed) = FIXED_RING_VALUES.iter().find(is_changed)?;
+    Some(config.finding_for("KEY-OWN", key, &[("own", fixed)]))
 }
 
-/// A whole file needs a schema; a pasted part may leave it out.
-fn no_schema(config: &Config<'_>) -> Option<Finding> {
+/// A complete file needs a schema, but a pasted excerpt may leave it out.
+fn missing_schema(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has = |key: &str| config.file.at(key).is_some();
-    let is_whole = config.file.flavour == Flavour::Loki
+    let is_complete = config.file.flavour == ConfigFlavour::Loki
         && has("server")
         && has("auth_enabled")
         && !has("scrape_configs")
-        && !config.file.text.lines().any(paste::is_left_out);
-    let found = (is_whole && !has("schema_config")).then(|| finding("SCHEMA-NONE", None, &[]))?;
+        && !config.file.text.lines().any(paste::is_omission_marker);
+    let schema_finding = (is_complete && !has("schema_config")).then(|| finding("SCHEMA-NONE", None, &[]))?;
     // People who ask about rings often paste only those sections.
     let is_about_rings = ["common", "memberlist", "ingester"].iter().any(|key| has(key));
-    Some(if is_about_rings { Finding { severity: Look, ..found } } else { found })
+    Some(if is_about_rings { ConfigFinding { severity: Look, ..schema_finding } } else { schema_finding })
 }
 
-/// The key that was probably meant: a common mistake, or a similar name.
-fn meant<'a>(key: &str, names: &[&'a str]) -> Option<&'a str> {
+/// Suggests the key that was probably meant, from a list of common mistakes or by similarity.
+fn suggest_key<'a>(key: &str, names: &[&'a str]) -> Option<&'a str> {
     let alias = KEYS.misnamed.get(key);
     if let Some(name) = alias.and_then(|right| names.iter().find(|name| *name == right)) {
         return Some(name);
     }
-    let plain = key.replace('-', "_").to_ascii_lowercase();
+    let normalized = key.replace('-', "_").to_ascii_lowercase();
     // Some sections end with `_config`, and some do not.
-    let bare = |name: &str| name.trim_end_matches("_config").replace('_', "");
-    let same = names.iter().find(|name| **name == plain || bare(name) == bare(&plain));
-    same.or_else(|| names.iter().find(|name| is_near(&plain, name))).copied()
+    let stem = |name: &str| name.trim_end_matches("_config").replace('_', "");
+    let same_stem = names.iter().find(|name| **name == normalized || stem(name) == stem(&normalized));
+    same_stem.or_else(|| names.iter().find(|name| is_typo_of(&normalized, name))).copied()
 }
 
-/// Whether two words only differ by a typo or two.
-fn is_near(a: &str, b: &str) -> bool {
-    let (length, most) = (a.len().max(b.len()), b.len() / 5);
-    if length > 64 || !a.is_ascii() || a.len().abs_diff(b.len()) > most.clamp(1, 3) || a == b {
+/// Whether two words differ, but only by a typo or two.
+fn is_typo_of(a: &str, b: &str) -> bool {
+    let (length, max_edits) = (a.len().max(b.len()), b.len() / 5);
+    if length > 64 || !a.is_ascii() || a.len().abs_diff(b.len()) > max_edits.clamp(1, 3) || a == b {
         return false;
     }
-    distance(a.as_bytes(), b.as_bytes()) <= most.clamp(1, 3)
+    edit_distance(a.as_bytes(), b.as_bytes()) <= max_edits.clamp(1, 3)
 }
 
-/// Counts inserted, missing and changed letters, and swapped neighbours.
-fn distance(a: &[u8], b: &[u8]) -> usize {
+/// Counts insertions, deletions, substitutions and swaps of adjacent bytes.
+fn edit_distance(a: &[u8], b: &[u8]) -> usize {
     let mut rows = [Vec::from_iter(0..=b.len()), vec![0; b.len() + 1], vec![0; b.len() + 1]];
     for i in 1..=a.len() {
         rows.rotate_right(1);
         rows[0][0] = i;
         for j in 1..=b.len() {
-            let changed = rows[1][j - 1] + usize::from(a[i - 1] != b[j - 1]);
-            let mut best = changed.min(rows[1][j] + 1).min(rows[0][j - 1] + 1);
+            let substitution = rows[1][j - 1] + usize::from(a[i - 1] != b[j - 1]);
+            let mut best = substitution.min(rows[1][j] + 1).min(rows[0][j - 1] + 1);
             if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
                 best = best.min(rows[2][j - 2] + 1);
             }

@@ -1,14 +1,14 @@
-//! Finds settings of rings in sections that do not have them, where Loki refuses the whole configuration.
+//! Finds ring settings in the wrong section, which make Loki reject the whole configuration.
 
-use super::{Config, MOST_KEYS, Words, finding, quoted};
-use crate::doctor::config::Finding;
+use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, finding, yaml_scalar};
+use crate::doctor::config::ConfigFinding;
 use crate::doctor::config::edit::diff::Fix;
-use crate::doctor::config::syntax::yaml::{Entry, Node};
-use crate::doctor::config::value::shown;
-use crate::dskit::settings::{KVSTORE, LIFECYCLER, RING, RINGS};
+use crate::doctor::config::syntax::yaml::{MapEntry, Node};
+use crate::doctor::config::value::display_value;
+use crate::dskit::settings::{KVSTORE_KEYS, LIFECYCLER, RING, RINGS};
 
-/// Sections of which only the keys about rings are checked here.
-const PARTS: [&str; 10] = [
+/// In these sections, only ring-related keys are checked.
+const COMPONENT_SECTIONS: [&str; 10] = [
     "ingester",
     "pattern_ingester",
     "distributor",
@@ -21,98 +21,113 @@ const PARTS: [&str; 10] = [
     "frontend_worker",
 ];
 
-/// Where a key belongs.
+/// Where a misplaced key belongs.
 #[derive(Debug, PartialEq, Eq)]
-enum Home {
+enum CorrectLocation {
     /// Below these keys of the same section.
     Below(&'static [&'static str]),
-    /// In the same section, under another name.
-    Called(String),
-    /// In another section, under this whole path.
+    /// In the same section, under this name.
+    Renamed(String),
+    /// In another section, at this full path.
     At(&'static str),
-    /// Only in other rings.
-    Others,
-    /// Nowhere: this component has no ring.
-    Nowhere,
+    OtherRingsOnly,
+    /// This component has no ring.
+    NoRing,
 }
 
-pub(super) fn find(config: &Config<'_>, findings: &mut Vec<Finding>) {
-    for path in PARTS {
+pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    for path in COMPONENT_SECTIONS {
         for section in config.file.sections(path) {
             let node = config.file.tree.node(section.value.node);
             findings.extend(
-                node.entries().iter().take(MOST_KEYS).filter_map(|entry| one(config, path, node, entry)),
+                node.entries()
+                    .iter()
+                    .take(MAX_KEYS_PER_SECTION)
+                    .filter_map(|entry| check_entry(config, path, node, entry)),
             );
         }
     }
 }
 
-/// What is wrong with a key that its section does not have.
-pub(super) fn one(config: &Config<'_>, path: &str, section: &Node, entry: &Entry) -> Option<Finding> {
+/// Reports a key if it is a ring setting that belongs elsewhere.
+pub(super) fn check_entry(
+    config: &RuleContext<'_>,
+    path: &str,
+    section: &Node,
+    entry: &MapEntry,
+) -> Option<ConfigFinding> {
     let key = entry.key.as_str();
-    let home = home(path, key).filter(|_| !entry.is_template)?;
-    let name = shown(key);
-    let is_free = |name: &str| section.entries().iter().all(|entry| entry.key != name);
+    let location = correct_location(path, key).filter(|_| !entry.is_template)?;
+    let name = display_value(key);
+    let is_unused = |name: &str| section.entries().iter().all(|entry| entry.key != name);
     let editor = config.editor();
-    let (rule, meant, edits) = match home {
-        Home::Below(keys) => {
-            let edits = editor.nest(entry, keys, key).filter(|_| is_free(keys[0]));
+    let (rule, suggestion, edits) = match location {
+        CorrectLocation::Below(keys) => {
+            let edits = editor.nest(entry, keys, key).filter(|_| is_unused(keys[0]));
             ("KEY-MISPLACED", format!("{path}.{}.{name}", keys.join(".")), edits)
         }
-        Home::Called(meant) => {
-            let edit = editor.rename(entry, &meant).filter(|_| is_free(&meant));
-            ("KEY-MISPLACED/name", meant, edit.map(|edit| vec![edit]))
+        CorrectLocation::Renamed(suggestion) => {
+            let edit = editor.rename_key(entry, &suggestion).filter(|_| is_unused(&suggestion));
+            ("KEY-MISPLACED/name", suggestion, edit.map(|edit| vec![edit]))
         }
-        Home::At(whole) => {
-            let text = config.file.tree.node(entry.value.node).text().filter(|_| !config.is_given(whole));
-            let edits =
-                text.and_then(|text| Some(vec![editor.delete(entry)?, config.set(whole, &quoted(text))?]));
-            ("KEY-MISPLACED", whole.to_owned(), edits)
+        CorrectLocation::At(full_path) => {
+            let text =
+                config.file.tree.node(entry.value.node).text().filter(|_| !config.is_explicit(full_path));
+            let edits = text.and_then(|text| {
+                Some(vec![editor.delete_entry(entry)?, config.set(full_path, &yaml_scalar(text))?])
+            });
+            ("KEY-MISPLACED", full_path.to_owned(), edits)
         }
-        Home::Others => ("KEY-MISPLACED/others", String::new(), editor.delete(entry).map(|edit| vec![edit])),
-        Home::Nowhere => {
-            ("KEY-MISPLACED/nowhere", String::new(), editor.delete(entry).map(|edit| vec![edit]))
+        CorrectLocation::OtherRingsOnly => {
+            ("KEY-MISPLACED/others", String::new(), editor.delete_entry(entry).map(|edit| vec![edit]))
+        }
+        CorrectLocation::NoRing => {
+            ("KEY-MISPLACED/nowhere", String::new(), editor.delete_entry(entry).map(|edit| vec![edit]))
         }
     };
-    let fix = edits.and_then(|edits| Fix::of_key(config.file.text, edits, key));
-    let words: &Words<'_> = &[("path", &path), ("name", &name), ("meant", &meant)];
-    Some(finding(rule, Some(entry.line), words).fixed_by(fix))
+    let fix = edits.and_then(|edits| Fix::with_allowed_key(config.file.text, edits, key));
+    let args: &TemplateArgs<'_> = &[("path", &path), ("name", &name), ("meant", &suggestion)];
+    Some(finding(rule, Some(entry.line), args).with_fix(fix))
 }
 
-fn home(path: &str, key: &str) -> Option<Home> {
-    let of_ring = RING.iter().any(|setting| setting.name == key) || key == "kvstore";
-    let of_lifecycler = LIFECYCLER.iter().any(|setting| setting.name == key);
-    let of_store = KVSTORE.contains(&key);
-    let is_ring = path.ends_with(".ring") || path.ends_with("_ring");
-    let home = match (path, key) {
-        (_, "join_members") if path != "memberlist" => Home::At("memberlist.join_members"),
-        ("memberlist", "store") => Home::At("common.ring.kvstore.store"),
-        _ if is_ring && of_store => Home::Below(&["kvstore"]),
-        ("distributor.ring" | "ruler.ring", _) if of_ring => Home::Others,
-        ("common", "store") => Home::Below(&["ring", "kvstore"]),
-        ("common", _) if of_ring => Home::Below(&["ring"]),
+fn correct_location(path: &str, key: &str) -> Option<CorrectLocation> {
+    let is_ring_key = RING.iter().any(|setting| setting.name == key) || key == "kvstore";
+    let is_lifecycler_key = LIFECYCLER.iter().any(|setting| setting.name == key);
+    let is_store_key = KVSTORE_KEYS.contains(&key);
+    let is_ring_section = path.ends_with(".ring") || path.ends_with("_ring");
+    let location = match (path, key) {
+        (_, "join_members") if path != "memberlist" => CorrectLocation::At("memberlist.join_members"),
+        ("memberlist", "store") => CorrectLocation::At("common.ring.kvstore.store"),
+        _ if is_ring_section && is_store_key => CorrectLocation::Below(&["kvstore"]),
+        ("distributor.ring" | "ruler.ring", _) if is_ring_key => CorrectLocation::OtherRingsOnly,
+        ("common", "store") => CorrectLocation::Below(&["ring", "kvstore"]),
+        ("common", _) if is_ring_key => CorrectLocation::Below(&["ring"]),
         (
             "ingester" | "distributor" | "querier" | "frontend" | "ingester.lifecycler",
             "replication_factor",
-        ) => Home::At("common.replication_factor"),
-        ("ingester" | "pattern_ingester", "ring") => Home::Below(&["lifecycler"]),
-        ("ingester" | "pattern_ingester", "kvstore") => Home::Below(&["lifecycler", "ring"]),
-        ("ingester" | "pattern_ingester", _) if of_lifecycler => Home::Below(&["lifecycler"]),
+        ) => CorrectLocation::At("common.replication_factor"),
+        ("ingester" | "pattern_ingester", "ring") => CorrectLocation::Below(&["lifecycler"]),
+        ("ingester" | "pattern_ingester", "kvstore") => CorrectLocation::Below(&["lifecycler", "ring"]),
+        ("ingester" | "pattern_ingester", _) if is_lifecycler_key => CorrectLocation::Below(&["lifecycler"]),
         ("ingester.lifecycler" | "pattern_ingester.lifecycler", "kvstore" | "zone_awareness_enabled") => {
-            Home::Below(&["ring"])
+            CorrectLocation::Below(&["ring"])
         }
-        ("ingester.lifecycler" | "pattern_ingester.lifecycler", "store") => Home::Below(&["ring", "kvstore"]),
-        ("ingester.lifecycler" | "pattern_ingester.lifecycler", _) if of_ring => {
-            let own = RINGS[0].key(key);
-            Home::Called(own.rsplit('.').next()?.to_owned())
+        ("ingester.lifecycler" | "pattern_ingester.lifecycler", "store") => {
+            CorrectLocation::Below(&["ring", "kvstore"])
         }
-        ("compactor", "ring") => Home::Called("compactor_ring".into()),
-        ("query_scheduler", "ring") => Home::Called("scheduler_ring".into()),
-        ("distributor" | "ruler" | "index_gateway", "kvstore") => Home::Below(&["ring"]),
-        ("compactor", "kvstore") => Home::Below(&["compactor_ring"]),
-        ("query_scheduler", "kvstore") => Home::Below(&["scheduler_ring"]),
-        ("querier" | "frontend" | "frontend_worker", "ring" | "kvstore" | "lifecycler") => Home::Nowhere,
+        ("ingester.lifecycler" | "pattern_ingester.lifecycler", _) if is_ring_key => {
+            let ingester_key = RINGS[0].key(key);
+            CorrectLocation::Renamed(ingester_key.rsplit('.').next()?.to_owned())
+        }
+        ("compactor", "ring") => CorrectLocation::Renamed("compactor_ring".into()),
+        ("query_scheduler", "ring") => CorrectLocation::Renamed("scheduler_ring".into()),
+        ("distributor" | "ruler" | "index_gateway", "kvstore") => CorrectLocation::Below(&["ring"]),
+        ("compactor", "kvstore") => CorrectLocation::Below(&["compactor_ring"]),
+        ("query_scheduler", "kvstore") => CorrectLocation::Below(&["scheduler_ring"]),
+        ("querier" | "frontend" | "frontend_worker", "ring" | "kvstore" | "lifecycler") => {
+            CorrectLocation::NoRing
+        }
         _ => return None,
     };
-    Some(home)
+    Some(location)
 }

@@ -1,7 +1,9 @@
-//! The rules. Each checks the values Loki would use, and says what is wrong, why, and how to fix it.
+//! The configuration rules. Each checks the values Loki would use, and says what is wrong, why, and how to
+//! fix it.
 //!
-//! `rules.json` has what they say, and the rules that only compare values. [`table`] reads it; the other files here decide the
-//! rest. If a rule would have to guess, it stays silent. It never complains about a default just because it is written down.
+//! `rules.json` holds all messages, and the rules that only compare values. [`table`] reads it; the other
+//! files here implement the remaining rules. A rule that would have to guess reports nothing. No rule
+//! complains about a default just because it is written out.
 
 mod addresses;
 mod chart;
@@ -24,73 +26,75 @@ use std::time::Duration;
 
 pub(crate) use table::finding;
 #[cfg(test)]
-pub(super) use table::names;
-pub(super) use table::{Rule, shared};
-pub(super) use text::{first_line, only_flags, other_release};
+pub(super) use table::rule_names;
+pub(super) use table::{ConfigRule, cross_file_rules};
+pub(super) use text::{chart_version_matters, first_line_indent, only_flags};
 
 use super::edit::diff::Fix;
 use super::edit::{Edit, Editor};
-use super::effective::{Mistake, rings_in_use};
-use super::source::file::File;
-use super::value::Value;
-use super::{EffectiveValue, Finding, Flavour, Topology};
-use crate::doctor::finding::templates::Words;
-use crate::dskit::settings::{self, RINGS, RingPlace};
+use super::effective::{InvalidValue, rings_in_use};
+use super::source::file::ConfigFile;
+use super::value::ConfigValue;
+use super::{ConfigFinding, ConfigFlavour, EffectiveValue, Topology};
+use crate::doctor::finding::templates::TemplateArgs;
+use crate::dskit::settings::{self, RINGS, RingSection};
 
-/// Maximum number of keys checked per section. Real ones have fewer than a hundred.
-const MOST_KEYS: usize = 500;
+/// Limits the keys that are checked per section. Real sections have fewer than a hundred.
+const MAX_KEYS_PER_SECTION: usize = 500;
 
-/// What rules can see.
-pub(super) struct Config<'a> {
+/// The input to every rule: the effective values, and the file that they come from.
+pub(super) struct RuleContext<'a> {
     pub(super) values: BTreeMap<&'a str, &'a EffectiveValue>,
-    pub(super) file: &'a File<'a>,
-    pub(super) mistakes: Vec<Mistake>,
+    pub(super) file: &'a ConfigFile<'a>,
+    pub(super) invalid_values: Vec<InvalidValue>,
 }
 
-/// All findings, most severe first, then by line.
-pub(super) fn find(config: &Config<'_>) -> Vec<Finding> {
-    type Rule = fn(&Config<'_>, &mut Vec<Finding>);
-    const RULES: [Rule; 14] = [
-        text::find,
-        keys::find,
-        misplaced::find,
-        versions::find,
-        validate::find,
-        chart::find,
-        replication_factor::find,
-        zones::find,
-        join::find,
-        table::find,
-        addresses::find,
-        heartbeat::find,
-        stores::find,
-        modes::find,
+/// Runs all rules. The findings are sorted by severity, most severe first, then by line.
+pub(super) fn check_all(config: &RuleContext<'_>) -> Vec<ConfigFinding> {
+    type Check = fn(&RuleContext<'_>, &mut Vec<ConfigFinding>);
+    const RULES: [Check; 14] = [
+        text::check,
+        keys::check,
+        misplaced::check,
+        versions::check,
+        validate::check_all,
+        chart::check,
+        replication_factor::check,
+        zones::check,
+        join::check,
+        table::check,
+        addresses::check,
+        heartbeat::check,
+        stores::check,
+        modes::check,
     ];
-    // These rules hold for every database that uses dskit's memberlist.
-    const SIBLINGS: [Rule; 4] = [text::find, join::listed, addresses::of_memberlist, table::find];
-    let rules: &[Rule] = if let Flavour::Sibling(_) = config.file.flavour { &SIBLINGS } else { &RULES };
+    // These rules apply to every database that uses dskit's memberlist.
+    const SIBLING_RULES: [Check; 4] =
+        [text::check, join::check_members, addresses::check_memberlist, table::check];
+    let rules: &[Check] =
+        if let ConfigFlavour::Sibling(_) = config.file.flavour { &SIBLING_RULES } else { &RULES };
     let mut findings = Vec::new();
     for rule in rules {
         rule(config, &mut findings);
     }
-    // Values that Helm refuses deploy nothing, so these findings come first.
-    let is_later = |finding: &Finding| finding.source != validate::VALIDATE;
-    findings.sort_by_key(|finding| (std::cmp::Reverse(finding.severity), is_later(finding), finding.line));
+    // Values that Helm rejects deploy nothing, so those findings come first.
+    let sorts_later = |finding: &ConfigFinding| finding.source != validate::VALIDATE_YAML_URL;
+    findings.sort_by_key(|finding| (std::cmp::Reverse(finding.severity), sorts_later(finding), finding.line));
     findings
 }
 
-impl Finding {
-    fn fixed_by(self, fix: Option<Fix>) -> Self {
+impl ConfigFinding {
+    fn with_fix(self, fix: Option<Fix>) -> Self {
         Self { fix, ..self }
     }
 }
 
-impl<'a> Config<'a> {
-    fn value(&self, key: &str) -> &'a Value {
-        self.values.get(key).map_or(&Value::Unknown, |known| &known.value)
+impl<'a> RuleContext<'a> {
+    fn value(&self, key: &str) -> &'a ConfigValue {
+        self.values.get(key).map_or(&ConfigValue::Unknown, |effective| &effective.value)
     }
 
-    fn is(&self, key: &str) -> bool {
+    fn is_true(&self, key: &str) -> bool {
         self.value(key).as_bool() == Some(true)
     }
 
@@ -98,8 +102,8 @@ impl<'a> Config<'a> {
         self.value(key).as_int()
     }
 
-    fn span(&self, key: &str) -> Option<Duration> {
-        self.value(key).as_span()
+    fn duration(&self, key: &str) -> Option<Duration> {
+        self.value(key).as_duration()
     }
 
     fn text(&self, key: &str) -> Option<&'a str> {
@@ -110,23 +114,23 @@ impl<'a> Config<'a> {
         self.value(key).as_list()
     }
 
-    /// The line that decides about a key of Loki's configuration, or the line of a path in the text.
+    /// Returns the line that determines a key of Loki's configuration, or the line of a path in the text.
     fn line(&self, key: &str) -> Option<usize> {
         match self.values.get(key) {
-            Some(known) => known.line(),
+            Some(effective) => effective.line(),
             None => self.file.at(key).map(|entry| entry.line),
         }
     }
 
-    /// The first of two keys that has a line; the second if none does.
-    fn with_line<'k>(&self, first: &'k str, second: &'k str) -> &'k str {
+    /// Returns `first` if it has a line in the text, otherwise `second`.
+    fn key_with_line<'k>(&self, first: &'k str, second: &'k str) -> &'k str {
         if self.line(first).is_some() { first } else { second }
     }
 
-    /// Whether such a key is in the text.
-    fn is_given(&self, key: &str) -> bool {
+    /// Whether the text sets `key`, which is a key of Loki's configuration or a path in the text.
+    fn is_explicit(&self, key: &str) -> bool {
         match self.values.get(key) {
-            Some(known) => known.is_given(),
+            Some(effective) => effective.is_explicit(),
             None => self.file.at(key).is_some(),
         }
     }
@@ -140,7 +144,7 @@ impl<'a> Config<'a> {
     }
 
     fn is_helm(&self) -> bool {
-        self.file.flavour == Flavour::Helm
+        self.file.flavour == ConfigFlavour::Helm
     }
 
     /// The ingesters' replication factor.
@@ -148,93 +152,97 @@ impl<'a> Config<'a> {
         usize::try_from(self.int("ingester.lifecycler.ring.replication_factor")?).ok()
     }
 
-    /// A ring's store, if known.
-    fn store(&self, ring: &RingPlace) -> Option<&'a str> {
+    fn store(&self, ring: &RingSection) -> Option<&'a str> {
         self.text(&ring.key("kvstore.store"))
     }
 
-    /// The rings in use, as far as known.
-    fn rings(&self) -> Vec<&'static RingPlace> {
+    /// Returns the rings that the configuration is known to enable.
+    fn rings(&self) -> Vec<&'static RingSection> {
         rings_in_use(|key| self.value(key))
     }
 
-    /// Whether the ingesters' ring is kept by memberlist.
+    /// Whether the ingesters' ring is stored in memberlist.
     fn uses_memberlist(&self) -> bool {
         self.store(&RINGS[0]) == Some("memberlist")
     }
 
-    /// Whether there seems to be more than one machine: pods that join others outside this host.
-    fn is_spread(&self) -> bool {
+    /// Whether the cluster seems to span several machines, because its pods join others outside this host.
+    fn is_multi_host(&self) -> bool {
         let members = self.list("memberlist.join_members").unwrap_or_default();
         self.ingesters().is_none_or(|count| count > 1)
-            && (self.is_helm() || members.iter().any(|member| !Member::of(member).is_loopback()))
+            && (self.is_helm() || members.iter().any(|member| !MemberAddress::parse(member).is_loopback()))
     }
 
     fn editor(&self) -> Editor<'a> {
         Editor { text: self.file.text, tree: &self.file.tree }
     }
 
-    /// Sets a key of Loki's configuration or one of the chart's own values; `ingesters` is the number of those.
+    /// Sets a key of Loki's configuration or one of the chart's own values. The special key `ingesters` sets
+    /// the number of ingesters.
     fn set(&self, key: &str, value: &str) -> Option<Edit> {
-        let place = match settings::find(key) {
-            Some(_) => self.file.place(key),
+        let path = match settings::find(key) {
+            Some(_) => self.file.path_for_key(key),
             None if key == "ingesters" => self.topology()?.ingesters_key.to_owned(),
             None => key.to_owned(),
         };
-        self.editor().set(self.file.root, &Vec::from_iter(place.split('.')), value)
+        self.editor().set(self.file.root, &Vec::from_iter(path.split('.')), value)
     }
 
-    /// Removes such a key.
+    /// Removes a key of Loki's configuration or one of the chart's own values.
     fn delete(&self, key: &str) -> Option<Edit> {
-        let is_lokis = settings::find(key).is_some();
-        self.editor().delete(if is_lokis { self.file.given(key)? } else { self.file.at(key)? })
+        let is_loki_key = settings::find(key).is_some();
+        self.editor().delete_entry(if is_loki_key {
+            self.file.explicit_entry(key)?
+        } else {
+            self.file.at(key)?
+        })
     }
 
-    /// A fix with all these edits, if all of them are possible.
+    /// Combines edits into a fix. `None` if any edit is `None`.
     fn fix(&self, edits: impl IntoIterator<Item = Option<Edit>>) -> Option<Fix> {
         let edits = edits.into_iter().collect::<Option<Vec<_>>>()?;
         Fix::new(self.file.text, edits)
     }
 
-    /// A fix for a line with a key that isn't known. Its own name may be shown.
-    fn fix_line(&self, edit: Option<Edit>, key: &str) -> Option<Fix> {
-        Fix::of_key(self.file.text, vec![edit?], key)
+    /// Builds a fix for a line with an unknown key, whose name may then appear in the diff.
+    fn fix_unknown_key(&self, edit: Option<Edit>, key: &str) -> Option<Fix> {
+        Fix::with_allowed_key(self.file.text, vec![edit?], key)
     }
 
-    /// Sets the replication factor where it is set now, or in common.
-    fn fix_factor(&self, factor: usize) -> Option<Fix> {
-        let own = "ingester.lifecycler.ring.replication_factor";
-        let key = if self.is_given(own) { own } else { "common.replication_factor" };
-        self.fix_by(key, &factor.to_string())
+    /// Sets the replication factor on the ingesters' ring if it is set there, otherwise in `common`.
+    fn fix_replication_factor(&self, factor: usize) -> Option<Fix> {
+        let ring_key = "ingester.lifecycler.ring.replication_factor";
+        let key = if self.is_explicit(ring_key) { ring_key } else { "common.replication_factor" };
+        self.fix_value(key, &factor.to_string())
     }
 
     /// Shorthand for a fix that sets one key of Loki's configuration.
-    fn fix_by(&self, key: &str, value: &str) -> Option<Fix> {
+    fn fix_value(&self, key: &str, value: &str) -> Option<Fix> {
         self.fix([self.set(key, value)])
     }
 }
 
 /// An item of `join_members`, split into parts.
-struct Member<'a> {
-    whole: &'a str,
-    /// The part before `+`.
+struct MemberAddress<'a> {
+    raw: &'a str,
+    /// The DNS lookup prefix before `+`, such as `dnssrv`.
     lookup: Option<&'a str>,
     host: &'a str,
     port: Option<&'a str>,
 }
 
-impl<'a> Member<'a> {
-    fn of(whole: &'a str) -> Self {
-        let (lookup, rest) = match whole.split_once('+') {
+impl<'a> MemberAddress<'a> {
+    fn parse(raw: &'a str) -> Self {
+        let (lookup, rest) = match raw.split_once('+') {
             Some((lookup, rest)) => (Some(lookup), rest),
-            None => (None, whole),
+            None => (None, raw),
         };
         let (host, port) = match rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
             Some((host, after)) => (host, after.strip_prefix(':')),
             None if rest.matches(':').count() > 1 => (rest, None),
             None => rest.split_once(':').map_or((rest, None), |(host, port)| (host, Some(port))),
         };
-        Self { whole, lookup, host, port }
+        Self { raw, lookup, host, port }
     }
 
     fn address(&self) -> Option<IpAddr> {
@@ -247,11 +255,11 @@ impl<'a> Member<'a> {
     }
 }
 
-/// A text as YAML on one line.
-fn quoted(text: &str) -> String {
+/// Formats a text as a one-line YAML scalar, with quotes only if they are needed.
+fn yaml_scalar(text: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._+:/".contains(c);
-    let starts = text.starts_with(|c: char| c.is_ascii_alphabetic());
-    if starts && text.chars().all(is_plain) && !text.ends_with(':') {
+    let starts_with_letter = text.starts_with(|c: char| c.is_ascii_alphabetic());
+    if starts_with_letter && text.chars().all(is_plain) && !text.ends_with(':') {
         text.into()
     } else {
         format!("{text:?}")

@@ -1,5 +1,5 @@
-//! The table of rules, `rules.json`: what each says, and when those hold that only compare values. It can be extended without Rust;
-//! docs/extending.md explains its fields.
+//! Loads `rules.json`, which holds the messages of all rules, and the conditions of those that only compare
+//! values. It can be extended without writing Rust; docs/extending.md explains its fields.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -7,59 +7,63 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use super::Config;
+use super::RuleContext;
 use crate::base::go::duration;
 use crate::base::redact::redact;
-use crate::base::text::{fill, plain_plural};
+use crate::base::text::{fill_template, plain_plural};
 use crate::cluster::platform::unmark_commands;
-use crate::doctor::config::value::{Value, truth};
-use crate::doctor::config::{Finding, Flavour, Severity, helm};
-use crate::doctor::finding::templates::{Words, id, read, word};
+use crate::doctor::config::value::{ConfigValue, parse_bool};
+use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, helm};
+use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
 
-const EMBEDDED: &str = include_str!("rules.json");
+const RULES_JSON: &str = include_str!("rules.json");
 
-/// A rule, or one of its cases, which have names such as `TOKENS/many`.
+/// A rule, or one case of a rule. Cases have names such as `TOKENS/many`.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub(crate) struct Rule {
+pub(crate) struct ConfigRule {
     pub(crate) name: String,
     severity: Severity,
-    /// Whether it also holds for Mimir, Tempo and Cortex.
+    /// Whether the rule also applies to Mimir, Tempo and Cortex.
     siblings: bool,
-    /// Whether it is about processes that have different values for its key.
+    /// Whether the rule requires all processes to have the same value for `key`.
     shared: bool,
     pub(crate) key: String,
-    /// Conditions, all of which must hold. Without any, the code decides.
+    /// Conditions that must all hold. If there are none, Rust code decides when the rule applies.
     when: Vec<String>,
     what: String,
     why: String,
     advice: String,
     source: String,
-    /// The keys that its fix sets, with their values; `null` removes a key.
+    /// The keys that the fix sets, with their values; `null` removes a key.
     fix: BTreeMap<String, Option<String>>,
 }
 
-static RULES: LazyLock<Vec<Rule>> = LazyLock::new(|| read(EMBEDDED).unwrap_or_default());
+static RULES: LazyLock<Vec<ConfigRule>> = LazyLock::new(|| parse_table(RULES_JSON).unwrap_or_default());
 
-/// What a rule says of a line.
-pub(crate) fn finding(name: &str, line: Option<usize>, words: &Words<'_>) -> Finding {
-    Rule::of(name).told(line, &|gap| word(words, gap))
+/// Builds the finding of the named rule, with `args` filled into its placeholders.
+pub(crate) fn finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
+    ConfigRule::by_name(name).to_finding(line, &|placeholder| lookup_arg(args, placeholder))
 }
 
-impl Rule {
-    /// A rule or a case by its name.
-    fn of(name: &str) -> &'static Self {
-        static NONE: LazyLock<Rule> = LazyLock::new(Rule::default);
+impl ConfigRule {
+    /// Looks up a rule or a case. An unknown name gives an empty rule.
+    fn by_name(name: &str) -> &'static Self {
+        static EMPTY_RULE: LazyLock<ConfigRule> = LazyLock::new(ConfigRule::default);
 
-        RULES.iter().find(|rule| rule.name == name).unwrap_or(&NONE)
+        RULES.iter().find(|rule| rule.name == name).unwrap_or(&EMPTY_RULE)
     }
 
-    fn told(&'static self, line: Option<usize>, word: &dyn Fn(&str) -> Option<String>) -> Finding {
-        let word = |gap: &str| word(gap).map(|word| unmark_commands(&word).into_owned());
+    fn to_finding(
+        &'static self,
+        line: Option<usize>,
+        resolve: &dyn Fn(&str) -> Option<String>,
+    ) -> ConfigFinding {
+        let word = |placeholder: &str| resolve(placeholder).map(|word| unmark_commands(&word).into_owned());
         let [what, why, advice] =
-            [&self.what, &self.why, &self.advice].map(|text| redact(&fill(text, word)).into_owned());
-        Finding {
-            rule: id(&self.name),
+            [&self.what, &self.why, &self.advice].map(|text| redact(&fill_template(text, word)).into_owned());
+        ConfigFinding {
+            rule: entry_id(&self.name),
             severity: self.severity,
             line,
             what,
@@ -71,84 +75,91 @@ impl Rule {
     }
 }
 
-/// The rules about keys that all processes need the same value for.
-pub(crate) fn shared() -> impl Iterator<Item = &'static Rule> {
+/// Returns the rules for keys that must have the same value in all processes.
+pub(crate) fn cross_file_rules() -> impl Iterator<Item = &'static ConfigRule> {
     RULES.iter().filter(|rule| rule.shared)
 }
 
-/// The names of all rules and cases.
+/// Returns the names of all rules and cases.
 #[cfg(test)]
-pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+pub(crate) fn rule_names() -> impl Iterator<Item = &'static str> {
     RULES.iter().map(|rule| rule.name.as_str())
 }
 
-/// Finds what follows from values alone. Of the cases of a rule, the first that holds counts.
-pub(super) fn find(config: &Config<'_>, findings: &mut Vec<Finding>) {
-    let is_sibling = matches!(config.file.flavour, Flavour::Sibling(_));
-    let mut last = "";
+/// Runs the rules that have conditions in the table. Of a rule's cases, only the first that matches is
+/// reported.
+pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    let is_sibling = matches!(config.file.flavour, ConfigFlavour::Sibling(_));
+    let mut last_reported = "";
     for rule in RULES.iter().filter(|rule| !rule.when.is_empty() && (rule.siblings || !is_sibling)) {
-        if id(&rule.name) != last && rule.when.iter().all(|condition| config.holds(rule, condition)) {
-            last = id(&rule.name);
-            findings.push(config.found(&rule.name, &rule.key, &[]));
+        if entry_id(&rule.name) != last_reported
+            && rule.when.iter().all(|condition| config.holds(rule, condition))
+        {
+            last_reported = entry_id(&rule.name);
+            findings.push(config.finding_for(&rule.name, &rule.key, &[]));
         }
     }
 }
 
-impl Config<'_> {
-    /// What a rule says of a key, with the fix that the table has for it. In its sentences, `{key}` and `{value}` are those of the
-    /// key; they can also name anything that [conditions](Self::holds) can.
-    pub(super) fn found(&self, name: &str, key: &str, words: &Words<'_>) -> Finding {
-        let word = |gap: &str| match gap {
-            _ if let Some(word) = word(words, gap) => Some(word),
+impl RuleContext<'_> {
+    /// Builds the named rule's finding for `key`, with the fix from the table. In the messages, `{key}` and
+    /// `{value}` refer to that key. Placeholders can also name anything that [conditions](Self::holds) can.
+    pub(super) fn finding_for(&self, name: &str, key: &str, args: &TemplateArgs<'_>) -> ConfigFinding {
+        let resolve = |placeholder: &str| match placeholder {
+            _ if let Some(text) = lookup_arg(args, placeholder) => Some(text),
             "key" => Some(key.to_owned()),
-            "value" => Some(self.known(key).to_string()),
+            "value" => Some(self.lookup(key).to_string()),
             "ingesters" => Some(plain_plural(self.ingesters()?, "ingester")),
-            _ => {
-                Some(self.known(gap)).filter(|known| *known != Value::Unknown).map(|known| known.to_string())
-            }
+            _ => Some(self.lookup(placeholder))
+                .filter(|value| *value != ConfigValue::Unknown)
+                .map(|value| value.to_string()),
         };
-        let rule = Rule::of(name);
+        let rule = ConfigRule::by_name(name);
         let edits = rule.fix.iter().map(|(key, value)| match value {
-            Some(value) => self.set(&fill(key, word), &fill(value, word)),
-            None => self.delete(&fill(key, word)),
+            Some(value) => self.set(&fill_template(key, resolve), &fill_template(value, resolve)),
+            None => self.delete(&fill_template(key, resolve)),
         });
-        rule.told(self.line(key), &word).fixed_by(self.fix(edits))
+        rule.to_finding(self.line(key), &resolve).with_fix(self.fix(edits))
     }
 
-    /// A value by its name: a key of Loki's configuration, a path in the text, or a fact about all of it.
-    fn known(&self, name: &str) -> Value {
+    /// Looks up a key of Loki's configuration, a path in the text, or a fact about the whole file, such as
+    /// `chart`.
+    fn lookup(&self, name: &str) -> ConfigValue {
         match name {
-            "chart" => Value::Bool(self.is_helm()),
-            "ingesters" => self.ingesters().map_or(Value::Unknown, |count| Value::Int(count as i64)),
-            "program" => Value::Text(match self.file.flavour {
-                Flavour::Sibling(product) => product.name().to_ascii_lowercase(),
+            "chart" => ConfigValue::Bool(self.is_helm()),
+            "ingesters" => {
+                self.ingesters().map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64))
+            }
+            "program" => ConfigValue::Text(match self.file.flavour {
+                ConfigFlavour::Sibling(product) => product.name().to_ascii_lowercase(),
                 _ => "loki".to_owned(),
             }),
             "store" => self.value("ingester.lifecycler.ring.kvstore.store").clone(),
-            _ if let Some(known) = self.values.get(name) => known.value.clone(),
+            _ if let Some(effective) = self.values.get(name) => effective.value.clone(),
             _ => {
                 let node = helm::scalar(self.file.values(), name).filter(|node| !node.is_template);
-                node.and_then(|node| node.text()).map_or(Value::Unknown, |text| Value::Text(text.to_owned()))
+                node.and_then(|node| node.text())
+                    .map_or(ConfigValue::Unknown, |text| ConfigValue::Text(text.to_owned()))
             }
         }
     }
 
-    /// Whether a condition holds, such as `memberlist.rejoin_interval < 10s`. `it` is the key of the rule. Of a value that isn't
-    /// known, nothing holds but `is not empty`.
-    fn holds(&self, rule: &Rule, condition: &str) -> bool {
+    /// Evaluates a condition such as `memberlist.rejoin_interval < 10s`, where `it` stands for the rule's
+    /// key. The only test on the value that an unknown value passes is `is not empty`.
+    fn holds(&self, rule: &ConfigRule, condition: &str) -> bool {
         let Some((name, test)) = condition.split_once(' ') else { return false };
         let name = if name == "it" { rule.key.as_str() } else { name };
-        let value = self.known(name);
+        let value = self.lookup(name);
         match test {
-            "is given" => self.is_given(name),
-            "is not given" => !self.is_given(name),
+            "is given" => self.is_explicit(name),
+            "is not given" => !self.is_explicit(name),
             "is empty" => value.is_empty(),
             "is not empty" => !value.is_empty(),
-            "is set" => value != Value::Unknown && !value.is_empty(),
-            _ => test.split_once(' ').is_some_and(|(sign, other)| {
-                let known = self.values.get(other).map(|known| known.value.to_string());
+            "is set" => value != ConfigValue::Unknown && !value.is_empty(),
+            _ => test.split_once(' ').is_some_and(|(operator, operand)| {
+                let referenced = self.values.get(operand).map(|referenced| referenced.value.to_string());
                 matches!(
-                    (sign, order(&value, known.as_deref().unwrap_or(other))),
+                    (operator, compare_to_literal(&value, referenced.as_deref().unwrap_or(operand))),
                     ("=", Some(Ordering::Equal))
                         | ("<", Some(Ordering::Less))
                         | (">", Some(Ordering::Greater))
@@ -159,14 +170,14 @@ impl Config<'_> {
     }
 }
 
-/// Compares a value with one that is written like this.
-fn order(value: &Value, other: &str) -> Option<Ordering> {
+/// Compares `value` with `literal`, which is parsed as the same type.
+fn compare_to_literal(value: &ConfigValue, literal: &str) -> Option<Ordering> {
     match value {
-        Value::Bool(value) => Some(value.cmp(&truth(other)?)),
-        Value::Int(value) => Some(value.cmp(&other.parse().ok()?)),
-        Value::Span(value) => Some(value.cmp(&duration::parse(other).ok()?)),
-        Value::Text(value) => Some(value.as_str().cmp(other)),
-        Value::Unknown | Value::List(_) => None,
+        ConfigValue::Bool(value) => Some(value.cmp(&parse_bool(literal)?)),
+        ConfigValue::Int(value) => Some(value.cmp(&literal.parse().ok()?)),
+        ConfigValue::Span(value) => Some(value.cmp(&duration::parse(literal).ok()?)),
+        ConfigValue::Text(value) => Some(value.as_str().cmp(literal)),
+        ConfigValue::Unknown | ConfigValue::List(_) => None,
     }
 }
 
@@ -176,45 +187,45 @@ mod tests {
     use crate::doctor::finding::templates;
     use crate::dskit::settings;
 
-    /// What is wrong with the entries of a table.
-    fn faults(rules: &[Rule]) -> Vec<String> {
+    /// Returns a message for each problem in a table of rules.
+    fn table_problems(rules: &[ConfigRule]) -> Vec<String> {
         let texts = rules.iter().map(|rule| {
-            let Rule { name, what, why, advice, source, .. } = rule;
+            let ConfigRule { name, what, why, advice, source, .. } = rule;
             let texts = [("what", what), ("why", why), ("advice", advice), ("source", source)];
             (name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        let mut faults = templates::faults(texts);
+        let mut problems = templates::validate(texts);
         let facts = ["it", "chart", "ingesters", "program", "store"];
         let is_known =
             |name: &str| facts.contains(&name) || settings::find(name).is_some() || name.contains('.');
         for (rule, condition) in rules.iter().flat_map(|rule| rule.when.iter().map(move |when| (rule, when)))
         {
-            let words = Vec::from_iter(condition.split(' '));
-            let is_test = match words[1..] {
+            let tokens = Vec::from_iter(condition.split(' '));
+            let is_valid_test = match tokens[1..] {
                 ["is", "given" | "empty" | "set"] | ["is", "not", "given" | "empty"] => true,
-                [sign, _] => ["=", "!=", "<", ">"].contains(&sign),
+                [operator, _] => ["=", "!=", "<", ">"].contains(&operator),
                 _ => false,
             };
-            if !is_test || !is_known(words[0]) || rule.key.is_empty() {
-                faults.push(format!("{}: can\u{2019}t tell whether {condition:?}", rule.name));
+            if !is_valid_test || !is_known(tokens[0]) || rule.key.is_empty() {
+                problems.push(format!("{}: can\u{2019}t tell whether {condition:?}", rule.name));
             }
         }
-        faults
+        problems
     }
 
     #[test]
-    fn the_built_in_rules_are_sound() {
-        assert_eq!(faults(&read(EMBEDDED).unwrap()), [""; 0]);
+    fn the_built_in_rules_are_valid() {
+        assert_eq!(table_problems(&parse_table(RULES_JSON).unwrap()), [""; 0]);
     }
 
     #[test]
-    fn a_rule_with_a_fault_is_named_with_what_is_wrong() {
-        let faults = |table: &str| faults(&read(table).unwrap());
+    fn an_invalid_rule_is_reported_with_its_problem() {
+        let problems_in = |table: &str| table_problems(&parse_table(table).unwrap());
         let rule = r#"{"name": "A", "key": "target", "when": ["it = all"], "what": "a", "why": "b", "advice": "c", "source": "d"}"#;
-        assert_eq!(faults(&format!(r#"[{rule}, {{"name": "A/b", "why": "e"}}]"#)), [""; 0]);
-        assert_eq!(faults(&format!("[{rule}, {rule}]")), ["A: is there twice"]);
-        assert_eq!(faults(&format!("[{}]", rule.replace("\"b\"", "\"\""))), ["A: why is empty"]);
-        let found = faults(&format!("[{}]", rule.replace("it = all", "it is all")));
-        assert_eq!(found, ["A: can\u{2019}t tell whether \"it is all\""]);
+        assert_eq!(problems_in(&format!(r#"[{rule}, {{"name": "A/b", "why": "e"}}]"#)), [""; 0]);
+        assert_eq!(problems_in(&format!("[{rule}, {rule}]")), ["A: is there twice"]);
+        assert_eq!(problems_in(&format!("[{}]", rule.replace("\"b\"", "\"\""))), ["A: why is empty"]);
+        let problems = problems_in(&format!("[{}]", rule.replace("it = all", "it is all")));
+        assert_eq!(problems, ["A: can\u{2019}t tell whether \"it is all\""]);
     }
 }

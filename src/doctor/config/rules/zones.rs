@@ -1,112 +1,126 @@
-//! Checks the zones of ingesters and of memberlist's routing, and what an upgrade does to ingesters in zones.
+//! Checks the zones of ingesters, memberlist's zone-aware routing, and how an upgrade restarts zoned
+//! ingesters.
 
-use super::{Config, Words};
+use super::{RuleContext, TemplateArgs};
 use crate::base::text::plain_plural;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::helm::versions;
-use crate::doctor::config::{Finding, Origin, helm};
+use crate::doctor::config::{ConfigFinding, ValueOrigin, helm};
 use crate::dskit::ring::push_quorum;
 
-const AWARE: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
-const ZONE: &str = "ingester.lifecycler.availability_zone";
-const ZONES: usize = 3;
+const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
+const ZONE_KEY: &str = "ingester.lifecycler.availability_zone";
+const CHART_ZONE_COUNT: usize = 3;
 
-pub(super) fn find(config: &Config<'_>, findings: &mut Vec<Finding>) {
-    findings.extend(without_name(config));
-    findings.extend(too_few(config));
-    findings.extend(routing(config));
-    findings.extend(upgrade(config));
+pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(missing_zone_name(config));
+    findings.extend(too_few_zones(config));
+    findings.extend(invalid_zone_routing(config));
+    findings.extend(unsafe_rollout(config));
 }
 
-fn without_name(config: &Config<'_>) -> Option<Finding> {
-    let is_nameless = config.is(AWARE) && config.text(ZONE) == Some("");
+fn missing_zone_name(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let is_nameless = config.is_true(ZONE_AWARENESS_KEY) && config.text(ZONE_KEY) == Some("");
     if !is_nameless {
         return None;
     }
-    let found = config.found("ZONE-MISSING", AWARE, &[]);
-    // Each pod may set its zone by a flag, which the output of /config and the chart would show.
-    let is_sure = config.is_helm() || config.values.get(ZONE)?.origin != Origin::Default;
-    Some(if is_sure { found } else { Finding { severity: Look, ..found } })
+    let finding = config.finding_for("ZONE-MISSING", ZONE_AWARENESS_KEY, &[]);
+    // Each pod may set its zone with a flag. Only the output of /config or the chart's values can rule that
+    // out.
+    let is_certain = config.is_helm() || config.values.get(ZONE_KEY)?.origin != ValueOrigin::Default;
+    Some(if is_certain { finding } else { ConfigFinding { severity: Look, ..finding } })
 }
 
-fn too_few(config: &Config<'_>) -> Option<Finding> {
+fn too_few_zones(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let factor = config.replication_factor()?;
-    if !config.is(AWARE) || !config.topology()?.has_zones || factor <= ZONES {
+    if !config.is_true(ZONE_AWARENESS_KEY) || !config.topology()?.has_zones || factor <= CHART_ZONE_COUNT {
         return None;
     }
-    let (count, required) = (plain_plural(ZONES, "zone"), push_quorum(factor));
-    let words: &Words<'_> =
-        &[("count", &count), ("zones", &ZONES), ("factor", &factor), ("required", &required)];
-    let found = config.found("ZONES-FEW", config.with_line("common.replication_factor", AWARE), words);
-    Some(if ZONES < required { found } else { Finding { severity: Look, ..found } })
+    let (count, required) = (plain_plural(CHART_ZONE_COUNT, "zone"), push_quorum(factor));
+    let args: &TemplateArgs<'_> =
+        &[("count", &count), ("zones", &CHART_ZONE_COUNT), ("factor", &factor), ("required", &required)];
+    let finding = config.finding_for(
+        "ZONES-FEW",
+        config.key_with_line("common.replication_factor", ZONE_AWARENESS_KEY),
+        args,
+    );
+    Some(if CHART_ZONE_COUNT < required { finding } else { ConfigFinding { severity: Look, ..finding } })
 }
 
-fn routing(config: &Config<'_>) -> Option<Finding> {
-    const ENABLED: &str = "memberlist.zone_aware_routing.enabled";
-    const ROLE: &str = "memberlist.zone_aware_routing.role";
-    const OWN_ZONE: &str = "memberlist.zone_aware_routing.instance_availability_zone";
-    if !config.is(ENABLED) {
+fn invalid_zone_routing(config: &RuleContext<'_>) -> Option<ConfigFinding> {
+    const ENABLED_KEY: &str = "memberlist.zone_aware_routing.enabled";
+    const ROLE_KEY: &str = "memberlist.zone_aware_routing.role";
+    const INSTANCE_ZONE_KEY: &str = "memberlist.zone_aware_routing.instance_availability_zone";
+    if !config.is_true(ENABLED_KEY) {
         return None;
     }
-    if config.text(ROLE).is_some_and(|role| !matches!(role, "member" | "bridge")) {
-        return Some(config.found("ROUTING-ROLE", ROLE, &[]));
+    if config.text(ROLE_KEY).is_some_and(|role| !matches!(role, "member" | "bridge")) {
+        return Some(config.finding_for("ROUTING-ROLE", ROLE_KEY, &[]));
     }
-    let rule = match config.text(OWN_ZONE)?.len() {
+    let rule = match config.text(INSTANCE_ZONE_KEY)?.len() {
         0 => "ROUTING-ZONE",
         17.. => "ROUTING-ZONE/long",
         _ => return None,
     };
-    Some(config.found(rule, config.with_line(OWN_ZONE, ENABLED), &[]))
+    Some(config.finding_for(rule, config.key_with_line(INSTANCE_ZONE_KEY, ENABLED_KEY), &[]))
 }
 
-/// An upgrade may restart one ingester in each zone at the same time, or none.
-fn upgrade(config: &Config<'_>) -> Option<Finding> {
+/// Depending on the update strategy, an upgrade restarts one ingester in every zone at once, or never
+/// restarts any.
+fn unsafe_rollout(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let update = versions::zone_update(config.file.release)
-        .filter(|_| config.topology().is_some_and(|own| own.has_zones))?;
+        .filter(|_| config.topology().is_some_and(|topology| topology.has_zones))?;
     let (values, key) = (config.file.values(), update.value.as_str());
     let strategy = match helm::scalar(values, key).filter(|_| !key.is_empty()) {
         Some(node) => node.text().filter(|_| !node.is_template)?,
         None => update.is.as_str(),
     };
     let has_operator = helm::boolean(values, "rollout_operator.enabled", false);
-    let line = config.with_line("ingester.replicas", "deploymentMode");
+    let line_key = config.key_with_line("ingester.replicas", "deploymentMode");
     if strategy == "OnDelete" {
         let strategy = if key.is_empty() { "Their update strategy" } else { key };
         return (has_operator == Some(false))
-            .then(|| config.found("ZONES-ROLLOUT/none", line, &[("strategy", &strategy)]));
+            .then(|| config.finding_for("ZONES-ROLLOUT/none", line_key, &[("strategy", &strategy)]));
     }
     let has_operator = has_operator == Some(true);
-    let count = config.ingesters().map(|count| count / ZONES).filter(|count| *count > 0);
-    let streams = match count.filter(|_| config.replication_factor() == Some(ZONES)) {
+    let per_zone =
+        config.ingesters().map(|per_zone| per_zone / CHART_ZONE_COUNT).filter(|per_zone| *per_zone > 0);
+    let streams = match per_zone.filter(|_| config.replication_factor() == Some(CHART_ZONE_COUNT)) {
         None => "pushes to some streams fail".to_owned(),
         Some(1) => "every push fails".to_owned(),
-        // Two of the three copies are on pods that restart.
-        Some(count) => format!("pushes fail for {} of the streams", share(count)),
+        // A push fails if two of its three copies go to restarting pods.
+        Some(count) => format!("pushes fail for {} of the streams", failing_share(count)),
     };
-    let keeps = config.is("ingester.wal.flush_on_shutdown")
+    let keeps_logs = config.is_true("ingester.wal.flush_on_shutdown")
         || helm::boolean(values, "ingester.persistence.enabled", false) != Some(false);
-    let lost = match keeps {
+    let data_loss_note = match keeps_logs {
         true => "",
         false => {
             " Logs that they haven\u{2019}t flushed are lost, because their volumes are deleted with the pods."
         }
     };
-    let skips = match has_operator {
+    let operator_note = match has_operator {
         true => " The rollout operator doesn\u{2019}t help here: it only handles OnDelete.",
         false => "",
     };
-    let old = "ingester.updateStrategy";
-    let is_ignored = !key.starts_with(old) && config.file.at(old).is_some();
-    let ignored = if is_ignored { " ingester.updateStrategy no longer has any effect." } else { "" };
-    let operator = (!has_operator).then(|| config.set("rollout_operator.enabled", "true"));
-    let edits = std::iter::once(config.set(key, "OnDelete")).chain(operator);
-    let words: &Words<'_> =
-        &[("key", &key), ("streams", &streams), ("lost", &lost), ("skips", &skips), ("ignored", &ignored)];
-    Some(config.found("ZONES-ROLLOUT", line, words).fixed_by(config.fix(edits)))
+    let old_key = "ingester.updateStrategy";
+    let is_ignored = !key.starts_with(old_key) && config.file.at(old_key).is_some();
+    let ignored_note = if is_ignored { " ingester.updateStrategy no longer has any effect." } else { "" };
+    let operator_edit = (!has_operator).then(|| config.set("rollout_operator.enabled", "true"));
+    let edits = std::iter::once(config.set(key, "OnDelete")).chain(operator_edit);
+    let args: &TemplateArgs<'_> = &[
+        ("key", &key),
+        ("streams", &streams),
+        ("lost", &data_loss_note),
+        ("skips", &operator_note),
+        ("ignored", &ignored_note),
+    ];
+    Some(config.finding_for("ZONES-ROLLOUT", line_key, args).with_fix(config.fix(edits)))
 }
 
-/// The share of streams with two of their three copies on pods that restart: one of `count` in each zone.
-fn share(count: usize) -> String {
+/// Formats the share of streams that have at least two of their three copies on restarting pods, when one of
+/// `count` pods restarts in each zone.
+fn failing_share(count: usize) -> String {
     let count = count.min(1_000);
     let percent = (100 * (3 * count - 2)).div_ceil(count.pow(3));
     format!("{percent}\u{202f}%")
@@ -117,8 +131,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_share_of_streams_falls_with_the_pods_of_a_zone() {
+    fn the_failing_share_falls_with_more_pods_per_zone() {
         let shares = [50, 26, 16, 3].map(|percent| format!("{percent}\u{202f}%"));
-        assert_eq!([2, 3, 4, 10].map(share), shares);
+        assert_eq!([2, 3, 4, 10].map(failing_share), shares);
     }
 }

@@ -1,104 +1,106 @@
-//! Reads Loki's settings from command lines: of a compose file, a pod, a unit of systemd, or alone.
+//! Reads Loki's settings from a command line, on its own or in a compose file, a pod spec or a systemd unit.
 
 use std::collections::BTreeMap;
 
 use crate::doctor::config::keys;
-use crate::dskit::settings::{COMMON, Kind, MEMBERLIST, OTHERS, RING, RINGS};
+use crate::dskit::settings::{COMMON, MEMBERLIST, OTHERS, RING, RINGS, ValueKind};
 
-/// Flags read from one text.
-const MOST: usize = 1000;
+const MAX_FLAGS: usize = 1000;
 
-/// Settings that a text gives as flags.
+/// The settings that a text passes as flags.
 #[derive(Debug, Default)]
 pub(crate) struct CommandLine {
-    /// The same settings as YAML, one key a line.
+    /// The settings converted to YAML, with one key per line.
     pub(crate) yaml: String,
-    /// For each line of `yaml` the line of its flag.
+    /// For each line of `yaml`, the line of its flag in the original text.
     pub(crate) lines: Vec<usize>,
-    /// What `-config.file` names, and its line.
+    /// The value of `-config.file`, and its line.
     pub(crate) file: Option<(String, usize)>,
 }
 
-/// The settings among the flags in a text, or nothing if none is known. A flag with different values for several processes
-/// is left out.
-pub(crate) fn read(text: &str) -> Option<CommandLine> {
-    let known = BTreeMap::from_iter(settings().map(|(key, kind)| (keys::flag(&key), (key, kind))));
-    let mut given: BTreeMap<Vec<&str>, (Kind, Vec<String>, usize, bool)> = BTreeMap::new();
+/// Collects the settings from the flags in a text. `None` if no flag is recognised. A flag whose value
+/// differs between processes is left out.
+pub(crate) fn parse(text: &str) -> Option<CommandLine> {
+    let settings_by_flag =
+        BTreeMap::from_iter(all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))));
+    let mut by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<String>, usize, bool)> = BTreeMap::new();
     let mut file = None;
-    for (name, value, line) in flags(text).take(MOST) {
+    for (name, value, line) in scan_flags(text).take(MAX_FLAGS) {
         if name == "config.file" {
             file.get_or_insert((value.to_owned(), line));
             continue;
         }
-        let Some((key, kind)) = known.get(name) else { continue };
-        let entry = given.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line, true));
+        let Some((key, kind)) = settings_by_flag.get(name) else { continue };
+        let entry = by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line, true));
         match kind {
-            // Several pods may have the same.
-            Kind::List if entry.1.iter().any(|known| known == value) => {}
-            // It is given once for each name, and a comma is a part of the name.
-            Kind::List if name == "memberlist.join" => entry.1.push(value.to_owned()),
-            Kind::List => entry.1.extend(value.split(',').map(str::to_owned)),
+            // Several pods may repeat the same value.
+            ValueKind::List if entry.1.iter().any(|existing| existing == value) => {}
+            // This flag is repeated for each member, so a comma is part of the name.
+            ValueKind::List if name == "memberlist.join" => entry.1.push(value.to_owned()),
+            ValueKind::List => entry.1.extend(value.split(',').map(str::to_owned)),
             _ if entry.1.is_empty() => entry.1.push(value.to_owned()),
             _ => entry.3 &= entry.1[0] == value,
         }
     }
-    given.retain(|_, (.., agrees)| *agrees);
-    let given = given.into_iter().map(|(path, (kind, values, line, _))| {
+    by_path.retain(|_, (.., is_consistent)| *is_consistent);
+    let rendered = by_path.into_iter().map(|(path, (kind, values, line, _))| {
         let value = match kind {
-            Kind::List => format!("{values:?}"),
-            Kind::Text | Kind::Store => format!("{:?}", values[0]),
+            ValueKind::List => format!("{values:?}"),
+            ValueKind::Text | ValueKind::Store => format!("{:?}", values[0]),
             _ => values[0].clone(),
         };
         (path, (value, line))
     });
-    let read = CommandLine { file, ..CommandLine::of(&given.collect()) };
-    (!read.yaml.is_empty() || read.file.is_some()).then_some(read)
+    let command = CommandLine { file, ..CommandLine::from_settings(&rendered.collect()) };
+    (!command.yaml.is_empty() || command.file.is_some()).then_some(command)
 }
 
 impl CommandLine {
-    /// Settings by their paths, with their values and lines.
-    pub(crate) fn of(given: &BTreeMap<Vec<&str>, (String, usize)>) -> Self {
-        let (mut read, mut open) = (Self::default(), Vec::<&str>::new());
-        for (path, (value, line)) in given {
+    /// Renders settings as YAML. `settings` maps each key path to its value and its line in the original
+    /// text.
+    pub(crate) fn from_settings(settings: &BTreeMap<Vec<&str>, (String, usize)>) -> Self {
+        let (mut command, mut open_sections) = (Self::default(), Vec::<&str>::new());
+        for (path, (value, line)) in settings {
             let Some((name, sections)) = path.split_last() else { continue };
-            let same = open.iter().zip(sections).take_while(|(a, b)| a == b).count();
-            open.truncate(same);
-            for section in &sections[same..] {
-                read.push(&format!("{}{section}:", "  ".repeat(open.len())), *line);
-                open.push(section);
+            let shared_depth = open_sections.iter().zip(sections).take_while(|(a, b)| a == b).count();
+            open_sections.truncate(shared_depth);
+            for section in &sections[shared_depth..] {
+                command.push_line(&format!("{}{section}:", "  ".repeat(open_sections.len())), *line);
+                open_sections.push(section);
             }
-            read.push(&format!("{}{name}: {value}", "  ".repeat(open.len())), *line);
+            command.push_line(&format!("{}{name}: {value}", "  ".repeat(open_sections.len())), *line);
         }
-        read
+        command
     }
 
-    fn push(&mut self, text: &str, line: usize) {
+    fn push_line(&mut self, text: &str, line: usize) {
         self.yaml.push_str(text);
         self.yaml.push('\n');
         self.lines.push(line);
     }
 }
 
-/// All settings about rings, by their whole paths.
-fn settings() -> impl Iterator<Item = (String, Kind)> {
+/// Returns all ring-related settings with their full paths.
+fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
     let sections = [("memberlist.", MEMBERLIST), ("common.", COMMON), ("common.ring.", RING), ("", OTHERS)];
-    let plain = sections.into_iter().flat_map(|(path, settings)| {
+    let general = sections.into_iter().flat_map(|(path, settings)| {
         settings.iter().map(move |setting| (format!("{path}{}", setting.name), setting.kind))
     });
     let rings = RINGS.iter().flat_map(|ring| {
         ring.settings().map(|setting| (format!("{}.{}", ring.path, setting.name), setting.kind))
     });
-    plain.chain(rings)
+    general.chain(rings)
 }
 
-/// Names, values and lines of whatever looks like a flag of Go: `-a.b=c`, `--a.b c`, also in quotes.
-fn flags(text: &str) -> impl Iterator<Item = (&str, &str, usize)> {
-    let is_edge = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '[' | ']' | '`');
+/// Yields (name, value, line) for anything that looks like a Go flag: `-a.b=c` or `--a.b c`, quoted or not.
+fn scan_flags(text: &str) -> impl Iterator<Item = (&str, &str, usize)> {
+    let is_separator = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '[' | ']' | '`');
     text.lines()
         .enumerate()
         .filter(|(_, line)| line.contains('-') && !line.trim_start().starts_with('#'))
-        .flat_map(move |(number, line)| {
-            let mut words = line.split(is_edge).filter(|word| !word.is_empty() && *word != ",").peekable();
+        .flat_map(move |(index, line)| {
+            let mut words =
+                line.split(is_separator).filter(|word| !word.is_empty() && *word != ",").peekable();
             std::iter::from_fn(move || {
                 loop {
                     let word = words.next()?;
@@ -112,10 +114,10 @@ fn flags(text: &str) -> impl Iterator<Item = (&str, &str, usize)> {
                         Some((name, "")) => {
                             (name, words.next_if(|next| !next.starts_with('-')).unwrap_or_default())
                         }
-                        Some(both) => both,
+                        Some(pair) => pair,
                         None => (flag, words.next_if(|next| !next.starts_with('-')).unwrap_or("true")),
                     };
-                    return Some((name, value.trim_end_matches([',', '\\']), number + 1));
+                    return Some((name, value.trim_end_matches([',', '\\']), index + 1));
                 }
             })
         })
@@ -127,24 +129,24 @@ mod tests {
 
     #[test]
     fn flags_become_the_keys_that_they_set() {
-        let read = read(
+        let command = parse(
             "services:\n  loki:\n    command: \"-config.file=/etc/loki/loki.yaml -memberlist.join=a:7946 --memberlist.join b\"\n    \
              args:\n      - -ring.store=memberlist\n",
         )
         .unwrap();
         assert_eq!(
-            read.yaml,
+            command.yaml,
             "ingester:\n  lifecycler:\n    ring:\n      kvstore:\n        store: \"memberlist\"\nmemberlist:\n  \
              join_members: [\"a:7946\", \"b\"]\n"
         );
-        assert_eq!(read.lines, [5, 5, 5, 5, 5, 3, 3]);
-        assert_eq!(read.file, Some(("/etc/loki/loki.yaml".to_owned(), 3)));
+        assert_eq!(command.lines, [5, 5, 5, 5, 5, 3, 3]);
+        assert_eq!(command.file, Some(("/etc/loki/loki.yaml".to_owned(), 3)));
     }
 
     #[test]
-    fn what_processes_do_not_share_is_left_out() {
+    fn flags_that_differ_between_processes_are_left_out() {
         let both = "loki -target=read -memberlist.bind-port=1\nloki -target=write -memberlist.bind-port=1\n";
-        assert_eq!(read(both).unwrap().yaml, "memberlist:\n  bind_port: 1\n");
-        assert!(read("a: b\n- c\nls -l --all=x\n").is_none());
+        assert_eq!(parse(both).unwrap().yaml, "memberlist:\n  bind_port: 1\n");
+        assert!(parse("a: b\n- c\nls -l --all=x\n").is_none());
     }
 }

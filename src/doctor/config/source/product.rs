@@ -1,7 +1,8 @@
-//! Recognises what is close to Loki but has other keys: Grafana's other databases, and Loki's older charts.
+//! Recognises configurations that resemble Loki's but have different keys: those of Grafana's other
+//! databases, and of Loki's legacy charts.
 
 use crate::doctor::config::keys::KEYS;
-use crate::doctor::config::syntax::yaml::{NodeId, Tree};
+use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
 
 /// A database that shares dskit's rings with Loki.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -12,7 +13,6 @@ pub enum Product {
 }
 
 impl Product {
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Mimir => "Mimir",
@@ -22,10 +22,10 @@ impl Product {
     }
 }
 
-/// Whose configuration a mapping is, if it is not Loki's.
-pub(crate) fn of(tree: &Tree, root: NodeId) -> Option<Product> {
+/// Detects which other database a mapping configures. `None` if it may be Loki's configuration.
+pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
     let has = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
-    if is_lokis(tree, root) {
+    if has_loki_only_key(tree, root) {
         return None;
     }
     match () {
@@ -39,47 +39,48 @@ pub(crate) fn of(tree: &Tree, root: NodeId) -> Option<Product> {
     }
 }
 
-/// Whether the members to join are called after it, as its chart does.
-fn joins_mimir(tree: &Tree, root: NodeId) -> bool {
+/// Whether a name in `join_members` contains "mimir", as it does with Mimir's chart.
+fn joins_mimir(tree: &YamlTree, root: NodeId) -> bool {
     let members = tree.find(root, &["memberlist", "join_members"]).map(|entry| tree.node(entry.value.node));
     let items =
         members.into_iter().flat_map(|members| members.items().iter().map(|item| tree.node(item.node)));
     members.into_iter().chain(items).any(|member| member.text().is_some_and(|name| name.contains("mimir")))
 }
 
-fn is_lokis(tree: &Tree, root: NodeId) -> bool {
-    KEYS.never_a_sibling.iter().any(|key| tree.own(root, key).is_some())
+fn has_loki_only_key(tree: &YamlTree, root: NodeId) -> bool {
+    KEYS.never_a_sibling.iter().any(|key| tree.own_entry(root, key).is_some())
 }
 
-/// The same with what other documents of the text say, which are for other processes of the same cluster.
-pub(crate) fn among(tree: &Tree, root: NodeId) -> Option<Product> {
-    let others = || tree.documents.iter().find_map(|document| of(tree, *document));
-    of(tree, root).or_else(|| others().filter(|_| !is_lokis(tree, root)))
+/// Like `detect`, but falls back to the text's other documents, which configure other processes of the same
+/// cluster.
+pub(crate) fn detect_in_documents(tree: &YamlTree, root: NodeId) -> Option<Product> {
+    let others = || tree.documents.iter().find_map(|document| detect(tree, *document));
+    detect(tree, root).or_else(|| others().filter(|_| !has_loki_only_key(tree, root)))
 }
 
-/// The configuration in the values of another database's chart.
-pub(crate) fn in_chart(tree: &Tree, root: NodeId) -> Option<(Product, NodeId)> {
+/// Finds the configuration in the Helm values of another database's chart.
+pub(crate) fn find_in_chart_values(tree: &YamlTree, root: NodeId) -> Option<(Product, NodeId)> {
     const CHARTS: [(&str, Product); 3] =
         [("mimir", Product::Mimir), ("tempo", Product::Tempo), ("cortex", Product::Cortex)];
-    if tree.own(root, "loki").is_some() {
+    if tree.own_entry(root, "loki").is_some() {
         return None;
     }
     let (section, product) =
-        CHARTS.iter().find_map(|(key, product)| Some((tree.own(root, key)?, *product)))?;
+        CHARTS.iter().find_map(|(key, product)| Some((tree.own_entry(root, key)?, *product)))?;
     let section = section.value.node;
-    let inner = ["structuredConfig", "config"].iter().find_map(|key| tree.own(section, key));
+    let inner = ["structuredConfig", "config"].iter().find_map(|key| tree.own_entry(section, key));
     let inner = inner.map(|entry| entry.value.node).filter(|inner| tree.node(*inner).is_map());
     tree.node(section).is_map().then_some((product, inner.unwrap_or(section)))
 }
 
-/// Charts that deployed Loki before, or beside, the chart `loki` of today.
-pub(crate) const OLD_CHARTS: [&str; 3] = ["loki-distributed", "loki-stack", "loki-simple-scalable"];
+/// Charts that deployed Loki before, or alongside, the current `loki` chart.
+pub(crate) const LEGACY_CHARTS: [&str; 3] = ["loki-distributed", "loki-stack", "loki-simple-scalable"];
 
-/// The name for the first releases of today's chart, which had Loki's configuration at the top level.
-pub(crate) const BEFORE_3: &str = "loki before release 3";
+/// The display name for early versions of the `loki` chart, which had Loki's configuration at the top level.
+pub(crate) const CHART_BEFORE_V3: &str = "loki before release 3";
 
-/// The old chart whose values these are, by keys that only it has.
-pub(crate) fn old_chart(tree: &Tree, root: NodeId) -> Option<&'static str> {
+/// Detects values for a legacy chart by keys that only that chart has.
+pub(crate) fn detect_legacy_chart(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
     let has = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
     match () {
         // Recent versions of today’s chart have keys of loki-distributed, such as `compactor.enabled`.

@@ -1,46 +1,48 @@
-//! Finds configurations that a text has in another form: in base 64, as a Secret has them, or on one line in quotes.
+//! Finds a configuration that is embedded in another document: as base64, as in a Secret, or as a quoted
+//! one-line string.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
-use super::yaml::{NodeKind, Tree};
+use super::yaml::{NodeKind, YamlTree};
 use crate::doctor::config::source::recognise;
 
-/// A text that was found inside another.
+/// A configuration that was extracted from another document.
 #[derive(Debug)]
-pub(crate) struct Decoded {
-    /// The key that has it.
+pub(crate) struct EmbeddedConfig {
+    /// The key whose value held the configuration.
     pub(crate) key: String,
     pub(crate) text: String,
 }
 
-/// The text in another form that has most sections of a configuration.
-pub(crate) fn find(text: &str) -> Option<Decoded> {
-    let tree = Tree::parse(text, 0..text.len(), 0).ok()?;
-    let mut best: Option<(usize, Decoded)> = None;
+/// Returns the embedded text with the most recognised configuration sections.
+pub(crate) fn find(text: &str) -> Option<EmbeddedConfig> {
+    let tree = YamlTree::parse(text, 0..text.len(), 0).ok()?;
+    let mut best: Option<(usize, EmbeddedConfig)> = None;
     for node in (0..tree.len()).map(|node| tree.node(node)) {
         for entry in node.entries() {
             let NodeKind::Scalar { text, .. } = &tree.node(entry.value.node).kind else { continue };
-            let Some(text) = plain(text) else { continue };
-            let is_section =
-                |line: &&str| line.split_once(':').is_some_and(|(key, _)| recognise::is_known(key.trim()));
+            let Some(text) = decode_multiline(text) else { continue };
+            let is_section = |line: &&str| {
+                line.split_once(':').is_some_and(|(key, _)| recognise::is_known_section(key.trim()))
+            };
             let sections = text.lines().filter(is_section).count();
-            if sections > best.as_ref().map_or(0, |(most, _)| *most) {
+            if sections > best.as_ref().map_or(0, |(best_count, _)| *best_count) {
                 let key = entry.key.chars().take(60).collect();
-                best = Some((sections, Decoded { key, text }));
+                best = Some((sections, EmbeddedConfig { key, text }));
             }
         }
     }
-    best.map(|(_, found)| found)
+    best.map(|(_, config)| config)
 }
 
-/// A text with lines, decoded if it has to be.
-fn plain(text: &str) -> Option<String> {
+/// Returns the multi-line text that a scalar holds, decoding base64 if necessary.
+fn decode_multiline(text: &str) -> Option<String> {
     if text.contains('\n') && text.contains(": ") {
         return Some(text.to_owned());
     }
-    let packed: String = text.split_whitespace().collect();
-    let decoded = BASE64_STANDARD.decode(packed).ok().filter(|bytes| bytes.len() > 16)?;
+    let compact: String = text.split_whitespace().collect();
+    let decoded = BASE64_STANDARD.decode(compact).ok().filter(|bytes| bytes.len() > 16)?;
     String::from_utf8(decoded).ok().filter(|text| text.contains('\n'))
 }
 

@@ -9,7 +9,8 @@ pub const MAX_DEPTH: usize = 64;
 /// Maximum size of a single value.
 pub const MAX_SCALAR_BYTES: usize = 512 << 10;
 
-/// Why a text cannot be examined as a configuration. Only repeats the names of its first keys.
+/// Why a text cannot be examined as a configuration. Of the text's content, the messages quote only the names
+/// of the first keys.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
     /// Empty, or only white space and comments.
@@ -35,7 +36,7 @@ pub enum ConfigError {
     },
     #[error("line {line}: a single value of {} KiB; the limit is {} KiB", .bytes >> 10, MAX_SCALAR_BYTES >> 10)]
     LongValue {
-        /// Line where it starts, from 1.
+        /// The 1-based line on which the value starts.
         line: usize,
         bytes: usize,
     },
@@ -46,31 +47,31 @@ pub enum ConfigError {
     )]
     Tab {
         line: usize,
-        /// What fits the lines above.
+        /// The number of spaces that would match the lines above.
         spaces: usize,
     },
-    /// A line that begins between the columns of the lines above it.
+    /// A line whose indentation matches none of the levels above it.
     #[error(
         "line {line} is indented by {}, but the keys above it by {}: Loki won\u{2019}t start until you align it with the key it \
-         belongs to", plain_plural(*.found, "space"), one_of(.wanted)
+         belongs to", plain_plural(*.found, "space"), join_with_or(.wanted)
     )]
     Indent {
         line: usize,
         found: usize,
-        /// The indentations that would fit.
+        /// The indentations that would be valid.
         wanted: Vec<usize>,
     },
-    /// A key and its value without a colon.
+    /// A key and its value without a colon between them.
     #[error(
         "line {line}: there is no colon between the key and its value, and Loki won\u{2019}t start without one"
     )]
     Colon { line: usize },
     /// Not valid YAML for another reason.
-    #[error("line {line}, column {column}: this isn\u{2019}t valid YAML, so Loki won\u{2019}t start: {message}{}", advice(.message))]
+    #[error("line {line}, column {column}: this isn\u{2019}t valid YAML, so Loki won\u{2019}t start: {message}{}", syntax_hint(.message))]
     Syntax {
-        /// Line, from 1.
+        /// 1-based.
         line: usize,
-        /// Column, from 1.
+        /// 1-based.
         column: usize,
         /// The parser's message.
         message: String,
@@ -82,13 +83,13 @@ pub enum ConfigError {
          yaml`"
     )]
     Wrapped { kind: String },
-    /// Values of a chart that is no longer maintained, without Loki's configuration among them.
+    /// Values for an unmaintained chart that don't contain Loki's configuration.
     #[error(
         "these are values of the chart {name}, which is no longer maintained and whose keys differ from the \
          chart loki: paste the configuration that Loki runs with, from `curl -s http://LOKI:3100/config`"
     )]
     OldChart { name: &'static str },
-    /// A command line that names the configuration and sets nothing itself.
+    /// A command line that only names a configuration file and has no settings of its own.
     #[error(
         "line {line}: Loki reads its configuration from {path}: paste that file, or the output of /config"
     )]
@@ -99,36 +100,38 @@ pub enum ConfigError {
          memberlist, common, ingester, schema_config, deploymentMode and loki"
     )]
     Other {
-        /// Its keys, as a clause.
+        /// A clause for the message that lists the keys that were found.
         found: String,
     },
 }
 
 impl ConfigError {
-    /// Whether the text is not YAML.
+    /// Whether the text is not valid YAML.
     pub(crate) fn is_syntax(&self) -> bool {
         matches!(self, Self::Syntax { .. } | Self::Indent { .. } | Self::Tab { .. } | Self::Colon { .. })
     }
 
     /// Whether the text has no configuration, rather than a broken one.
-    pub(crate) fn is_elsewhere(&self) -> bool {
+    pub(crate) fn is_not_a_config(&self) -> bool {
         matches!(self, Self::Empty | Self::Other { .. })
     }
 }
 
-fn one_of(wanted: &[usize]) -> String {
-    wanted.iter().map(usize::to_string).collect::<Vec<_>>().join(" or ")
+fn join_with_or(numbers: &[usize]) -> String {
+    numbers.iter().map(usize::to_string).collect::<Vec<_>>().join(" or ")
 }
 
-/// What to do about an error of the parser.
-fn advice(message: &str) -> &'static str {
-    let is = |word: &str| message.contains(word);
+/// Returns a hint to append to the parser's `message`, or an empty string.
+fn syntax_hint(message: &str) -> &'static str {
+    let mentions = |fragment: &str| message.contains(fragment);
     match () {
-        () if is("mapping values") || is("simple key") || is("':'") => {
+        () if mentions("mapping values") || mentions("simple key") || mentions("':'") => {
             "; put the value in quotes if it contains a colon, and check that the line above ends as it should"
         }
-        () if is("flow") || is("']'") || is("'}'") => "; look for a missing ] or } above",
-        () if is("quot") || is("end of") || is("EOF") => "; look for a missing quote or bracket above",
+        () if mentions("flow") || mentions("']'") || mentions("'}'") => "; look for a missing ] or } above",
+        () if mentions("quot") || mentions("end of") || mentions("EOF") => {
+            "; look for a missing quote or bracket above"
+        }
         () => "",
     }
 }

@@ -1,57 +1,58 @@
-//! Masks what is not YAML in a text, so that the rest can be parsed and keeps its positions.
+//! Masks templates and HTTP headers, so that the rest of a text parses as YAML. Placeholders of equal length
+//! preserve offsets.
 
 use std::ops::Range;
 
-/// A text in which templates and HTTP headers were masked by the same number of other bytes.
-pub(crate) struct Covered {
+/// A text in which templates and HTTP headers are replaced with placeholders of the same byte length.
+pub(crate) struct TemplateMask {
     pub(crate) text: String,
-    /// Where it starts in the original.
+    /// The byte offset of `text` in the original.
     pub(crate) offset: usize,
-    /// The masked parts as positions in the original, sorted.
+    /// The masked byte ranges in the original, sorted.
     ranges: Vec<Range<usize>>,
     pub(crate) has_branches: bool,
 }
 
-impl Covered {
-    /// Masks a part of a text.
-    pub(crate) fn of(text: &str, part: Range<usize>) -> Self {
+impl TemplateMask {
+    /// Masks the byte range `part` of `text`.
+    pub(crate) fn new(text: &str, part: Range<usize>) -> Self {
         let start = part.start;
-        let part = text.get(part).unwrap_or_default();
-        let body = part.strip_prefix('\u{feff}').unwrap_or(part);
-        let offset = start + part.len() - body.len();
-        let mut covered =
+        let slice = text.get(part).unwrap_or_default();
+        let body = slice.strip_prefix('\u{feff}').unwrap_or(slice);
+        let offset = start + slice.len() - body.len();
+        let mut mask =
             Self { text: String::with_capacity(body.len()), offset, ranges: Vec::new(), has_branches: false };
         let mut is_header = body.starts_with("HTTP/");
         for line in body.split_inclusive('\n') {
             let content = line.trim_end_matches(['\n', '\r']);
-            let end = &line[content.len()..];
+            let line_ending = &line[content.len()..];
             if is_header {
                 is_header = !content.is_empty();
-                covered.blank(content);
+                mask.push_blanks(content);
             } else {
-                covered.line(content);
+                mask.push_masked_line(content);
             }
-            covered.text.push_str(end);
+            mask.text.push_str(line_ending);
         }
-        covered
+        mask
     }
 
-    fn blank(&mut self, content: &str) {
+    fn push_blanks(&mut self, content: &str) {
         self.text.extend(content.bytes().map(|_| ' '));
     }
 
-    fn line(&mut self, content: &str) {
+    fn push_masked_line(&mut self, content: &str) {
         let mut templates = Vec::new();
-        // Without another end, there is no need to look at further starts.
-        let (last, last_double) = (content.rfind('}'), content.rfind("}}"));
-        let mut at = 0;
-        while let Some(found) = content[at..].find(['{', '$']) {
-            let start = at + found;
+        // An opening brace after the last closing one can't start a template, so no search is needed there.
+        let (last_close, last_double_close) = (content.rfind('}'), content.rfind("}}"));
+        let mut cursor = 0;
+        while let Some(distance) = content[cursor..].find(['{', '$']) {
+            let start = cursor + distance;
             let end = match &content.as_bytes()[start..] {
-                [b'{', b'{', ..] if Some(start) < last_double => {
+                [b'{', b'{', ..] if Some(start) < last_double_close => {
                     content[start..].find("}}").map(|end| start + end + 2)
                 }
-                [b'$', b'{', ..] if Some(start) < last => {
+                [b'$', b'{', ..] if Some(start) < last_close => {
                     content[start..].find('}').map(|end| start + end + 1)
                 }
                 _ => None,
@@ -59,43 +60,43 @@ impl Covered {
             match end {
                 Some(end) => {
                     templates.push(start..end);
-                    at = end;
+                    cursor = end;
                 }
-                None => at = start + 1,
+                None => cursor = start + 1,
             }
         }
-        // A value was blacked out with asterisks. YAML would read them as an alias.
+        // Also masks a value that was redacted with asterisks, which YAML would read as an alias.
         let value = content.split(" #").next().unwrap_or(content).trim_end();
         let start = value.trim_end_matches('*').len();
         if value.len() > start + 2 && value[..start].ends_with(' ') {
             templates.push(start..value.len());
         }
         let mut outside = String::new();
-        let mut at = 0;
+        let mut cursor = 0;
         for template in &templates {
-            outside.push_str(&content[at..template.start]);
-            at = template.end;
+            outside.push_str(&content[cursor..template.start]);
+            cursor = template.end;
         }
-        outside.push_str(&content[at..]);
+        outside.push_str(&content[cursor..]);
         if !templates.is_empty() && outside.trim().is_empty() {
             self.has_branches = true;
-            self.blank(content);
+            self.push_blanks(content);
             return;
         }
-        let mut at = 0;
+        let mut cursor = 0;
         for template in templates {
-            self.text.push_str(&content[at..template.start]);
+            self.text.push_str(&content[cursor..template.start]);
             let start = self.offset + self.text.len();
             self.text.extend(template.clone().map(|_| 'x'));
             self.ranges.push(start..self.offset + self.text.len());
-            at = template.end;
+            cursor = template.end;
         }
-        self.text.push_str(&content[at..]);
+        self.text.push_str(&content[cursor..]);
     }
 
-    /// Whether a template is in this part of the original.
-    pub(crate) fn touches(&self, span: &Range<usize>) -> bool {
-        let at = self.ranges.partition_point(|range| range.end <= span.start);
-        self.ranges.get(at).is_some_and(|range| range.start < span.end)
+    /// Whether `span`, a byte range in the original, overlaps a template.
+    pub(crate) fn overlaps(&self, span: &Range<usize>) -> bool {
+        let index = self.ranges.partition_point(|range| range.end <= span.start);
+        self.ranges.get(index).is_some_and(|range| range.start < span.end)
     }
 }

@@ -1,8 +1,9 @@
-//! Parses YAML into a tree that knows the position of every key and value.
+//! Parses YAML into a tree that records the position of every key and value.
 //!
-//! Go reads a configuration into a struct and forgets the positions, which are what matters here. Aliases refer to
-//! their node and are never copied, so a text cannot grow when it is read. Templates (`${VAR}`, `{{ … }}`) are
-//! unknown values. They are masked before parsing, so that positions stay the same.
+//! Go decodes a configuration into a struct and discards the positions, which findings and fixes need.
+//! Aliases refer to their node and are never copied, so a text cannot expand when it is parsed. Templates
+//! (`${VAR}`, `{{ … }}`) are unknown values. They are masked before parsing, in a way that preserves
+//! positions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -11,52 +12,53 @@ use granit_parser::{ErrorKind, Event, Options, Parser, ScalarStyle, ScanError, S
 
 use super::error::{ConfigError, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 use super::indent;
-use super::template_mask::Covered;
+use super::template_mask::TemplateMask;
 
-/// Index of a node in a [`Tree`].
+/// Index of a node in a [`YamlTree`].
 pub(crate) type NodeId = usize;
 
 #[derive(Debug)]
 pub(crate) struct Node {
     pub(crate) kind: NodeKind,
-    /// Its bytes in the text. For a block mapping or sequence only the start is exact.
+    /// The byte range in the text. For a block mapping or sequence, only the start is exact.
     pub(crate) span: Range<usize>,
-    /// From 1.
+    /// 1-based.
     pub(crate) line: usize,
-    /// Whether part of it is a template.
+    /// Whether the node contains a template.
     pub(crate) is_template: bool,
 }
 
 #[derive(Debug)]
 pub(crate) enum NodeKind {
     Scalar { text: String, is_plain: bool },
-    Seq { items: Vec<Item>, is_flow: bool },
-    Map { entries: Vec<Entry>, is_flow: bool },
+    Seq { items: Vec<NodeRef>, is_flow: bool },
+    Map { entries: Vec<MapEntry>, is_flow: bool },
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Item {
+pub(crate) struct NodeRef {
     pub(crate) node: NodeId,
-    /// Whether it is an alias to another node.
+    /// Whether `node` is referenced through an alias (`*name`).
     pub(crate) is_alias: bool,
 }
 
 #[derive(Debug)]
-pub(crate) struct Entry {
+pub(crate) struct MapEntry {
     pub(crate) key: String,
     pub(crate) span: Range<usize>,
     pub(crate) line: usize,
     pub(crate) is_template: bool,
-    pub(crate) value: Item,
+    pub(crate) value: NodeRef,
 }
 
 /// All documents of a text.
 #[derive(Debug)]
-pub(crate) struct Tree {
+pub(crate) struct YamlTree {
     nodes: Vec<Node>,
     /// The root of each document.
     pub(crate) documents: Vec<NodeId>,
-    /// Whether there are lines with only a template, such as `{{- if … }}`. Then both branches may be present.
+    /// Whether some lines hold only a template, such as `{{- if … }}`. If so, the tree may contain both
+    /// branches.
     pub(crate) has_branches: bool,
 }
 
@@ -73,14 +75,14 @@ impl Node {
         matches!(&self.kind, NodeKind::Scalar { text, is_plain: true } if is_null(text))
     }
 
-    pub(crate) fn entries(&self) -> &[Entry] {
+    pub(crate) fn entries(&self) -> &[MapEntry] {
         match &self.kind {
             NodeKind::Map { entries, .. } => entries,
             _ => &[],
         }
     }
 
-    pub(crate) fn items(&self) -> &[Item] {
+    pub(crate) fn items(&self) -> &[NodeRef] {
         match &self.kind {
             NodeKind::Seq { items, .. } => items,
             _ => &[],
@@ -96,79 +98,86 @@ fn is_null(text: &str) -> bool {
     matches!(text, "" | "~" | "null" | "Null" | "NULL")
 }
 
-/// What a tree has below one of its nodes.
+/// A subtree in which dotted paths are looked up.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Values<'a> {
-    pub(crate) tree: &'a Tree,
+pub(crate) struct Subtree<'a> {
+    pub(crate) tree: &'a YamlTree,
     pub(crate) root: NodeId,
 }
 
-impl<'a> Values<'a> {
+impl<'a> Subtree<'a> {
     /// The entry at a path such as `memberlist.join_members`.
-    pub(crate) fn at(self, path: &str) -> Option<&'a Entry> {
+    pub(crate) fn at(self, path: &str) -> Option<&'a MapEntry> {
         match path.split_once('.') {
             Some((first, rest)) => {
                 let root = self.tree.get(self.root, first)?.value.node;
-                Values { root, ..self }.at(rest)
+                Subtree { root, ..self }.at(rest)
             }
             None => self.tree.get(self.root, path),
         }
     }
 }
 
-impl Tree {
-    /// Reads a part of a text. `above` is the number of lines before it.
-    pub(crate) fn parse(text: &str, part: Range<usize>, above: usize) -> Result<Self, ConfigError> {
+impl YamlTree {
+    /// Parses a byte range of `text`. `lines_before` is the number of lines before that range.
+    pub(crate) fn parse(text: &str, range: Range<usize>, lines_before: usize) -> Result<Self, ConfigError> {
         let mut tree = Self { nodes: Vec::new(), documents: Vec::new(), has_branches: false };
-        tree.read(text, part, above)?;
+        tree.add_documents(text, range, lines_before)?;
         Ok(tree)
     }
 
-    /// Parses the part of the text that a scalar consists of, and puts what it has there in the scalar's place.
+    /// Parses the byte range of a block scalar as YAML, and replaces the scalar with the resulting mapping.
     pub(crate) fn graft(
         &mut self,
         scalar: NodeId,
         text: &str,
-        part: Range<usize>,
-        line: usize,
+        range: Range<usize>,
+        lines_before: usize,
     ) -> Result<(), ConfigError> {
-        let before = self.documents.len();
-        let read = self.read(text, part, line);
-        let mut found = self.documents.split_off(before).into_iter();
-        read?;
-        if let Some(root) = found.find(|root| self.nodes[*root].is_map()) {
+        let document_count = self.documents.len();
+        let result = self.add_documents(text, range, lines_before);
+        let mut new_documents = self.documents.split_off(document_count).into_iter();
+        result?;
+        if let Some(root) = new_documents.find(|root| self.nodes[*root].is_map()) {
             self.nodes.swap(scalar, root);
         }
         Ok(())
     }
 
-    /// A mapping that has `inner` below these keys, for a text that is only a part of a configuration.
-    pub(crate) fn under(&mut self, inner: NodeId, path: &str) -> NodeId {
+    /// Wraps `inner` in synthetic mappings for the keys in `path`. This is for a text that is only an excerpt
+    /// of a configuration.
+    pub(crate) fn wrap_in_path(&mut self, inner: NodeId, path: &str) -> NodeId {
         let line = self.nodes[inner].line;
         path.rsplit('.').fold(inner, |node, key| {
-            let value = Item { node, is_alias: false };
-            let entry = Entry { key: key.to_owned(), span: 0..0, line, is_template: true, value };
+            let value = NodeRef { node, is_alias: false };
+            let entry = MapEntry { key: key.to_owned(), span: 0..0, line, is_template: true, value };
             let kind = NodeKind::Map { entries: vec![entry], is_flow: false };
-            // Nothing can be added beside what is not in the text.
+            // Marked as a template so that no fix edits a mapping that isn't in the text.
             self.nodes.push(Node { kind, span: 0..0, line, is_template: true });
             self.nodes.len() - 1
         })
     }
 
-    /// Adds the documents in a part of the text. `above` is the number of lines before it.
-    fn read(&mut self, text: &str, part: Range<usize>, above: usize) -> Result<(), ConfigError> {
-        let covered = Covered::of(text, part);
-        self.has_branches |= covered.has_branches;
+    /// Parses a byte range of `text`, and adds its documents. `lines_before` is the number of lines before
+    /// that range.
+    fn add_documents(
+        &mut self,
+        text: &str,
+        byte_range: Range<usize>,
+        lines_before: usize,
+    ) -> Result<(), ConfigError> {
+        let mask = TemplateMask::new(text, byte_range);
+        self.has_branches |= mask.has_branches;
         let mut builder =
-            Builder { tree: self, covered: &covered, open: Vec::new(), anchors: BTreeMap::new() };
+            TreeBuilder { tree: self, mask: &mask, stack: Vec::new(), anchors: BTreeMap::new() };
         let mut options = Options::default();
         (options.emit_comments, options.block_nesting_limit, options.flow_nesting_limit) =
             (false, MAX_DEPTH, MAX_DEPTH);
-        for event in Parser::new_from_str_with_options(&covered.text, options) {
-            let (event, span) = event.map_err(|error| explain(&error, &covered.text, above))?;
+        for event in Parser::new_from_str_with_options(&mask.text, options) {
+            let (event, span) = event.map_err(|error| to_config_error(&error, &mask.text, lines_before))?;
             let bytes = span.byte_range().unwrap_or_default();
-            let range = bytes.start + covered.offset..bytes.end + covered.offset;
-            builder.take(event, range, above + span.start.line())?;
+            let range = bytes.start + mask.offset..bytes.end + mask.offset;
+            builder.handle_event(event, range, lines_before + span.start.line())?;
         }
         Ok(())
     }
@@ -182,37 +191,38 @@ impl Tree {
         &self.nodes[id]
     }
 
-    /// The entry in the mapping itself. If a key occurs twice, the last one, like Helm.
-    pub(crate) fn own(&self, map: NodeId, key: &str) -> Option<&Entry> {
+    /// Looks up a key in the mapping itself, ignoring merges. If the key occurs twice, the last one wins, as
+    /// in Helm.
+    pub(crate) fn own_entry(&self, map: NodeId, key: &str) -> Option<&MapEntry> {
         self.nodes[map].entries().iter().rev().find(|entry| entry.key == key)
     }
 
-    /// The entry in the mapping, or in those merged with `<<`.
-    pub(crate) fn get(&self, map: NodeId, key: &str) -> Option<&Entry> {
-        let own = self.own(map, key);
-        if own.is_some() || self.own(map, "<<").is_none() {
-            return own;
+    /// Looks up a key in the mapping, or in the mappings merged into it with `<<`.
+    pub(crate) fn get(&self, map: NodeId, key: &str) -> Option<&MapEntry> {
+        let direct = self.own_entry(map, key);
+        if direct.is_some() || self.own_entry(map, "<<").is_none() {
+            return direct;
         }
         let mut seen = BTreeSet::new();
-        let mut waiting = vec![map];
-        while let Some(map) = waiting.pop() {
+        let mut stack = vec![map];
+        while let Some(map) = stack.pop() {
             if !seen.insert(map) {
                 continue;
             }
-            if let Some(entry) = self.own(map, key) {
+            if let Some(entry) = self.own_entry(map, key) {
                 return Some(entry);
             }
             for merged in self.nodes[map].entries().iter().filter(|entry| entry.key == "<<") {
                 let node = &self.nodes[merged.value.node];
-                waiting.extend(node.items().iter().rev().map(|item| item.node));
-                waiting.push(merged.value.node);
+                stack.extend(node.items().iter().rev().map(|item| item.node));
+                stack.push(merged.value.node);
             }
         }
         None
     }
 
-    /// The value at a path of keys from `root`.
-    pub(crate) fn find(&self, root: NodeId, path: &[&str]) -> Option<&Entry> {
+    /// Looks up the entry at a path of keys below `root`.
+    pub(crate) fn find(&self, root: NodeId, path: &[&str]) -> Option<&MapEntry> {
         let (first, rest) = path.split_first()?;
         let entry = self.get(root, first)?;
         match rest {
@@ -221,8 +231,8 @@ impl Tree {
         }
     }
 
-    /// The end of a node and everything in it, in bytes.
-    pub(crate) fn end(&self, id: NodeId) -> usize {
+    /// Returns the byte offset at which a node and all of its children end.
+    pub(crate) fn end_offset(&self, id: NodeId) -> usize {
         let node = &self.nodes[id];
         let children = node.entries().iter().map(|entry| (entry.value, entry.span.end));
         let items = node.items().iter().map(|item| (*item, 0));
@@ -236,26 +246,30 @@ impl Tree {
             return node.span.end;
         }
         let ends = children.chain(items).map(|(item, end)| {
-            if item.is_alias || self.nodes[item.node].is_null() { end } else { self.end(item.node).max(end) }
+            if item.is_alias || self.nodes[item.node].is_null() {
+                end
+            } else {
+                self.end_offset(item.node).max(end)
+            }
         });
         ends.max().unwrap_or(node.span.end)
     }
 }
 
-struct Builder<'a> {
-    tree: &'a mut Tree,
-    covered: &'a Covered,
-    open: Vec<Open>,
+struct TreeBuilder<'a> {
+    tree: &'a mut YamlTree,
+    mask: &'a TemplateMask,
+    stack: Vec<OpenCollection>,
     anchors: BTreeMap<usize, NodeId>,
 }
 
-struct Open {
+struct OpenCollection {
     node: NodeId,
-    key: Option<(String, Range<usize>, usize, bool)>,
+    pending_key: Option<(String, Range<usize>, usize, bool)>,
 }
 
-impl Builder<'_> {
-    fn take(&mut self, event: Event<'_>, span: Range<usize>, line: usize) -> Result<(), ConfigError> {
+impl TreeBuilder<'_> {
+    fn handle_event(&mut self, event: Event<'_>, span: Range<usize>, line: usize) -> Result<(), ConfigError> {
         match event {
             Event::Scalar(text, style, anchor, _) => {
                 if text.len() > MAX_SCALAR_BYTES {
@@ -263,18 +277,18 @@ impl Builder<'_> {
                 }
                 let kind =
                     NodeKind::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain };
-                self.add(kind, span, line, anchor).map(|_| ())
+                self.add_node(kind, span, line, anchor).map(|_| ())
             }
             Event::SequenceStart(style, anchor, _) => {
                 let is_flow = style == StructureStyle::Flow;
-                self.open(NodeKind::Seq { items: Vec::new(), is_flow }, span, line, anchor)
+                self.open_collection(NodeKind::Seq { items: Vec::new(), is_flow }, span, line, anchor)
             }
             Event::MappingStart(style, anchor, _) => {
                 let is_flow = style == StructureStyle::Flow;
-                self.open(NodeKind::Map { entries: Vec::new(), is_flow }, span, line, anchor)
+                self.open_collection(NodeKind::Map { entries: Vec::new(), is_flow }, span, line, anchor)
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                if let Some(open) = self.open.pop() {
+                if let Some(open) = self.stack.pop() {
                     let node = &mut self.tree.nodes[open.node];
                     node.span.end = span.end.max(node.span.end);
                 }
@@ -288,14 +302,14 @@ impl Builder<'_> {
                         message: "an alias (*) without an anchor (&)".into(),
                     });
                 };
-                if self.open.iter().any(|open| open.node == node) {
+                if self.stack.iter().any(|open| open.node == node) {
                     return Err(ConfigError::Syntax {
                         line,
                         column: 1,
                         message: "an alias (*) inside its own anchor (&), which would never end".into(),
                     });
                 }
-                self.place(Item { node, is_alias: true }, span, line)
+                self.attach(NodeRef { node, is_alias: true }, span, line)
             }
             Event::DocumentStart(..) => {
                 self.anchors.clear();
@@ -305,22 +319,22 @@ impl Builder<'_> {
         }
     }
 
-    fn open(
+    fn open_collection(
         &mut self,
         kind: NodeKind,
         span: Range<usize>,
         line: usize,
         anchor: usize,
     ) -> Result<(), ConfigError> {
-        if self.open.len() >= MAX_DEPTH {
+        if self.stack.len() >= MAX_DEPTH {
             return Err(ConfigError::TooDeep { line });
         }
-        let node = self.add(kind, span, line, anchor)?;
-        self.open.push(Open { node, key: None });
+        let node = self.add_node(kind, span, line, anchor)?;
+        self.stack.push(OpenCollection { node, pending_key: None });
         Ok(())
     }
 
-    fn add(
+    fn add_node(
         &mut self,
         kind: NodeKind,
         span: Range<usize>,
@@ -331,18 +345,18 @@ impl Builder<'_> {
         if node >= MAX_NODES {
             return Err(ConfigError::TooMany { line });
         }
-        let is_template = matches!(kind, NodeKind::Scalar { .. }) && self.covered.touches(&span);
+        let is_template = matches!(kind, NodeKind::Scalar { .. }) && self.mask.overlaps(&span);
         self.tree.nodes.push(Node { kind, span: span.clone(), line, is_template });
         if anchor != 0 {
             self.anchors.insert(anchor, node);
         }
-        self.place(Item { node, is_alias: false }, span, line)?;
+        self.attach(NodeRef { node, is_alias: false }, span, line)?;
         Ok(node)
     }
 
     /// Attaches a node to its parent: as the value of a pending key, as a list item, or as a key.
-    fn place(&mut self, item: Item, span: Range<usize>, line: usize) -> Result<(), ConfigError> {
-        let Some(open) = self.open.last_mut() else {
+    fn attach(&mut self, item: NodeRef, span: Range<usize>, line: usize) -> Result<(), ConfigError> {
+        let Some(open) = self.stack.last_mut() else {
             self.tree.documents.push(item.node);
             return Ok(());
         };
@@ -350,15 +364,15 @@ impl Builder<'_> {
             NodeKind::Scalar { text, .. } => text.clone(),
             _ => String::new(),
         };
-        if matches!(self.tree.nodes[open.node].kind, NodeKind::Map { .. }) && open.key.is_none() {
+        if matches!(self.tree.nodes[open.node].kind, NodeKind::Map { .. }) && open.pending_key.is_none() {
             let is_template = self.tree.nodes[item.node].is_template
                 || !matches!(self.tree.nodes[item.node].kind, NodeKind::Scalar { .. });
-            open.key = Some((key(), span, line, is_template));
+            open.pending_key = Some((key(), span, line, is_template));
             return Ok(());
         }
-        match (&mut self.tree.nodes[open.node].kind, open.key.take()) {
+        match (&mut self.tree.nodes[open.node].kind, open.pending_key.take()) {
             (NodeKind::Map { entries, .. }, Some((key, span, line, is_template))) => {
-                entries.push(Entry { key, span, line, is_template, value: item });
+                entries.push(MapEntry { key, span, line, is_template, value: item });
             }
             (NodeKind::Seq { items, .. }, _) => items.push(item),
             _ => {}
@@ -367,22 +381,26 @@ impl Builder<'_> {
     }
 }
 
-fn explain(error: &ScanError, text: &str, above: usize) -> ConfigError {
-    let (at, column) = (error.marker().line(), error.marker().col() + 1);
-    let line = above + at;
+fn to_config_error(error: &ScanError, text: &str, lines_before: usize) -> ConfigError {
+    let (local_line, column) = (error.marker().line(), error.marker().col() + 1);
+    let line = lines_before + local_line;
     match error.kind() {
         ErrorKind::TabNotAllowed
         | ErrorKind::TabInBlockIndentation
         | ErrorKind::TabInIndentation
-        | ErrorKind::TabAtBlockScalarStart => ConfigError::Tab { line, spaces: indent::expected(text, at) },
-        ErrorKind::RecursionLimitExceeded => ConfigError::TooDeep { line },
-        _ if indent::without_colon(text, at).is_some() => {
-            ConfigError::Colon { line: above + indent::without_colon(text, at).unwrap_or(at) }
+        | ErrorKind::TabAtBlockScalarStart => {
+            ConfigError::Tab { line, spaces: indent::expected_indent(text, local_line) }
         }
-        _ => match indent::misplaced(text, at) {
-            Some(found) => {
-                ConfigError::Indent { line: above + found.line, found: found.spaces, wanted: found.wanted }
-            }
+        ErrorKind::RecursionLimitExceeded => ConfigError::TooDeep { line },
+        _ if indent::find_missing_colon(text, local_line).is_some() => ConfigError::Colon {
+            line: lines_before + indent::find_missing_colon(text, local_line).unwrap_or(local_line),
+        },
+        _ => match indent::find_indent_error(text, local_line) {
+            Some(indent_error) => ConfigError::Indent {
+                line: lines_before + indent_error.line,
+                found: indent_error.spaces,
+                wanted: indent_error.expected,
+            },
             None => ConfigError::Syntax { line, column, message: error.info() },
         },
     }

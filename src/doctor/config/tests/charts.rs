@@ -1,15 +1,15 @@
-//! Values in every mode, held against what three releases of the chart would deploy.
+//! Checks random values in every deployment mode against what three chart versions would deploy.
 
 use crate::base::prng::Prng;
 use crate::doctor::config::{Severity, examine};
 
-/// From its templates: where pods run, what Helm refuses, and whether pushes can succeed.
-struct Values {
-    release: &'static str,
-    /// `deploymentMode`; nothing leaves it to the chart.
+/// A values file, with an independent model of the chart's templates: which pods run, and what Helm rejects.
+struct ValuesCase {
+    chart_version: &'static str,
+    /// `deploymentMode`; `None` uses the chart's default.
     mode: Option<&'static str>,
     store: &'static str,
-    /// Pods of a single binary, of each of write, read and backend, and ingesters.
+    /// The replica counts of the single binary, of each of write, read and backend, and of the ingesters.
     single: Option<usize>,
     scalable: Option<usize>,
     ingesters: Option<usize>,
@@ -17,7 +17,7 @@ struct Values {
     has_minio: bool,
 }
 
-const RELEASES: [&str; 3] = ["6.55.0", "12.0.0", "18.11.0"];
+const CHART_VERSIONS: [&str; 3] = ["6.55.0", "12.0.0", "18.11.0"];
 const MODES: [Option<&str>; 9] = [
     None,
     Some("Monolithic"),
@@ -30,15 +30,15 @@ const MODES: [Option<&str>; 9] = [
     Some("null"),
 ];
 
-impl Values {
-    fn any(prng: &mut Prng) -> Self {
-        let mut one_of = |counts: &[Option<usize>]| counts[prng.index(counts.len())];
-        let single = one_of(&[None, None, Some(0), Some(1), Some(2), Some(3)]);
-        let scalable = one_of(&[None, Some(0), Some(0), Some(0), Some(1), Some(3)]);
-        let ingesters = one_of(&[None, None, Some(0), Some(1), Some(3), Some(4)]);
-        let factor = one_of(&[None, None, Some(1), Some(2), Some(3)]);
+impl ValuesCase {
+    fn random(prng: &mut Prng) -> Self {
+        let mut pick = |counts: &[Option<usize>]| counts[prng.index(counts.len())];
+        let single = pick(&[None, None, Some(0), Some(1), Some(2), Some(3)]);
+        let scalable = pick(&[None, Some(0), Some(0), Some(0), Some(1), Some(3)]);
+        let ingesters = pick(&[None, None, Some(0), Some(1), Some(3), Some(4)]);
+        let factor = pick(&[None, None, Some(1), Some(2), Some(3)]);
         Self {
-            release: RELEASES[prng.index(RELEASES.len())],
+            chart_version: CHART_VERSIONS[prng.index(CHART_VERSIONS.len())],
             mode: MODES[prng.index(MODES.len())],
             store: ["s3", "s3", "gcs", "filesystem"][prng.index(4)],
             single,
@@ -49,11 +49,11 @@ impl Values {
         }
     }
 
-    fn text(&self) -> String {
+    fn to_yaml(&self) -> String {
         let mut text = format!(
             "# helm.sh/chart: loki-{}\nloki:\n  storage: {{type: {}, bucketNames: {{chunks: a, ruler: b}}}}\n  schemaConfig:\n    \
              configs: [{{from: \"2025-01-01\", store: tsdb, object_store: s3, schema: v13, index: {{prefix: i_, period: 24h}}}}]\n",
-            self.release, self.store
+            self.chart_version, self.store
         );
         let mut add = |line: String| text.push_str(&(line + "\n"));
         let replicas = |kind: &str, count: usize| format!("{kind}: {{replicas: {count}, maxUnavailable: 1}}");
@@ -81,52 +81,52 @@ impl Values {
         text
     }
 
-    /// How many ingesters run; nothing if Helm refuses the values.
-    fn deployed(&self) -> Option<usize> {
+    /// Returns the number of ingesters that run, or `None` if Helm rejects the values.
+    fn deployed_ingesters(&self) -> Option<usize> {
         let (single, scalable) = (self.single.unwrap_or(0), self.scalable.unwrap_or(3));
         let ingesters = self.ingesters.unwrap_or(0);
-        let is_old = self.release == "6.55.0";
+        let is_old = self.chart_version == "6.55.0";
         let mode = self.mode.unwrap_or(if is_old { "SimpleScalable" } else { "Monolithic" });
         let has_store = self.store != "filesystem";
-        let is_refused = self.has_minio && self.release == "18.11.0"
+        let is_rejected = self.has_minio && self.chart_version == "18.11.0"
             || !has_store && (single > 1 || single == 0 && scalable + ingesters > 0)
             || scalable > 0 && ingesters > 0 && mode != "SimpleScalable<->Distributed"
             || single > 0 && ingesters > 0
             || single > 0 && scalable > 0 && mode != "SingleBinary<->SimpleScalable"
-            // This release has a list of modes.
-            || self.release == "12.0.0" && mode == "Microservices";
-        let of_single = if has_store { single.max(1) } else { 1 };
-        let of_scalable = if has_store { scalable } else { 0 };
+            // This chart version validates the mode against a list.
+            || self.chart_version == "12.0.0" && mode == "Microservices";
+        let single_pods = if has_store { single.max(1) } else { 1 };
+        let write_pods = if has_store { scalable } else { 0 };
         // A third in each zone, rounded up.
-        let of_zones = if has_store { ingesters.div_ceil(3) * 3 } else { 0 };
+        let zoned_pods = if has_store { ingesters.div_ceil(3) * 3 } else { 0 };
         let count = match mode {
             "Monolithic" if is_old => 0,
-            "Monolithic" | "SingleBinary" => of_single,
-            "SimpleScalable" => of_scalable,
-            "Distributed" => of_zones,
-            "SingleBinary<->SimpleScalable" => of_single + of_scalable,
-            "SimpleScalable<->Distributed" => of_scalable + of_zones,
+            "Monolithic" | "SingleBinary" => single_pods,
+            "SimpleScalable" => write_pods,
+            "Distributed" => zoned_pods,
+            "SingleBinary<->SimpleScalable" => single_pods + write_pods,
+            "SimpleScalable<->Distributed" => write_pods + zoned_pods,
             _ => 0,
         };
-        (!is_refused).then_some(count)
+        (!is_rejected).then_some(count)
     }
 }
 
 #[test]
-fn only_values_that_helm_refuses_or_that_cannot_work_are_to_be_acted_on() {
+fn only_rejected_or_broken_values_need_action() {
     let mut prng = Prng::stream(1, "charts", 0);
     let (mut working, mut broken) = (0, 0);
     for _ in 0..300 {
-        let values = Values::any(&mut prng);
-        let text = values.text();
-        let examined = examine(&text).unwrap();
-        let acts = examined.findings.iter().filter(|finding| finding.severity == Severity::Act);
-        let acts = Vec::from_iter(acts.map(|finding| (finding.rule, finding.what.as_str())));
-        let deployed = values.deployed();
+        let values = ValuesCase::random(&mut prng);
+        let text = values.to_yaml();
+        let report = examine(&text).unwrap();
+        let actionable = report.findings.iter().filter(|finding| finding.severity == Severity::Act);
+        let actionable = Vec::from_iter(actionable.map(|finding| (finding.rule, finding.what.as_str())));
+        let deployed = values.deployed_ingesters();
         let works = deployed.is_some_and(|count| count > values.factor.unwrap_or(3) / 2);
-        assert_eq!(acts.is_empty(), works, "{deployed:?} ingesters: {acts:?}\n{text}");
+        assert_eq!(actionable.is_empty(), works, "{deployed:?} ingesters: {actionable:?}\n{text}");
         if let Some(count) = deployed {
-            assert_eq!(examined.topology.unwrap().ingesters, Some(count), "{text}");
+            assert_eq!(report.topology.unwrap().ingesters, Some(count), "{text}");
         }
         *if works { &mut working } else { &mut broken } += 1;
     }
@@ -134,16 +134,16 @@ fn only_values_that_helm_refuses_or_that_cannot_work_are_to_be_acted_on() {
 }
 
 #[test]
-fn without_its_release_the_answer_says_which_one_it_is_for() {
+fn the_assumed_chart_version_is_reported_if_none_is_named() {
     let text = "loki:\n  storage: {type: s3}\nwrite: {replicas: 3}\nread: {replicas: 3}\n";
-    let found = |text: &str| {
+    let version_note = |text: &str| {
         let findings = examine(text).unwrap().findings;
         findings.into_iter().find(|finding| finding.rule == "CHART-RELEASE").map(|finding| finding.why)
     };
-    let why = found(text).unwrap();
+    let why = version_note(text).unwrap();
     assert!(why.starts_with("Before chart 12.0.0"), "{why}");
-    for named in ["# helm.sh/chart: loki-6.24.0\n", "# helm upgrade loki grafana/loki --version 6.24.0\n"] {
-        assert_eq!(found(&format!("{named}{text}")), None, "{named}");
+    for header in ["# helm.sh/chart: loki-6.24.0\n", "# helm upgrade loki grafana/loki --version 6.24.0\n"] {
+        assert_eq!(version_note(&format!("{header}{text}")), None, "{header}");
     }
-    assert_eq!(found("deploymentMode: SimpleScalable\n"), None, "every release answers that alike");
+    assert_eq!(version_note("deploymentMode: SimpleScalable\n"), None, "every release answers that alike");
 }

@@ -1,7 +1,7 @@
-//! A text for each rule, no longer than it has to be.
+//! Minimal configurations that trigger each rule.
 
-/// What most examples start from: three processes that find each other.
-pub(super) const SOUND: &str = "\
+/// A configuration without findings: its processes discover each other through memberlist.
+pub(super) const VALID_CONFIG: &str = "\
 memberlist:
   cluster_label: prod
   rejoin_interval: 1m
@@ -9,7 +9,7 @@ memberlist:
     - dns+loki-memberlist.logs.svc.cluster.local:7946
 ";
 
-/// The rule, and a text that breaks it.
+/// Pairs of a rule ID and a configuration that triggers the rule.
 pub(super) const EXAMPLES: &[(&str, &str)] = &[
     (
         "INGESTERS-NONE",

@@ -1,8 +1,8 @@
-//! Texts that are no configuration, or one that wants to hurt.
+//! Tests with inputs that aren't configurations, are malformed or oversized, or contain secrets.
 
 use crate::doctor::config::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, examine};
 
-fn error(text: &str) -> String {
+fn error_message(text: &str) -> String {
     examine(text).unwrap_err().to_string()
 }
 
@@ -11,27 +11,27 @@ fn an_error_says_what_a_text_is_if_it_is_not_a_configuration() {
     assert_eq!(examine("").unwrap_err(), ConfigError::Empty);
     assert_eq!(examine("# nothing\n---\n").unwrap_err(), ConfigError::Empty);
     assert_eq!(examine("  <!DOCTYPE html>").unwrap_err(), ConfigError::Html);
-    assert!(error("apiVersion: v1\nkind: ConfigMap\ndata: {}\n").contains("Kubernetes ConfigMap"));
-    assert!(error("groups: []\nfoo: 1\n").contains("are groups and foo"));
-    assert!(error("just words").contains("no keys"));
-    assert!(error("- a\n- b\n").contains("no keys"));
+    assert!(error_message("apiVersion: v1\nkind: ConfigMap\ndata: {}\n").contains("Kubernetes ConfigMap"));
+    assert!(error_message("groups: []\nfoo: 1\n").contains("are groups and foo"));
+    assert!(error_message("just words").contains("no keys"));
+    assert!(error_message("- a\n- b\n").contains("no keys"));
 }
 
 #[test]
-fn a_mistake_in_the_yaml_is_told_with_its_line() {
-    let tab = error("common:\n\treplication_factor: 3\n");
+fn a_syntax_error_is_reported_with_its_line() {
+    let tab = error_message("common:\n\treplication_factor: 3\n");
     assert!(tab.starts_with("line 2: ") && tab.contains("2 spaces"), "{tab}");
     assert!(
-        error("common:\n  a: [1, 2\nmemberlist:\n").starts_with("line "),
+        error_message("common:\n  a: [1, 2\nmemberlist:\n").starts_with("line "),
         "{}",
-        error("common:\n  a: [1, 2\nmemberlist:\n")
+        error_message("common:\n  a: [1, 2\nmemberlist:\n")
     );
-    assert!(error("common: *nowhere\n").starts_with("line 1, "));
-    assert!(error("common: &a\n  b: *a\n").contains("would never end"));
+    assert!(error_message("common: *nowhere\n").starts_with("line 1, "));
+    assert!(error_message("common: &a\n  b: *a\n").contains("would never end"));
 }
 
 #[test]
-fn nothing_of_the_text_is_repeated_in_an_error() {
+fn errors_do_not_quote_values() {
     for text in [
         "password: hunter2\n",
         "a: \"hunter2\n",
@@ -39,65 +39,69 @@ fn nothing_of_the_text_is_repeated_in_an_error() {
         "x: {hunter2: [\n",
         "kind: {a: hunter2}\napiVersion: 1\n",
     ] {
-        assert!(!error(text).contains("hunter2"), "{}", error(text));
+        assert!(!error_message(text).contains("hunter2"), "{}", error_message(text));
     }
 }
 
 #[test]
-fn size_depth_and_number_are_bounded() {
+fn size_depth_and_node_count_are_bounded() {
     let long = "a".repeat(MAX_BYTES + 1);
     assert_eq!(examine(&long).unwrap_err(), ConfigError::TooLarge { bytes: MAX_BYTES + 1 });
     let deep = format!("common: {}", "[".repeat(MAX_DEPTH + 1));
-    assert!(matches!(examine(&deep).unwrap_err(), ConfigError::TooDeep { .. }), "{}", error(&deep));
-    let steps = (0..=MAX_DEPTH).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect::<String>();
-    assert!(matches!(examine(&steps).unwrap_err(), ConfigError::TooDeep { .. }), "{}", error(&steps));
+    assert!(matches!(examine(&deep).unwrap_err(), ConfigError::TooDeep { .. }), "{}", error_message(&deep));
+    let nested = (0..=MAX_DEPTH).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect::<String>();
+    assert!(
+        matches!(examine(&nested).unwrap_err(), ConfigError::TooDeep { .. }),
+        "{}",
+        error_message(&nested)
+    );
     let many = format!("common: [{}]", "1,".repeat(MAX_NODES + 1));
     assert!(matches!(examine(&many).unwrap_err(), ConfigError::TooMany { .. }));
     let value = format!("common:\n  path_prefix: \"{}\"\n", "x".repeat(MAX_SCALAR_BYTES + 1));
     assert!(
         matches!(examine(&value).unwrap_err(), ConfigError::LongValue { line: 2, .. }),
         "{}",
-        error(&value)
+        error_message(&value)
     );
 }
 
 #[test]
-fn a_billion_laughs_are_read_without_laughing() {
+fn billion_laughs_aliases_are_not_expanded() {
     let mut text = "a0: &a0 [lol, lol, lol]\n".to_owned();
     for level in 1..40 {
-        let before = format!("*a{}", level - 1);
-        text.push_str(&format!("a{level}: &a{level} [{before}, {before}, {before}, {before}]\n"));
+        let alias = format!("*a{}", level - 1);
+        text.push_str(&format!("a{level}: &a{level} [{alias}, {alias}, {alias}, {alias}]\n"));
     }
     text.push_str("m0: &m0 {b: 1}\n");
     for level in 1..40 {
-        let before = format!("*m{}", level - 1);
-        text.push_str(&format!("m{level}: &m{level} {{<<: [{before}, {before}, {before}]}}\n"));
+        let alias = format!("*m{}", level - 1);
+        text.push_str(&format!("m{level}: &m{level} {{<<: [{alias}, {alias}, {alias}]}}\n"));
     }
     text.push_str("common: *m39\nmemberlist: *a39\n");
     assert!(examine(&text).is_ok());
 }
 
 #[test]
-fn templates_that_never_end_are_words() {
-    for begin in ["{{", "${", "$ {{ } "] {
-        let text = format!("common:\n  path_prefix: \"{}\"\n", begin.repeat(50_000));
+fn unclosed_templates_are_plain_text() {
+    for opener in ["{{", "${", "$ {{ } "] {
+        let text = format!("common:\n  path_prefix: \"{}\"\n", opener.repeat(50_000));
         assert_eq!(examine(&text).unwrap().get("common.path_prefix").unwrap().line(), Some(2));
     }
 }
 
 #[test]
-fn many_keys_and_members_are_looked_at_once() {
+fn many_keys_and_members_give_a_bounded_number_of_findings() {
     let keys = (0..50_000).map(|key| format!("  k{key}: 1\n")).collect::<String>();
     let members = "    - localhost\n".repeat(50_000);
     let text = format!("memberlist:\n{keys}  join_members:\n{members}common:\n  ring: {{a: b}}\n");
-    let examined = examine(&text).unwrap();
-    assert!(examined.findings.len() < 600, "{}", examined.findings.len());
-    let same = "common:\n  replication_factor: 1\n".repeat(20_000);
-    assert!(examine(&same).unwrap().findings.len() < 600);
+    let report = examine(&text).unwrap();
+    assert!(report.findings.len() < 600, "{}", report.findings.len());
+    let repeated = "common:\n  replication_factor: 1\n".repeat(20_000);
+    assert!(examine(&repeated).unwrap().findings.len() < 600);
 }
 
 #[test]
-fn secrets_beside_a_mistake_are_not_shown() {
+fn secrets_next_to_a_finding_are_not_shown() {
     let text = "common:\n  storage:\n    s3:\n      secret_access_key: hunter2\n  replication_factor: 2\n  # hunter2\nmemberlist:\n  \
                 join_members:\n    - http://user:hunter2@loki:7946\nextra: {replicas: hunter2}\n";
     let flow = "common: {replication_factor: 2, storage: {s3: {secret_access_key: hunter2}}}\n";
@@ -106,63 +110,64 @@ fn secrets_beside_a_mistake_are_not_shown() {
     let comment =
         "common:\n  replication_factor: 2 # hunter2\nmemberlist:\n  join_members: [a] # token: hunter2\n";
     let json = r#"common: {"replication_factor":2,"storage":{"s3":{"secret_access_key":"hunter2"}}}"#;
-    let bare =
+    let userinfo =
         "common:\n  replication_factor: 2\nmemberlist:\n  join_members: [b, 'user:hunter2@loki:7946']\n";
-    for text in [text, flow, args, unknown, comment, json, bare] {
-        let examined = examine(text).unwrap();
-        assert!(!examined.findings.is_empty());
-        for finding in &examined.findings {
+    for text in [text, flow, args, unknown, comment, json, userinfo] {
+        let report = examine(text).unwrap();
+        assert!(!report.findings.is_empty());
+        for finding in &report.findings {
             let fix = finding.fix.as_ref().map_or("", |fix| fix.hunks());
-            let shown = format!("{} {} {} {fix}", finding.what, finding.why, finding.advice);
-            assert!(!shown.contains("hunter2"), "{shown}");
+            let output = format!("{} {} {} {fix}", finding.what, finding.why, finding.advice);
+            assert!(!output.contains("hunter2"), "{output}");
         }
-        for value in &examined.effective {
+        for value in &report.effective {
             assert!(!value.value.to_string().contains("hunter2"), "{}", value.key);
         }
     }
 }
 
 #[test]
-fn a_comment_at_the_end_of_a_line_is_never_shown_and_costs_no_fix() {
-    let mut shown = 0;
+fn trailing_comments_are_hidden_and_do_not_prevent_fixes() {
+    let mut checked_fixes = 0;
     for (rule, text) in super::examples::EXAMPLES {
         let fixes = |text: &str| {
-            let findings = examine(text).map(|examined| examined.findings).unwrap_or_default();
+            let findings = examine(text).map(|report| report.findings).unwrap_or_default();
             Vec::from_iter(
                 findings.into_iter().filter(|finding| finding.rule == *rule && finding.fix.is_some()),
             )
         };
-        for sign in [" # hunter2", " # token: hunter2", "\t#hunter2@"] {
-            let ends =
-                text.lines().map(|line| if line.is_empty() { line.into() } else { format!("{line}{sign}") });
-            let commented = ends.collect::<Vec<_>>().join("\n") + "\n";
-            let (before, after) = (fixes(text), fixes(&commented));
-            assert_eq!(before.len(), after.len(), "{rule}\n{commented}");
-            for fix in after.into_iter().filter_map(|finding| finding.fix) {
+        for comment in [" # hunter2", " # token: hunter2", "\t#hunter2@"] {
+            let lines = text
+                .lines()
+                .map(|line| if line.is_empty() { line.into() } else { format!("{line}{comment}") });
+            let commented = lines.collect::<Vec<_>>().join("\n") + "\n";
+            let (plain_fixes, commented_fixes) = (fixes(text), fixes(&commented));
+            assert_eq!(plain_fixes.len(), commented_fixes.len(), "{rule}\n{commented}");
+            for fix in commented_fixes.into_iter().filter_map(|finding| finding.fix) {
                 assert!(!fix.hunks().contains("hunter2"), "{}", fix.hunks());
                 assert!(fix.apply(&commented).contains("hunter2"), "the text itself keeps its comments");
-                shown += 1;
+                checked_fixes += 1;
             }
         }
     }
-    assert!(shown > 50, "{shown}");
+    assert!(checked_fixes > 50, "{checked_fixes}");
 }
 
 #[test]
-fn a_response_saved_with_its_headers_is_read_with_its_own_lines() {
+fn http_headers_are_skipped_and_line_numbers_kept() {
     let text = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n\r\ncommon:\n  replication_factor: 2\n";
-    let examined = examine(text).unwrap();
-    assert_eq!(examined.get("common.replication_factor").unwrap().line(), Some(5));
+    let report = examine(text).unwrap();
+    assert_eq!(report.get("common.replication_factor").unwrap().line(), Some(5));
 }
 
 #[test]
-fn no_text_makes_it_panic() {
+fn mutated_examples_never_panic() {
     let examples = super::examples::EXAMPLES.iter().map(|(_, text)| *text);
-    for (number, text) in examples.enumerate() {
-        for cut in (number % 7..text.len()).step_by(29).filter(|cut| text.is_char_boundary(*cut)) {
-            for put in ["", "{", "\"", "\t", "&a ", "*a", "- ", "é", "\n"] {
-                if let Ok(examined) = examine(&format!("{}{put}{}", &text[..cut], &text[cut..])) {
-                    let _ = crate::doctor::config::scenario(&examined);
+    for (index, text) in examples.enumerate() {
+        for cut in (index % 7..text.len()).step_by(29).filter(|cut| text.is_char_boundary(*cut)) {
+            for inserted in ["", "{", "\"", "\t", "&a ", "*a", "- ", "é", "\n"] {
+                if let Ok(report) = examine(&format!("{}{inserted}{}", &text[..cut], &text[cut..])) {
+                    let _ = crate::doctor::config::scenario(&report);
                 }
             }
             let _ = examine(&text[..cut]);

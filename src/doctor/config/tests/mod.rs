@@ -8,14 +8,19 @@ mod simulated;
 mod snapshots;
 mod wrapped;
 
-use super::{Examined, Severity, examine};
+use super::{ConfigReport, Severity, examine};
 
-/// The rules that a text breaks, heavy ones only if asked for so.
-fn rules(text: &str, least: Severity) -> Vec<&'static str> {
-    let examined = examine(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    examined.findings.iter().filter(|finding| finding.severity >= least).map(|finding| finding.rule).collect()
+/// Returns the IDs of the rules that a text triggers with at least `min_severity`.
+fn triggered_rules(text: &str, min_severity: Severity) -> Vec<&'static str> {
+    let report = examine(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+    report
+        .findings
+        .iter()
+        .filter(|finding| finding.severity >= min_severity)
+        .map(|finding| finding.rule)
+        .collect()
 }
 
-fn shown(examined: &Examined, key: &str) -> String {
-    examined.get(key).map_or_else(|| "no such key".to_owned(), |known| known.value.to_string())
+fn effective_text(report: &ConfigReport, key: &str) -> String {
+    report.get(key).map_or_else(|| "no such key".to_owned(), |effective| effective.value.to_string())
 }

@@ -1,11 +1,11 @@
-//! Configurations that people have: nothing in them is an alarm that is not one.
+//! Checks that real-world configurations cause no false alarms.
 
 use std::path::PathBuf;
 
-use super::rules;
-use crate::doctor::config::{Flavour, Severity, Value, examine};
+use super::triggered_rules;
+use crate::doctor::config::{ConfigFlavour, ConfigValue, Severity, examine};
 
-fn folder(name: &str) -> Vec<(String, String)> {
+fn read_fixtures(name: &str) -> Vec<(String, String)> {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor/config").join(name);
     let mut files = Vec::from_iter(std::fs::read_dir(folder).unwrap().map(|file| {
         let path = file.unwrap().path();
@@ -19,18 +19,18 @@ fn folder(name: &str) -> Vec<(String, String)> {
 
 #[test]
 fn the_files_that_loki_and_its_chart_ship_raise_no_alarm() {
-    for (name, text) in folder("shipped") {
-        // What the chart does to ingesters in zones is nothing that its values would show.
+    for (name, text) in read_fixtures("shipped") {
+        // The chart's rollout of zoned ingesters is a real problem, although these values don't mention it.
         let expected: &[&str] = if name.starts_with("chart-distributed") { &["ZONES-ROLLOUT"] } else { &[] };
-        assert_eq!(rules(&text, Severity::Look), expected, "{name}");
+        assert_eq!(triggered_rules(&text, Severity::Look), expected, "{name}");
     }
 }
 
 #[test]
-fn what_is_said_of_recorded_processes_is_true() {
-    for (name, text) in folder("captures") {
+fn captured_configurations_have_the_expected_findings() {
+    for (name, text) in read_fixtures("captures") {
         let expected: &[&str] = match name.as_str() {
-            // Each has its loopback address, and a name in its list that should be others.
+            // Each of these uses a loopback address, although its join list names another host.
             "04a.yaml" | "04b.yaml" => &["ADDRESS-LOOPBACK", "BIND-LOOPBACK"],
             "10-bind-other.yaml" => &["BIND-ADVERTISE"],
             "10-malformed-ip.yaml" | "10-not-an-ip.yaml" => &["BIND-FORM"],
@@ -39,52 +39,55 @@ fn what_is_said_of_recorded_processes_is_true() {
             "11-abort-fast-join.yaml" => &["ABORT-FAST-JOIN"],
             _ => &[],
         };
-        assert_eq!(sorted(&text), expected, "{name}");
+        assert_eq!(sorted_rules(&text), expected, "{name}");
     }
 }
 
-fn sorted(text: &str) -> Vec<&'static str> {
-    let mut rules = rules(text, Severity::Look);
+fn sorted_rules(text: &str) -> Vec<&'static str> {
+    let mut rules = triggered_rules(text, Severity::Look);
     rules.sort_unstable();
     rules
 }
 
-/// What `/config` prints: every key with the value that Loki runs with.
-fn spelled_out(text: &str) -> String {
-    let mut text_of_all = String::new();
-    let mut open: Vec<&str> = Vec::new();
-    let examined = examine(text).unwrap();
-    let mut values = Vec::from_iter(&examined.effective);
+/// Imitates the output of `/config`: every key with its effective value.
+fn dump_effective_config(text: &str) -> String {
+    let mut dump = String::new();
+    let mut open_sections: Vec<&str> = Vec::new();
+    let report = examine(text).unwrap();
+    let mut values = Vec::from_iter(&report.effective);
     values.sort_by_key(|value| value.key.split('.').collect::<Vec<_>>());
     for value in values {
         let path = Vec::from_iter(value.key.split('.'));
         let (name, sections) = path.split_last().unwrap();
-        let same = open.iter().zip(sections).take_while(|(a, b)| a == b).count();
-        open.truncate(same);
-        for section in &sections[same..] {
-            text_of_all.push_str(&format!("{}{section}:\n", "  ".repeat(open.len())));
-            open.push(section);
+        let shared_depth = open_sections.iter().zip(sections).take_while(|(a, b)| a == b).count();
+        open_sections.truncate(shared_depth);
+        for section in &sections[shared_depth..] {
+            dump.push_str(&format!("{}{section}:\n", "  ".repeat(open_sections.len())));
+            open_sections.push(section);
         }
-        let shown = match &value.value {
-            Value::Text(text) => format!("{text:?}"),
-            Value::List(items) => format!("{items:?}"),
+        let rendered = match &value.value {
+            ConfigValue::Text(text) => format!("{text:?}"),
+            ConfigValue::List(items) => format!("{items:?}"),
             other => other.to_string(),
         };
-        text_of_all.push_str(&format!("{}{name}: {shown}\n", "  ".repeat(open.len())));
+        dump.push_str(&format!("{}{name}: {rendered}\n", "  ".repeat(open_sections.len())));
     }
-    text_of_all
+    dump
 }
 
 #[test]
-fn a_default_that_is_written_down_is_never_a_finding() {
-    for (name, text) in folder("shipped").into_iter().chain(folder("captures")) {
-        if examine(&text).unwrap().flavour == Flavour::Helm {
+fn an_explicit_default_is_never_a_finding() {
+    for (name, text) in read_fixtures("shipped").into_iter().chain(read_fixtures("captures")) {
+        if examine(&text).unwrap().flavour == ConfigFlavour::Helm {
             continue;
         }
-        let before = sorted(&text);
-        let all = spelled_out(&text);
-        let after = examine(&all).unwrap();
-        assert!(after.effective.iter().all(crate::doctor::config::EffectiveValue::is_given), "{name}");
-        assert_eq!(sorted(&all), before, "{name}\n{all}");
+        let before = sorted_rules(&text);
+        let dump = dump_effective_config(&text);
+        let dump_report = examine(&dump).unwrap();
+        assert!(
+            dump_report.effective.iter().all(crate::doctor::config::EffectiveValue::is_explicit),
+            "{name}"
+        );
+        assert_eq!(sorted_rules(&dump), before, "{name}\n{dump}");
     }
 }

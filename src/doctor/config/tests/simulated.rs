@@ -1,53 +1,53 @@
-//! Configurations, run.
+//! Runs configurations in the simulator.
 
-use super::examples::{EXAMPLES, SOUND};
+use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::time::Instant;
 use crate::doctor::config::{Severity, examine, rules, scenario};
 use crate::doctor::finding::scenarios;
 use crate::sim::experiment::catalog;
 use crate::sim::{Simulation, Span, StoreKind, Target};
 
-fn ready(text: &str, seconds: u64) -> (usize, usize) {
+fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {
     let simulated = scenario(&examine(text).unwrap()).unwrap();
-    let mut simulation = Simulation::of(&simulated.scenario).unwrap();
+    let mut simulation = Simulation::from_scenario(&simulated.scenario).unwrap();
     simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));
     let pods = simulated.scenario.options.groups.iter().map(|group| group.count).sum::<usize>();
-    let ready = (0..pods).filter(|pod| simulation.copy_ready(*pod as u32).0 == 200).count();
+    let ready = (0..pods).filter(|pod| simulation.peek_ready(*pod as u32).0 == 200).count();
     (ready, pods)
 }
 
 #[test]
-fn every_example_can_be_run_or_is_refused_with_a_reason() {
+fn every_example_runs_or_is_rejected_with_a_reason() {
     for (rule, text) in EXAMPLES {
         match scenario(&examine(text).unwrap()) {
-            Ok(simulated) => assert!(Simulation::of(&simulated.scenario).is_ok(), "{rule}"),
+            Ok(simulated) => assert!(Simulation::from_scenario(&simulated.scenario).is_ok(), "{rule}"),
             Err(error) => assert!(!error.to_string().is_empty()),
         }
     }
 }
 
 #[test]
-fn every_rule_that_names_a_scenario_is_one_and_the_scenario_exists() {
-    for (rule, name) in scenarios::OF_RULES {
-        assert!(rules::names().any(|known| known == *rule), "{rule}");
+fn rule_to_scenario_links_are_valid() {
+    for (rule, name) in scenarios::RULE_SCENARIOS {
+        assert!(rules::rule_names().any(|rule_name| rule_name == *rule), "{rule}");
         assert!(catalog::find(name).is_some(), "{name}");
     }
 }
 
 #[test]
-fn a_sound_configuration_becomes_ready() {
-    assert_eq!(ready(SOUND, 90), (3, 3));
+fn a_valid_configuration_becomes_ready() {
+    assert_eq!(ready_pods_after(VALID_CONFIG, 90), (3, 3));
 }
 
 #[test]
-fn the_dead_lock_that_was_found_is_one() {
-    let locked = "deploymentMode: SingleBinary\nsingleBinary: {replicas: 3}\nloki:\n  extraMemberlistConfig:\n    abort_if_cluster_fast_join_fails: true\n";
-    let examined = examine(locked).unwrap();
-    let finding = examined.findings.iter().find(|finding| finding.rule == "ABORT-DEADLOCK").unwrap();
+fn the_reported_deadlock_happens_and_the_fix_resolves_it() {
+    let deadlocked = "deploymentMode: SingleBinary\nsingleBinary: {replicas: 3}\nloki:\n  extraMemberlistConfig:\n    abort_if_cluster_fast_join_fails: true\n";
+    let report = examine(deadlocked).unwrap();
+    let finding = report.findings.iter().find(|finding| finding.rule == "ABORT-DEADLOCK").unwrap();
     assert_eq!(finding.severity, Severity::Act);
-    assert_eq!(ready(locked, 280).0, 0);
-    let mended = finding.fix.as_ref().unwrap().apply(locked);
-    assert_eq!(ready(&mended, 280), (3, 3));
+    assert_eq!(ready_pods_after(deadlocked, 280).0, 0);
+    let fixed = finding.fix.as_ref().unwrap().apply(deadlocked);
+    assert_eq!(ready_pods_after(&fixed, 280), (3, 3));
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn the_charts_values_become_its_pods() {
 }
 
 #[test]
-fn values_go_over_by_lokis_names() {
+fn settings_are_copied_by_name() {
     let text = "common:\n  replication_factor: 5\n  ring:\n    heartbeat_period: 20s\n    heartbeat_timeout: 90s\n    kvstore: {store: etcd}\nmemberlist:\n  gossip_interval: 1s\n  notify_interval: 3s\n  join_members: [\"dns+a:7946\"]\ningester:\n  autoforget_unhealthy: true\n";
     let simulated = scenario(&examine(text).unwrap()).unwrap();
     let options = &simulated.scenario.options;
@@ -92,15 +92,15 @@ fn values_go_over_by_lokis_names() {
 }
 
 #[test]
-fn addresses_in_a_row_are_those_of_the_pods() {
+fn consecutive_join_addresses_become_pod_addresses() {
     let text = "memberlist:\n  join_members: [\"10.0.0.1:7946\", \"10.0.0.2:7946\", \"10.0.0.3:7946\"]\n";
     let options = scenario(&examine(text).unwrap()).unwrap().scenario.options;
     assert_eq!(options.groups[0].address, "10.0.0.1");
-    assert_eq!(ready(text, 90), (3, 3));
+    assert_eq!(ready_pods_after(text, 90), (3, 3));
 }
 
 #[test]
-fn what_no_simulated_cluster_can_have_is_refused() {
+fn too_many_pods_are_rejected() {
     let text = "deploymentMode: SingleBinary\nsingleBinary: {replicas: 20000}\n";
     assert!(scenario(&examine(text).unwrap()).unwrap_err().to_string().contains("10000"));
 }

@@ -1,13 +1,13 @@
-//! Every sentence about configurations, kept to be read as a whole.
+//! A snapshot of every message about configurations, so that the wording can be reviewed in one place.
 
 use std::collections::BTreeSet;
 
-use super::examples::{EXAMPLES, SOUND};
+use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::kept::assert_kept;
 use crate::doctor::config::{compare, examine, scenario};
 
-/// Texts that are refused, each for another reason.
-const REFUSED: &[&str] = &[
+/// Each of these is rejected for a different reason.
+const REJECTED_INPUTS: &[&str] = &[
     "",
     "<!DOCTYPE html>",
     "apiVersion: v1\nkind: ConfigMap\ndata: {}\n",
@@ -22,8 +22,8 @@ const REFUSED: &[&str] = &[
     "services:\n  loki:\n    command: -config.file=/etc/loki/loki.yaml\n",
 ];
 
-/// Changes of [`SOUND`] with which two files contradict each other.
-const CHANGES: &[(&str, &str)] = &[
+/// Replacements in `VALID_CONFIG` that make two files contradict each other.
+const CONFLICTING_EDITS: &[(&str, &str)] = &[
     ("cluster_label: prod", "cluster_label: test"),
     ("cluster_label: prod", "cluster_label: prod\n  tls_enabled: true"),
     ("loki-memberlist.logs", "other-memberlist.test"),
@@ -36,28 +36,31 @@ const CHANGES: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn of_configurations_the_same_is_said_as_before() {
-    let (mut told, mut known) = (String::new(), BTreeSet::new());
-    let mut tell = |text: String| {
-        if known.insert(text.clone()) {
-            told += &text;
+fn configuration_texts_match_the_snapshot() {
+    let (mut output, mut seen) = (String::new(), BTreeSet::new());
+    let mut record = |text: String| {
+        if seen.insert(text.clone()) {
+            output += &text;
         }
     };
-    let examined = Vec::from_iter(EXAMPLES.iter().map(|(_, text)| examine(text).unwrap()));
-    let changed = CHANGES.iter().flat_map(|(old, new)| {
-        let other = examine(&SOUND.replace(old, new)).unwrap();
-        compare(&[("a.yaml", &examine(SOUND).unwrap()), ("b.yaml", &other), ("c.yaml", &other)])
+    let reports = Vec::from_iter(EXAMPLES.iter().map(|(_, text)| examine(text).unwrap()));
+    let conflicts = CONFLICTING_EDITS.iter().flat_map(|(old, new)| {
+        let other = examine(&VALID_CONFIG.replace(old, new)).unwrap();
+        compare(&[("a.yaml", &examine(VALID_CONFIG).unwrap()), ("b.yaml", &other), ("c.yaml", &other)])
     });
-    for finding in examined.iter().flat_map(|examined| &examined.findings).cloned().chain(changed) {
+    for finding in reports.iter().flat_map(|report| &report.findings).cloned().chain(conflicts) {
         let (severity, rule) = (finding.severity, finding.rule);
-        tell(format!("{rule} ({severity:?})\n  {}\n  {}\n  {}\n", finding.what, finding.why, finding.advice));
+        record(format!(
+            "{rule} ({severity:?})\n  {}\n  {}\n  {}\n",
+            finding.what, finding.why, finding.advice
+        ));
     }
-    for text in REFUSED {
-        tell(format!("refused: {}\n", examine(text).unwrap_err()));
+    for text in REJECTED_INPUTS {
+        record(format!("refused: {}\n", examine(text).unwrap_err()));
     }
-    for simulated in examined.iter().filter_map(|examined| scenario(examined).ok()) {
-        simulated.assumed.into_iter().for_each(|text| tell(format!("assumed: {text}\n")));
-        simulated.left_out.into_iter().for_each(|text| tell(format!("left out: {text}\n")));
+    for simulated in reports.iter().filter_map(|report| scenario(report).ok()) {
+        simulated.assumed.into_iter().for_each(|text| record(format!("assumed: {text}\n")));
+        simulated.left_out.into_iter().for_each(|text| record(format!("left out: {text}\n")));
     }
-    assert_kept(&told, "said/configurations", "RINGSIDE_WRITE_SAID", "same_is_said");
+    assert_kept(&output, "said/configurations", "RINGSIDE_WRITE_SAID", "same_is_said");
 }

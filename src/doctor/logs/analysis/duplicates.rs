@@ -1,67 +1,68 @@
-//! Remembers which process logged a line first: people save a log twice, or export the same hour again.
+//! Detects duplicate lines by remembering which process logged each line first. Duplicates occur when a log
+//! is saved twice, or the same hour is exported again.
 
-/// Maximum number of lines that are remembered. Beyond it only every second one is, then every fourth, and so on.
-const MOST: usize = 1 << 16;
+/// Beyond this many lines, only a sample is remembered: every second line, then every fourth, and so on.
+const MAX_REMEMBERED_LINES: usize = 1 << 16;
 
-/// A table of lines by a hash of their time and text. A line whose place is taken goes to the next free one.
+/// A hash table with linear probing, keyed by a hash of a line's time and text.
 #[derive(Debug, Default)]
-pub(crate) struct Repeats {
-    places: Vec<Option<(u64, u32)>>,
+pub(crate) struct DuplicateDetector {
+    slots: Vec<Option<(u64, u32)>>,
     count: usize,
-    /// Lines are remembered if their hash has none of these bits.
-    thinned: u64,
+    /// A line is only remembered if its hash has none of these bits set.
+    sample_mask: u64,
 }
 
-/// When a line was first given.
+/// Whether a line appeared before.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum First {
-    Now,
-    /// Earlier, as a line of this process.
-    By(u32),
-    /// It is not among the lines that are remembered, as there are too many.
-    Unknown,
+pub(crate) enum Occurrence {
+    New,
+    /// The line appeared before, under this process.
+    SeenIn(u32),
+    /// The line isn't in the sample of remembered lines.
+    NotSampled,
 }
 
-impl Repeats {
-    /// Which process logged a line first. A new line is remembered as one of `process`.
-    pub(crate) fn first(&mut self, hash: u64, process: u32) -> First {
-        if hash & self.thinned != 0 {
-            return First::Unknown;
+impl DuplicateDetector {
+    /// Looks up a line. A new line is remembered under `process`.
+    pub(crate) fn check_and_insert(&mut self, hash: u64, process: u32) -> Occurrence {
+        if hash & self.sample_mask != 0 {
+            return Occurrence::NotSampled;
         }
-        if self.count * 2 >= self.places.len() {
-            self.make_room();
+        if self.count * 2 >= self.slots.len() {
+            self.grow_or_thin();
         }
-        let place = self.place(hash);
-        if let Some((_, other)) = self.places[place] {
-            return First::By(other);
+        let slot = self.find_slot(hash);
+        if let Some((_, other)) = self.slots[slot] {
+            return Occurrence::SeenIn(other);
         }
-        self.places[place] = Some((hash, process));
+        self.slots[slot] = Some((hash, process));
         self.count += 1;
-        First::Now
+        Occurrence::New
     }
 
-    /// The place of a line, or the one that is free for it.
-    fn place(&self, hash: u64) -> usize {
-        let last = self.places.len() - 1;
-        // The lowest bits are the same in all lines that stay.
-        let mut place = (hash >> 32) as usize & last;
-        while self.places[place].is_some_and(|(known, _)| known != hash) {
-            place = (place + 1) & last;
+    /// Returns the slot that holds the line, or the free slot for it.
+    fn find_slot(&self, hash: u64) -> usize {
+        let index_mask = self.slots.len() - 1;
+        // Uses the high bits, because the low bits are zero in all sampled lines.
+        let mut slot = (hash >> 32) as usize & index_mask;
+        while self.slots[slot].is_some_and(|(stored, _)| stored != hash) {
+            slot = (slot + 1) & index_mask;
         }
-        place
+        slot
     }
 
-    /// Doubles the places, or forgets every second line.
-    fn make_room(&mut self) {
-        let length = (self.places.len() * 2).clamp(64, 2 * MOST);
-        if length == self.places.len() {
-            self.thinned = self.thinned << 1 | 1;
+    /// Doubles the table or, at its maximum size, halves the sample.
+    fn grow_or_thin(&mut self) {
+        let length = (self.slots.len() * 2).clamp(64, 2 * MAX_REMEMBERED_LINES);
+        if length == self.slots.len() {
+            self.sample_mask = self.sample_mask << 1 | 1;
         }
-        let known = std::mem::replace(&mut self.places, vec![None; length]);
+        let old_slots = std::mem::replace(&mut self.slots, vec![None; length]);
         self.count = 0;
-        for line in known.into_iter().flatten().filter(|(hash, _)| hash & self.thinned == 0) {
-            let place = self.place(line.0);
-            self.places[place] = Some(line);
+        for line in old_slots.into_iter().flatten().filter(|(hash, _)| hash & self.sample_mask == 0) {
+            let slot = self.find_slot(line.0);
+            self.slots[slot] = Some(line);
             self.count += 1;
         }
     }
@@ -72,14 +73,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn countless_lines_are_remembered_by_a_part_of_them() {
-        let mut repeats = Repeats::default();
+    fn a_bounded_sample_of_many_lines_is_remembered() {
+        let mut detector = DuplicateDetector::default();
         let hash = |n: u64| (n + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(32);
         for n in 0..1_000_000 {
-            assert_ne!(repeats.first(hash(n), 3), First::By(3));
-            assert!(repeats.count <= MOST && repeats.places.len() <= 2 * MOST);
+            assert_ne!(detector.check_and_insert(hash(n), 3), Occurrence::SeenIn(3));
+            assert!(
+                detector.count <= MAX_REMEMBERED_LINES && detector.slots.len() <= 2 * MAX_REMEMBERED_LINES
+            );
         }
-        let known = (0..1_000_000).filter(|n| repeats.first(hash(*n), 4) == First::By(3)).count();
-        assert!(known > MOST / 4, "{known}");
+        let remembered = (0..1_000_000)
+            .filter(|n| detector.check_and_insert(hash(*n), 4) == Occurrence::SeenIn(3))
+            .count();
+        assert!(remembered > MAX_REMEMBERED_LINES / 4, "{remembered}");
     }
 }

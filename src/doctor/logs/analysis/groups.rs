@@ -1,283 +1,288 @@
-//! Groups lines: same entry, same run of a process, same peer, less than 2 minutes apart.
+//! Groups lines that have the same entry, the same run of a process and the same peer, and are less than 2
+//! minutes apart.
 //!
-//! Rules judge groups. If there are too many, old ones are forgotten: first those that a later group repeats, then those that
-//! are routine.
+//! Rules are evaluated per group. If there are too many groups, old ones are evicted: first those that a
+//! later group repeats, then those that are routine.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::doctor::logs::model::Evidence;
-use crate::doctor::logs::timestamp::{Stamp, earliest};
+use crate::doctor::logs::model::EvidenceLine;
+use crate::doctor::logs::timestamp::{LogTime, earliest};
 
-/// After this many seconds without a line, the next one starts a new group.
-const PAUSE: i64 = 120;
+/// After this long without a line, the next one starts a new group.
+const GROUP_GAP_SECS: i64 = 120;
 
-/// Maximum number of groups.
-const MOST_GROUPS: usize = 16_384;
+const MAX_GROUPS: usize = 16_384;
 
-/// Maximum number of peer names kept.
-const MOST_PEERS: usize = 4_096;
+const MAX_PEERS: usize = 4_096;
 
-/// Maximum number of lines kept as evidence, over all groups.
-const MOST_EVIDENCE: usize = 6_000;
+/// Applies to all groups together.
+const MAX_EVIDENCE_LINES: usize = 6_000;
 
-/// Maximum length of a name in bytes.
-const LONGEST_NAME: usize = 120;
+const MAX_NAME_BYTES: usize = 120;
 
-/// Stands for no peer, or for one beyond the limit.
+/// Stands for no peer, or for a peer beyond the limit.
 pub(crate) const NO_PEER: u32 = 0;
 
-/// How much may stay: as much as the limit allows, or three quarters of that once it is reached.
-const fn room(used: usize, most: usize) -> usize {
-    if used < most { most } else { most / 4 * 3 }
+/// Returns how many items may stay: up to the limit, or three quarters of it once the limit is reached.
+const fn retention_budget(used: usize, limit: usize) -> usize {
+    if used < limit { limit } else { limit / 4 * 3 }
 }
 
 /// What the lines of a group have in common.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Key {
+pub(crate) struct GroupKey {
     pub(crate) process: u32,
     pub(crate) run: u32,
     pub(crate) entry: u32,
-    /// Rules whose conditions on single lines match, as bits.
-    pub(crate) traits: u32,
-    /// The peer it is about.
+    /// A bit for each rule whose per-line conditions match.
+    pub(crate) rule_bits: u32,
+    /// The ID of the peer that the lines are about.
     pub(crate) peer: u32,
-    /// Whether another entry's lines report it as their error.
+    /// Whether the entry matched the error inside another entry's lines.
     pub(crate) is_inner: bool,
 }
 
-/// Lines that are judged together.
+/// Lines that get one verdict together.
 #[derive(Debug, Clone)]
-pub(crate) struct Group {
-    /// Its number among all groups, including forgotten ones.
-    pub(crate) number: u32,
-    /// What the lines have in common.
-    pub(crate) key: Key,
+pub(crate) struct LineGroup {
+    /// Unique among all groups, including evicted ones.
+    pub(crate) id: u32,
+    pub(crate) key: GroupKey,
     pub(crate) count: u64,
-    pub(crate) first: Option<Stamp>,
-    pub(crate) last: Option<Stamp>,
+    pub(crate) first: Option<LogTime>,
+    pub(crate) last: Option<LogTime>,
     /// Position of the first line among all lines.
-    pub(crate) first_place: u64,
+    pub(crate) first_position: u64,
     /// Position of the last line among all lines.
-    pub(crate) last_place: u64,
+    pub(crate) last_position: u64,
     /// The first line and, if there are more, the last.
-    pub(crate) evidence: Vec<Evidence>,
-    /// Entries that match the errors of these lines.
+    pub(crate) evidence: Vec<EvidenceLine>,
+    /// The entries that match the errors in these lines, each with its count.
     pub(crate) inner: Vec<(u32, u64)>,
 }
 
 #[derive(Debug)]
-pub(crate) struct Groups {
-    /// In order of their numbers.
-    pub(crate) all: Vec<Group>,
-    /// Places of the groups with a key.
-    by_key: BTreeMap<Key, Vec<u32>>,
+pub(crate) struct LineGroups {
+    /// Sorted by ID.
+    pub(crate) all: Vec<LineGroup>,
+    /// Indexes into `all`.
+    by_key: BTreeMap<GroupKey, Vec<u32>>,
     peers: Vec<String>,
-    peer_numbers: BTreeMap<String, u32>,
-    evidence: usize,
-    /// How many groups there were.
-    begun: u32,
-    /// Number of lines in forgotten groups, and the time of the last one.
-    pub(crate) forgotten: (u64, Option<Stamp>),
+    peer_ids: BTreeMap<String, u32>,
+    evidence_count: usize,
+    next_id: u32,
+    /// The number of lines in evicted groups, and the time of the last one.
+    pub(crate) evicted: (u64, Option<LogTime>),
 }
 
-impl Default for Groups {
+impl Default for LineGroups {
     fn default() -> Self {
         Self {
             all: Vec::new(),
             by_key: BTreeMap::new(),
             peers: vec![String::new()],
-            peer_numbers: BTreeMap::new(),
-            evidence: 0,
-            begun: 0,
-            forgotten: (0, None),
+            peer_ids: BTreeMap::new(),
+            evidence_count: 0,
+            next_id: 0,
+            evicted: (0, None),
         }
     }
 }
 
-impl Groups {
-    /// Whether old groups have to be forgotten before the next line is counted.
+impl LineGroups {
+    /// Whether old groups have to be evicted before the next line is counted.
     pub(crate) const fn is_full(&self) -> bool {
-        self.all.len() >= MOST_GROUPS || self.peers.len() >= MOST_PEERS || self.evidence >= MOST_EVIDENCE
+        self.all.len() >= MAX_GROUPS
+            || self.peers.len() >= MAX_PEERS
+            || self.evidence_count >= MAX_EVIDENCE_LINES
     }
 
-    /// The number for a peer's name.
-    pub(crate) fn peer(&mut self, name: &str) -> u32 {
-        let name = &name[..name.floor_char_boundary(LONGEST_NAME)];
+    /// Returns the ID for a peer's name, and assigns one if the name is new.
+    pub(crate) fn intern_peer(&mut self, name: &str) -> u32 {
+        let name = &name[..name.floor_char_boundary(MAX_NAME_BYTES)];
         if name.is_empty() {
             return NO_PEER;
         }
-        if let Some(number) = self.peer_numbers.get(name) {
-            return *number;
+        if let Some(id) = self.peer_ids.get(name) {
+            return *id;
         }
-        let number = self.peers.len() as u32;
+        let id = self.peers.len() as u32;
         self.peers.push(name.to_owned());
-        self.peer_numbers.insert(name.to_owned(), number);
-        number
+        self.peer_ids.insert(name.to_owned(), id);
+        id
     }
 
-    /// The name of a peer; empty if there is none.
-    pub(crate) fn peer_name(&self, number: u32) -> &str {
-        self.peers.get(number as usize).map_or("", String::as_str)
+    /// Returns the name of a peer; empty for `NO_PEER`.
+    pub(crate) fn peer_name(&self, id: u32) -> &str {
+        self.peers.get(id as usize).map_or("", String::as_str)
     }
 
-    /// Counts a line and returns the number of its group. `evidence` writes down the line.
-    pub(crate) fn count(
+    /// Adds a line to its group, and returns the group's ID. `write_evidence` stores the line's text.
+    pub(crate) fn add_line(
         &mut self,
-        key: Key,
-        time: Option<Stamp>,
-        place: u64,
+        key: GroupKey,
+        time: Option<LogTime>,
+        position: u64,
         inner: impl Iterator<Item = u32>,
-        evidence: impl FnOnce(&mut Evidence),
+        write_evidence: impl FnOnce(&mut EvidenceLine),
     ) -> u32 {
-        let groups = self.by_key.entry(key).or_default();
-        let fits = |group: &Group| match (time, group.first, group.last) {
-            (Some(time), Some(first), Some(last)) => time >= first.plus(-PAUSE) && time <= last.plus(PAUSE),
+        let indexes = self.by_key.entry(key).or_default();
+        let fits = |group: &LineGroup| match (time, group.first, group.last) {
+            (Some(time), Some(first), Some(last)) => {
+                time >= first.plus_secs(-GROUP_GAP_SECS) && time <= last.plus_secs(GROUP_GAP_SECS)
+            }
             _ => true,
         };
-        // It is nearly always the latest group. A few older ones are checked for logs that are not in order.
-        let known = groups.iter().rev().take(8).copied().find(|place| fits(&self.all[*place as usize]));
-        let at = known.unwrap_or_else(|| {
-            groups.push(self.all.len() as u32);
-            self.all.push(Group {
-                number: self.begun,
+        // The latest group nearly always fits. A few older ones are checked for logs that are not in order.
+        let existing = indexes.iter().rev().take(8).copied().find(|index| fits(&self.all[*index as usize]));
+        let group_index = existing.unwrap_or_else(|| {
+            indexes.push(self.all.len() as u32);
+            self.all.push(LineGroup {
+                id: self.next_id,
                 key,
                 count: 0,
                 first: time,
                 last: time,
-                first_place: place,
-                last_place: place,
+                first_position: position,
+                last_position: position,
                 evidence: Vec::new(),
                 inner: Vec::new(),
             });
-            self.begun += 1;
+            self.next_id += 1;
             self.all.len() as u32 - 1
         });
-        let group = &mut self.all[at as usize];
+        let group = &mut self.all[group_index as usize];
         group.count += 1;
-        group.last_place = place;
+        group.last_position = position;
         (group.first, group.last) = (earliest(group.first, time), group.last.max(time));
         if group.evidence.len() < 2 {
-            self.evidence += 1;
-            group.evidence.push(Evidence::default());
+            self.evidence_count += 1;
+            group.evidence.push(EvidenceLine::default());
         }
-        group.evidence.last_mut().map(evidence);
+        group.evidence.last_mut().map(write_evidence);
         for entry in inner {
-            match group.inner.iter().position(|(known, _)| *known == entry) {
-                Some(place) => group.inner[place].1 += 1,
+            match group.inner.iter().position(|(existing, _)| *existing == entry) {
+                Some(index) => group.inner[index].1 += 1,
                 None if group.inner.len() < 8 => group.inner.push((entry, 1)),
                 None => {}
             }
         }
-        group.number
+        group.id
     }
 
-    /// Makes room where a limit is reached. Groups of the older half go first: those that a later group of the same process
-    /// repeats, then those that are routine.
-    pub(crate) fn forget(&mut self, is_routine: impl Fn(u32) -> bool) {
+    /// Frees space where a limit is reached. Groups in the older half go first: those that a later group of
+    /// the same process repeats, then those that are routine.
+    pub(crate) fn evict(&mut self, is_routine: impl Fn(u32) -> bool) {
         let mut order = Vec::from_iter(0..self.all.len());
         let all = &self.all;
-        order.sort_by_key(|place| Reverse((all[*place].last, all[*place].last_place)));
-        let mut said = BTreeSet::new();
-        let mut value = vec![(false, false, false); all.len()];
-        for (rank, place) in order.iter().enumerate() {
-            let Key { process, entry, peer, is_inner, .. } = all[*place].key;
-            let is_last_word = said.insert((process, entry, peer, is_inner));
-            value[*place] = (rank < all.len() / 2, is_last_word, !is_routine(entry));
+        order.sort_by_key(|index| Reverse((all[*index].last, all[*index].last_position)));
+        let mut seen = BTreeSet::new();
+        let mut priority = vec![(false, false, false); all.len()];
+        for (rank, index) in order.iter().enumerate() {
+            let GroupKey { process, entry, peer, is_inner, .. } = all[*index].key;
+            let is_latest = seen.insert((process, entry, peer, is_inner));
+            priority[*index] = (rank < all.len() / 2, is_latest, !is_routine(entry));
         }
-        order.sort_by_key(|place| Reverse(value[*place]));
-        let most_peers = room(self.peers.len(), MOST_PEERS);
-        let most_evidence = room(self.evidence, MOST_EVIDENCE);
+        order.sort_by_key(|index| Reverse(priority[*index]));
+        let max_peers = retention_budget(self.peers.len(), MAX_PEERS);
+        let max_evidence = retention_budget(self.evidence_count, MAX_EVIDENCE_LINES);
         let (mut peers, mut evidence) = (BTreeSet::from([NO_PEER]), 0);
-        let mut stays = vec![false; all.len()];
-        for place in order.into_iter().take(room(all.len(), MOST_GROUPS)) {
-            let group = &mut self.all[place];
-            if peers.contains(&group.key.peer) || peers.len() < most_peers {
+        let mut keep = vec![false; all.len()];
+        for index in order.into_iter().take(retention_budget(all.len(), MAX_GROUPS)) {
+            let group = &mut self.all[index];
+            if peers.contains(&group.key.peer) || peers.len() < max_peers {
                 peers.insert(group.key.peer);
-                stays[place] = true;
+                keep[index] = true;
                 evidence += group.evidence.len();
-                if evidence > most_evidence {
+                if evidence > max_evidence {
                     evidence -= group.evidence.len();
                     group.evidence.clear();
                 }
             }
         }
-        let numbers = self.forget_peers(&peers);
-        self.retain(|place, group| {
-            group.key.peer = numbers.get(&group.key.peer).copied().unwrap_or(NO_PEER);
-            stays[place]
+        let new_ids = self.retain_peers(&peers);
+        self.retain(|index, group| {
+            group.key.peer = new_ids.get(&group.key.peer).copied().unwrap_or(NO_PEER);
+            keep[index]
         });
     }
 
-    /// Keeps the groups for which `stays` is true. It may change their keys.
-    pub(crate) fn retain(&mut self, mut stays: impl FnMut(usize, &mut Group) -> bool) {
-        let (mut place, forgotten) = (0, &mut self.forgotten);
+    /// Keeps the groups for which `keep` returns true. `keep` may change their keys.
+    pub(crate) fn retain(&mut self, mut keep: impl FnMut(usize, &mut LineGroup) -> bool) {
+        let (mut index, evicted) = (0, &mut self.evicted);
         self.all.retain_mut(|group| {
-            place += 1;
-            let stays = stays(place - 1, group);
-            if !stays && !group.key.is_inner {
-                *forgotten = (forgotten.0 + group.count, forgotten.1.max(group.last));
+            index += 1;
+            let is_kept = keep(index - 1, group);
+            if !is_kept && !group.key.is_inner {
+                *evicted = (evicted.0 + group.count, evicted.1.max(group.last));
             }
-            stays
+            is_kept
         });
-        self.evidence = self.all.iter().map(|group| group.evidence.len()).sum();
+        self.evidence_count = self.all.iter().map(|group| group.evidence.len()).sum();
         self.by_key.clear();
-        for (place, group) in self.all.iter().enumerate() {
-            self.by_key.entry(group.key).or_default().push(place as u32);
+        for (index, group) in self.all.iter().enumerate() {
+            self.by_key.entry(group.key).or_default().push(index as u32);
         }
     }
 
-    /// Keeps the names of these peers only. Returns their new numbers.
-    fn forget_peers(&mut self, used: &BTreeSet<u32>) -> BTreeMap<u32, u32> {
-        self.peers = used.iter().map(|number| std::mem::take(&mut self.peers[*number as usize])).collect();
-        self.peer_numbers = self.peers.iter().cloned().zip(0..).skip(1).collect();
+    /// Keeps only the names of the `used` peers. Returns a map from their old IDs to their new ones.
+    fn retain_peers(&mut self, used: &BTreeSet<u32>) -> BTreeMap<u32, u32> {
+        self.peers = used.iter().map(|id| std::mem::take(&mut self.peers[*id as usize])).collect();
+        self.peer_ids = self.peers.iter().cloned().zip(0..).skip(1).collect();
         used.iter().copied().zip(0..).collect()
     }
 
-    /// Joins the spans of groups that have the same key and no pause between them.
-    pub(crate) fn join(&mut self) {
-        for places in self.by_key.values().filter(|places| places.len() > 1) {
-            let mut places = places.clone();
-            places.sort_by_key(|place| self.all[*place as usize].first);
-            let goes_on = |one: &u32, next: &u32| {
-                let (one, next) = (&self.all[*one as usize], &self.all[*next as usize]);
-                one.last.map(|last| last.plus(PAUSE)) >= next.first
+    /// Gives groups with the same key and no gap between them a common time span.
+    pub(crate) fn merge_adjacent_spans(&mut self) {
+        for indexes in self.by_key.values().filter(|indexes| indexes.len() > 1) {
+            let mut indexes = indexes.clone();
+            indexes.sort_by_key(|index| self.all[*index as usize].first);
+            let is_adjacent = |a: &u32, b: &u32| {
+                let (a, b) = (&self.all[*a as usize], &self.all[*b as usize]);
+                a.last.map(|last| last.plus_secs(GROUP_GAP_SECS)) >= b.first
             };
-            let spells = Vec::from_iter(places.chunk_by(goes_on).map(<[u32]>::to_vec));
-            for spell in spells {
-                let groups = || spell.iter().map(|place| &self.all[*place as usize]);
+            let chains = Vec::from_iter(indexes.chunk_by(is_adjacent).map(<[u32]>::to_vec));
+            for chain in chains {
+                let groups = || chain.iter().map(|index| &self.all[*index as usize]);
                 let first = groups().filter_map(|group| group.first).min();
                 let last = groups().filter_map(|group| group.last).max();
-                let first_place = groups().map(|group| group.first_place).min().unwrap_or_default();
-                let last_place = groups().map(|group| group.last_place).max().unwrap_or_default();
-                for place in &spell {
-                    let group = &mut self.all[*place as usize];
+                let first_position = groups().map(|group| group.first_position).min().unwrap_or_default();
+                let last_position = groups().map(|group| group.last_position).max().unwrap_or_default();
+                for index in &chain {
+                    let group = &mut self.all[*index as usize];
                     (group.first, group.last) = (first, last);
-                    (group.first_place, group.last_place) = (first_place, last_place);
+                    (group.first_position, group.last_position) = (first_position, last_position);
                 }
             }
         }
     }
 
-    /// The groups of an entry in one process, or only in one of its runs.
-    pub(crate) fn of(&self, process: u32, run: Option<u32>, entry: u32) -> impl Iterator<Item = &Group> {
-        let key = |run, entry, low: bool| Key {
+    /// Returns the groups of an entry in one process, or only in one of its runs.
+    pub(crate) fn for_entry(
+        &self,
+        process: u32,
+        run: Option<u32>,
+        entry: u32,
+    ) -> impl Iterator<Item = &LineGroup> {
+        let key = |run, entry, is_lower_bound: bool| GroupKey {
             process,
             run,
             entry,
-            traits: if low { 0 } else { u32::MAX },
-            peer: if low { 0 } else { u32::MAX },
-            is_inner: !low,
+            rule_bits: if is_lower_bound { 0 } else { u32::MAX },
+            peer: if is_lower_bound { 0 } else { u32::MAX },
+            is_inner: !is_lower_bound,
         };
         let range = match run {
             Some(run) => key(run, entry, true)..=key(run, entry, false),
             None => key(0, 0, true)..=key(u32::MAX, u32::MAX, false),
         };
-        let numbers = self
+        let indexes = self
             .by_key
             .range(range)
             .filter(move |(key, _)| key.entry == entry)
             .flat_map(|(_, groups)| groups);
-        numbers.map(|number| &self.all[*number as usize])
+        indexes.map(|index| &self.all[*index as usize])
     }
 }

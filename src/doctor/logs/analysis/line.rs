@@ -1,185 +1,193 @@
-//! Reads single lines: which process wrote them, when, what they say, and whether they were given before.
+//! Records a single line: which process wrote it and when, what it says, and whether it is a duplicate.
 
 use serde_json::{Map, Value};
 use xxhash_rust::xxh64::xxh64;
 
-use super::duplicates::First;
-use super::groups::Key;
-use super::identity::introduce;
-use super::process::Facts;
-use super::root_error::Reason;
-use super::stack_trace::Trace;
-use super::{Analysis, LONGEST_NAME, Seen};
+use super::duplicates::Occurrence;
+use super::groups::GroupKey;
+use super::identity::record_identity;
+use super::process::RunFacts;
+use super::root_error::RootError;
+use super::stack_trace::StackTrace;
+use super::{LogAnalysis, MAX_NAME_BYTES, ObservedLine};
 use crate::base::logfmt::Level;
-use crate::doctor::logs::catalogue::Mark;
-use crate::doctor::logs::catalogue::message::{Counted, Message};
-use crate::doctor::logs::model::Evidence;
+use crate::doctor::logs::catalogue::LifecycleMark;
+use crate::doctor::logs::catalogue::message::{ClassifiedLine, EntryMatch};
+use crate::doctor::logs::model::EvidenceLine;
 use crate::doctor::logs::parse::envelope;
-use crate::doctor::logs::parse::envelope::{Body, Unwrapped};
+use crate::doctor::logs::parse::envelope::{LineBody, UnwrappedLine};
 use crate::doctor::logs::parse::fields::Fields;
-use crate::doctor::logs::report::quote::{cut, shorten};
-use crate::doctor::logs::timestamp::{SECOND, Stamp};
+use crate::doctor::logs::report::quote::{shorten, truncate};
+use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
 
-/// Maximum number of versions kept.
-const MOST_VERSIONS: usize = 16;
+const MAX_VERSIONS: usize = 16;
 
-/// Maximum number of addresses with a known name.
-const MOST_ALIASES: usize = 4_096;
+/// Limits the map from addresses to member names.
+const MAX_ALIASES: usize = 4_096;
 
-/// Characters kept of a line as evidence, besides what its reader needs of the rest.
-const LONGEST_EVIDENCE: usize = 400;
+/// Evidence keeps this many characters of a line, plus the important parts of the rest.
+const MAX_EVIDENCE_CHARS: usize = 400;
 
-/// A JSON line with shorter values, so that it can be read again.
+/// Shortens the values of a JSON line instead of its text, so that it can still be parsed.
 fn shorten_json(object: &Map<String, Value>) -> String {
     let text = serde_json::to_string(object).unwrap_or_default();
-    if text.len() <= LONGEST_EVIDENCE {
-        return cut(&text, LONGEST_EVIDENCE);
+    if text.len() <= MAX_EVIDENCE_CHARS {
+        return truncate(&text, MAX_EVIDENCE_CHARS);
     }
-    let shorter = |(name, value): (&String, &Value)| match value {
-        Value::String(text) => (name.clone(), shorten(text, LONGEST_EVIDENCE / 2).into()),
+    let shorten_value = |(name, value): (&String, &Value)| match value {
+        Value::String(text) => (name.clone(), shorten(text, MAX_EVIDENCE_CHARS / 2).into()),
         _ => (name.clone(), value.clone()),
     };
-    let text = serde_json::to_string(&Map::from_iter(object.iter().map(shorter))).unwrap_or_default();
-    cut(&text, 2 * LONGEST_EVIDENCE)
+    let text = serde_json::to_string(&Map::from_iter(object.iter().map(shorten_value))).unwrap_or_default();
+    truncate(&text, 2 * MAX_EVIDENCE_CHARS)
 }
 
-impl Analysis<'_> {
-    /// Reads a line: who, when, what.
-    pub(crate) fn read(&mut self, unwrapped: &Unwrapped, fields: &Fields<'_>, number: u64) {
+impl LogAnalysis<'_> {
+    pub(crate) fn record_line(&mut self, unwrapped: &UnwrappedLine, fields: &Fields<'_>, number: u64) {
         let catalogue = self.catalogue;
         let time = fields.time.or(unwrapped.time);
-        let (message, hash, is_new) = self.messages.read(catalogue, fields);
-        if matches!(message.mark, Some(Mark::Start | Mark::Boot)) {
-            self.catch_up();
+        let (message, hash, is_new) = self.messages.classify(catalogue, fields);
+        if matches!(message.mark, Some(LifecycleMark::Start | LifecycleMark::Boot)) {
+            self.flush_routine_lines();
         }
-        self.note_time(time);
-        self.note_place(unwrapped, is_new.then_some(fields));
-        let process = self.process(unwrapped.pod.as_deref());
-        let is_again = self.is_again(process, time, hash);
-        let own = &mut self.processes[process as usize];
-        let is_boot = message.mark == Some(Mark::Boot) && fields.get("cluster_label").is_some();
-        let is_start = fields.get("node").is_some_and(|node| is_boot && own.is_new_start(node));
-        let mark = if is_start { Some(Mark::Start) } else { message.mark };
-        let run = own.note(time, mark);
-        let entry = message.counted.first().map(|counted| counted.entry);
+        self.record_time(time);
+        self.detect_platform(unwrapped, is_new.then_some(fields));
+        let process = self.process_index(unwrapped.pod.as_deref());
+        let is_duplicate = self.check_duplicate(process, time, hash);
+        let writer = &mut self.processes[process as usize];
+        let is_boot = message.mark == Some(LifecycleMark::Boot) && fields.get("cluster_label").is_some();
+        let is_start = fields.get("node").is_some_and(|node| is_boot && writer.is_new_start(node));
+        let mark = if is_start { Some(LifecycleMark::Start) } else { message.mark };
+        let run = writer.record_line(time, mark);
+        let entry = message.matches.first().map(|counted| counted.entry);
         if entry.is_some() {
-            let version = introduce(own, run, mark, fields);
+            let version = record_identity(writer, run, mark, fields);
             let versions = &mut self.totals.versions;
-            let new = version.filter(|new| versions.len() < MOST_VERSIONS && !versions.contains(new));
+            let new = version.filter(|new| versions.len() < MAX_VERSIONS && !versions.contains(new));
             versions.extend(new);
         }
-        self.note_end((process, run), message.is_end, fields);
-        let is_loud = fields.level >= Level::Warn;
-        let mut seen = Seen { file: self.file, line: number, entry, group: None };
-        if is_again {
-            self.totals.left_out.repeated += u64::from(is_loud || entry.is_some());
+        self.record_exit((process, run), message.may_explain_exit, fields);
+        let is_warn_or_above = fields.level >= Level::Warn;
+        let mut observed = ObservedLine { file: self.file, line: number, entry, group: None };
+        if is_duplicate {
+            self.totals.left_out.repeated += u64::from(is_warn_or_above || entry.is_some());
         } else {
-            self.note_members((process, run), time, &message);
+            self.record_members((process, run), time, &message);
             self.totals.errors += u64::from(fields.level == Level::Error);
             self.totals.warnings += u64::from(fields.level == Level::Warn);
             let file = self.totals.files.get(self.file as usize).map_or("", String::as_str);
-            let write = |evidence: &mut Evidence| {
+            let write_evidence = |evidence: &mut EvidenceLine| {
                 evidence.line = number;
                 evidence.text = match &unwrapped.body {
-                    Body::Text(text) => shorten(text, LONGEST_EVIDENCE),
-                    Body::Json(object) => shorten_json(object),
+                    LineBody::Text(text) => shorten(text, MAX_EVIDENCE_CHARS),
+                    LineBody::Json(object) => shorten_json(object),
                 };
                 if evidence.file != file {
                     file.clone_into(&mut evidence.file);
                 }
             };
             self.totals.matched += u64::from(entry.is_some());
-            for (place, Counted { entry, traits, peer, is_inner }) in message.counted.iter().enumerate() {
+            for (index, EntryMatch { entry, rule_bits: traits, peer, is_inner }) in
+                message.matches.iter().enumerate()
+            {
                 if self.groups.is_full() {
-                    self.groups.forget(|entry| catalogue.is_routine(entry as usize));
+                    self.groups.evict(|entry| catalogue.is_routine(entry as usize));
                 }
-                let peer = self.groups.peer(peer);
-                let key = Key { process, run, entry: *entry, traits: *traits, peer, is_inner: *is_inner };
-                let inner = message.counted[1..].iter().map(|inner| inner.entry).filter(|_| place == 0);
-                let group = self.groups.count(key, time, self.totals.lines + number, inner, write);
-                seen.group.get_or_insert(group);
+                let peer = self.groups.intern_peer(peer);
+                let key =
+                    GroupKey { process, run, entry: *entry, rule_bits: *traits, peer, is_inner: *is_inner };
+                let inner = message.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
+                let group =
+                    self.groups.add_line(key, time, self.totals.lines + number, inner, write_evidence);
+                observed.group.get_or_insert(group);
             }
-            if is_loud && entry.is_none() {
-                self.unknown.count(fields, || {
-                    let mut evidence = Evidence::default();
-                    write(&mut evidence);
+            if is_warn_or_above && entry.is_none() {
+                self.unknown.record(fields, || {
+                    let mut evidence = EvidenceLine::default();
+                    write_evidence(&mut evidence);
                     evidence
                 });
             }
         }
-        if let Some(observer) = self.observer.as_mut().filter(|_| is_loud || entry.is_some()) {
-            observer(seen);
+        if let Some(observer) = self.observer.as_mut().filter(|_| is_warn_or_above || entry.is_some()) {
+            observer(observed);
         }
     }
 
-    /// Whether a line with this hash was given before, in another file or in another part of this one. A line without a
-    /// time counts as the one before it does.
-    fn is_again(&mut self, number: u32, time: Option<Stamp>, hash: u64) -> bool {
-        let process = &self.processes[number as usize];
-        let Some(time) = time else { return process.repeats };
+    /// Whether a line with this hash appeared before, in another file or in another part of this one. A line
+    /// without a timestamp gets the same result as the line before it.
+    fn check_duplicate(&mut self, process_index: u32, time: Option<LogTime>, hash: u64) -> bool {
+        let process = &self.processes[process_index as usize];
+        let Some(time) = time else { return process.last_was_duplicate };
         let hash = xxh64(&time.0.to_le_bytes(), hash);
-        let mut first = self.repeats.first(hash, number);
-        // Two pods may log the same at the same time.
-        if let First::By(other) = first
+        let mut occurrence = self.repeats.check_and_insert(hash, process_index);
+        // Two pods may log the same line at the same time.
+        if let Occurrence::SeenIn(other) = occurrence
             && let other = &self.processes[other as usize]
             && process.is_pod
             && other.is_pod
             && process.name != other.name
         {
-            first = self.repeats.first(xxh64(process.name.as_bytes(), hash), number);
+            occurrence = self.repeats.check_and_insert(xxh64(process.name.as_bytes(), hash), process_index);
         }
-        let copied = match first {
-            First::Now => None,
-            First::Unknown => return process.repeats,
-            // One process may log the same twice at once, but does not go back in time.
-            First::By(other) => Some(other).filter(|other| *other != number || process.latest != Some(time)),
+        let original_process = match occurrence {
+            Occurrence::New => None,
+            Occurrence::NotSampled => return process.last_was_duplicate,
+            // One process may log the same line twice at the same instant, but it does not go back in time.
+            Occurrence::SeenIn(other) => {
+                Some(other).filter(|other| *other != process_index || process.last_read_time != Some(time))
+            }
         };
-        let mut copies = std::mem::take(&mut self.processes[number as usize].copies);
-        for copy in copies.iter_mut().filter(|_| copied.is_none()) {
-            copy.others += u64::from(
-                self.processes[copy.of as usize].runs.last().is_some_and(|run| run.last >= Some(time)),
+        let mut overlaps = std::mem::take(&mut self.processes[process_index as usize].overlaps);
+        for overlap in overlaps.iter_mut().filter(|_| original_process.is_none()) {
+            overlap.unshared_lines += u64::from(
+                self.processes[overlap.other_process as usize]
+                    .runs
+                    .last()
+                    .is_some_and(|run| run.last >= Some(time)),
             );
         }
-        let process = &mut self.processes[number as usize];
-        (process.copies, process.repeats) = (copies, copied.is_some());
-        if let Some(other) = copied {
-            process.copy(other, time.0 % SECOND != 0);
+        let process = &mut self.processes[process_index as usize];
+        (process.overlaps, process.last_was_duplicate) = (overlaps, original_process.is_some());
+        if let Some(other) = original_process {
+            process.record_duplicate(other, time.0 % NANOS_PER_SEC != 0);
         }
-        process.repeats
+        process.last_was_duplicate
     }
 
-    /// What a line says about requests and members, whatever its message.
-    fn note_members(&mut self, run: (u32, u32), time: Option<Stamp>, message: &Message) {
-        self.signs.note(run, time, &message.said);
-        if let Some(name) = &message.dead {
-            self.signs.declared_dead(name);
+    /// Records what a line says about requests and members, whether or not its message is known.
+    fn record_members(&mut self, run: (u32, u32), time: Option<LogTime>, message: &ClassifiedLine) {
+        self.signs.record(run, time, &message.facts);
+        if let Some(name) = &message.declared_dead {
+            self.signs.record_declared_dead(name);
         }
         if let Some((host, name)) = &message.alias {
-            if self.aliases.len() >= MOST_ALIASES {
-                // Addresses change with each start, and the latest ones count.
+            if self.aliases.len() >= MAX_ALIASES {
+                // Addresses change with each restart, so the latest ones matter most.
                 self.aliases.clear();
             }
-            self.aliases.insert(cut(host, LONGEST_NAME), name.clone());
+            self.aliases.insert(truncate(host, MAX_NAME_BYTES), name.clone());
         }
     }
 
-    /// What a line says about the end of its process.
-    fn note_end(&mut self, (process, run): (u32, u32), is_end: bool, fields: &Fields<'_>) {
-        if is_end {
+    /// Records what a line says about the exit of its process.
+    fn record_exit(&mut self, (process, run): (u32, u32), may_explain_exit: bool, fields: &Fields<'_>) {
+        if may_explain_exit {
             let error = fields.errors().next().unwrap_or(&fields.msg);
-            let alone = error.starts_with("error initialising module: ") && !self.before.is_empty();
-            let before = || match envelope::unwrap(&self.before).body {
-                Body::Text(text) => text,
-                Body::Json(_) => String::new(),
+            let has_separate_error =
+                error.starts_with("error initialising module: ") && !self.previous_line.is_empty();
+            let previous = || match envelope::unwrap_line(&self.previous_line).body {
+                LineBody::Text(text) => text,
+                LineBody::Json(_) => String::new(),
             };
-            let error = if alone { &format!("{}\n{error}", before()) } else { error };
-            let found = Reason::in_error(error, fields.get("module"));
-            if let Some((reason, run)) = found.zip(self.processes[process as usize].run(run)) {
-                Facts::keep(&mut run.facts.reasons, reason);
+            let error = if has_separate_error { &format!("{}\n{error}", previous()) } else { error };
+            let root_error = RootError::extract(error, fields.get("module"));
+            if let Some((reason, run)) = root_error.zip(self.processes[process as usize].run_mut(run)) {
+                RunFacts::push_unique(&mut run.facts.exit_errors, reason);
             }
         }
         if fields.msg.starts_with("panic: ") || fields.msg.starts_with("goroutine ") {
-            self.trace = Some(Trace::begin((process, run)));
+            self.trace = Some(StackTrace::new((process, run)));
         }
     }
 }

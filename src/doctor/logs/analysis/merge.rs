@@ -1,65 +1,72 @@
-//! Puts together what belongs to one process: the lines of a pod come in several files, some of them twice, and often the
-//! newest first. Afterwards the runs of each process are in order of time, and their numbers are their places.
+//! Merges the parts of each process. A pod's lines may come in several files, some of them twice, and often
+//! newest first. Afterwards, the runs of each process are in chronological order, and run numbers are
+//! indexes.
 
 use std::collections::BTreeMap;
 
-use super::Analysis;
-use super::process::{Facts, Process, Run};
+use super::LogAnalysis;
+use super::process::{LogProcess, ProcessRun, RunFacts};
 use crate::doctor::logs::timestamp::earliest;
 
-/// Lines of one start may be this many seconds apart, if the first one is missing.
-const SAME_START: i64 = 10;
+/// If a run's first line is missing, two estimates of its start may differ by this much.
+const START_TOLERANCE_SECS: i64 = 10;
 
-/// Where runs went: process and number before, process and place after.
-type Places = BTreeMap<(u32, u32), (u32, u32)>;
+/// Maps (process, run number) before the merge to (process, run index) after it.
+type RunMapping = BTreeMap<(u32, u32), (u32, u32)>;
 
-/// Joins processes that are the same, and brings their runs in order.
-pub(crate) fn merge(analysis: &mut Analysis<'_>) {
-    let roots = roots(&analysis.processes);
-    let backwards = Vec::from_iter(analysis.processes.iter().map(Process::is_backwards));
-    let mut members = BTreeMap::<usize, Vec<(u32, Process)>>::new();
-    for (process, number) in std::mem::take(&mut analysis.processes).into_iter().zip(0_u32..) {
-        members.entry(roots[number as usize]).or_default().push((number, process));
+/// Merges processes that are the same, and sorts their runs.
+pub(crate) fn merge(analysis: &mut LogAnalysis<'_>) {
+    let roots = find_roots(&analysis.processes);
+    let backwards = Vec::from_iter(analysis.processes.iter().map(LogProcess::is_newest_first));
+    let mut parts_by_root = BTreeMap::<usize, Vec<(u32, LogProcess)>>::new();
+    for (process, old_index) in std::mem::take(&mut analysis.processes).into_iter().zip(0_u32..) {
+        parts_by_root.entry(roots[old_index as usize]).or_default().push((old_index, process));
     }
-    let (mut places, mut numbers) = (Places::new(), vec![0; roots.len()]);
-    let is_joined = members.len() < roots.len();
-    for (members, place) in members.into_values().zip(0_u32..) {
-        members.iter().for_each(|(number, _)| numbers[*number as usize] = place);
-        let process = joined(members, place, &mut places);
-        analysis.pods.entry(process.shown.clone()).or_default().push(place);
+    let (mut run_mapping, mut new_indexes) = (RunMapping::new(), vec![0; roots.len()]);
+    let has_merges = parts_by_root.len() < roots.len();
+    for (parts, new_index) in parts_by_root.into_values().zip(0_u32..) {
+        parts.iter().for_each(|(old_index, _)| new_indexes[*old_index as usize] = new_index);
+        let process = merge_parts(parts, new_index, &mut run_mapping);
+        analysis.pods.entry(process.display_name.clone()).or_default().push(new_index);
         for address in &process.addresses {
-            analysis.hosts.entry(address.clone()).or_insert(place);
+            analysis.hosts.entry(address.clone()).or_insert(new_index);
         }
         analysis.processes.push(process);
     }
-    analysis.signs.renumber(|process| numbers[process as usize], |run| places.get(&run).map(|place| place.1));
+    analysis.signs.renumber(
+        |process| new_indexes[process as usize],
+        |run| run_mapping.get(&run).map(|mapped| mapped.1),
+    );
     analysis.groups.retain(|_, group| {
         let key = &mut group.key;
         if backwards[key.process as usize] {
-            let (first, last) = (group.first_place, group.last_place);
-            (group.first_place, group.last_place) = (u64::MAX - last, u64::MAX - first);
+            let (first, last) = (group.first_position, group.last_position);
+            (group.first_position, group.last_position) = (u64::MAX - last, u64::MAX - first);
             group.evidence.reverse();
         }
-        let place = places.get(&(key.process, key.run)).copied();
-        (key.process, key.run) = place.unwrap_or_default();
-        place.is_some()
+        let mapped = run_mapping.get(&(key.process, key.run)).copied();
+        (key.process, key.run) = mapped.unwrap_or_default();
+        mapped.is_some()
     });
-    if is_joined {
-        analysis.groups.join();
+    if has_merges {
+        analysis.groups.merge_adjacent_spans();
     }
 }
 
-/// For each process the first one that is the same.
-fn roots(processes: &[Process]) -> Vec<usize> {
+/// Returns, for each process, the index of the first process that is the same one.
+fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
     let mut roots = Vec::from_iter(0..processes.len());
     let mut by_name = BTreeMap::new();
-    for (number, process) in processes.iter().enumerate() {
-        let copied = process.copies.iter().filter(|copy| copy.is_sure || copy.lines > copy.others);
-        let named = *by_name.entry(process.name.as_str()).or_insert(number);
-        for other in copied.map(|copy| copy.of as usize).chain([named]) {
-            let (one, two) = (roots[number], roots[other]);
-            if one != two && !contradict(&processes[other], process) {
-                roots.iter_mut().filter(|root| **root == one.max(two)).for_each(|root| *root = one.min(two));
+    for (index, process) in processes.iter().enumerate() {
+        let copied = process
+            .overlaps
+            .iter()
+            .filter(|copy| copy.is_conclusive || copy.shared_lines > copy.unshared_lines);
+        let same_name = *by_name.entry(process.name.as_str()).or_insert(index);
+        for other in copied.map(|copy| copy.other_process as usize).chain([same_name]) {
+            let (a, b) = (roots[index], roots[other]);
+            if a != b && !are_distinct(&processes[other], process) {
+                roots.iter_mut().filter(|root| **root == a.max(b)).for_each(|root| *root = a.min(b));
             }
         }
     }
@@ -67,81 +74,85 @@ fn roots(processes: &[Process]) -> Vec<usize> {
 }
 
 /// Whether two processes log different facts about themselves.
-fn contradict(one: &Process, two: &Process) -> bool {
-    let have_names = one.own_name.is_some() && two.own_name.is_some();
-    let share_address = one.addresses.iter().any(|address| two.addresses.contains(address));
-    let have_addresses = !one.addresses.is_empty() && !two.addresses.is_empty();
-    let at_once = || {
-        let overlap = |one: &Run, two: &Run| one.first < two.last && two.first < one.last;
-        one.runs.iter().any(|one| two.runs.iter().any(|two| overlap(one, two)))
+fn are_distinct(a: &LogProcess, b: &LogProcess) -> bool {
+    let have_names = a.logged_name.is_some() && b.logged_name.is_some();
+    let share_address = a.addresses.iter().any(|address| b.addresses.contains(address));
+    let have_addresses = !a.addresses.is_empty() && !b.addresses.is_empty();
+    let run_concurrently = || {
+        let overlap = |a: &ProcessRun, b: &ProcessRun| a.first < b.last && b.first < a.last;
+        a.runs.iter().any(|a| b.runs.iter().any(|b| overlap(a, b)))
     };
-    one.mixed != two.mixed
-        || have_names && one.own_name != two.own_name
-        || have_addresses && !share_address && at_once()
+    a.is_mixed != b.is_mixed
+        || have_names && a.logged_name != b.logged_name
+        || have_addresses && !share_address && run_concurrently()
 }
 
-/// One process of several parts.
-fn joined(members: Vec<(u32, Process)>, place: u32, places: &mut Places) -> Process {
-    let repeats = |(number, process): &(u32, Process)| process.copies.iter().any(|copy| copy.of == *number);
-    let has_parts = members.len() > 1 || members.iter().any(repeats);
-    let has_order = !has_parts && !members.iter().any(|(_, process)| process.is_backwards());
-    let (mut whole, mut runs, mut end) = (None::<Process>, Vec::new(), None);
-    for (number, mut process) in members {
-        let is_backwards = process.is_backwards();
+/// Merges several parts into one process.
+fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut RunMapping) -> LogProcess {
+    let repeats_itself = |(old_index, process): &(u32, LogProcess)| {
+        process.overlaps.iter().any(|copy| copy.other_process == *old_index)
+    };
+    let has_parts = parts.len() > 1 || parts.iter().any(repeats_itself);
+    let is_ordered = !has_parts && !parts.iter().any(|(_, process)| process.is_newest_first());
+    let (mut merged, mut runs, mut end) = (None::<LogProcess>, Vec::new(), None);
+    for (old_index, mut process) in parts {
+        let is_backwards = process.is_newest_first();
         for mut run in std::mem::take(&mut process.runs) {
             if is_backwards {
-                run.facts.reasons.reverse();
+                run.facts.exit_errors.reverse();
             }
             end = end.max(run.last.map(|last| (last, process.file)));
-            runs.push(((number, run.number), run));
+            runs.push(((old_index, run.number), run));
         }
-        match &mut whole {
-            Some(whole) => whole.take(process),
-            None => whole = Some(process),
+        match &mut merged {
+            Some(merged) => merged.absorb(process),
+            None => merged = Some(process),
         }
     }
-    if !has_order {
+    if !is_ordered {
         runs.sort_by_key(|(_, run)| (run.first.is_none(), run.first));
     }
-    let mut whole = whole.unwrap_or_default();
-    whole.file = end.map_or(whole.file, |(_, file)| file);
+    let mut merged = merged.unwrap_or_default();
+    merged.file = end.map_or(merged.file, |(_, file)| file);
     for (key, run) in runs {
-        match whole.runs.last_mut().filter(|last| has_parts && is_same(last, &run)) {
-            Some(last) => last.take(run),
-            None => whole.runs.push(run),
+        match merged.runs.last_mut().filter(|last| has_parts && is_same_run(last, &run)) {
+            Some(last) => last.absorb(run),
+            None => merged.runs.push(run),
         }
-        places.insert(key, (place, whole.runs.len() as u32 - 1));
+        run_mapping.insert(key, (new_index, merged.runs.len() as u32 - 1));
     }
-    let file_name = || whole.name.rsplit(['/', '\\']).next().unwrap_or_default();
-    whole.shown = whole.own_name.clone().unwrap_or_else(|| file_name().to_owned());
-    whole
+    let file_name = || merged.name.rsplit(['/', '\\']).next().unwrap_or_default();
+    merged.display_name = merged.logged_name.clone().unwrap_or_else(|| file_name().to_owned());
+    merged
 }
 
-/// Whether two parts, of which the first begins earlier, are of one run.
-fn is_same(one: &Run, two: &Run) -> bool {
-    let overlap = one.last.zip(two.first).is_none_or(|(end, begin)| begin <= end);
-    match (one.start, two.start) {
-        (Some(start), Some(other)) if one.started && two.started => start == other,
-        (Some(start), Some(other)) => overlap && other.seconds_since(start).abs() <= SAME_START,
-        (None, Some(start)) => overlap && one.first.is_some_and(|first| start <= first.plus(SAME_START)),
-        (_, None) => !two.started && (overlap || !one.ended_with_a_word()),
+/// Whether two parts belong to the same run. `a` must begin before `b`.
+fn is_same_run(a: &ProcessRun, b: &ProcessRun) -> bool {
+    let overlap = a.last.zip(b.first).is_none_or(|(end, begin)| begin <= end);
+    match (a.start, b.start) {
+        (Some(start), Some(other)) if a.started && b.started => start == other,
+        (Some(start), Some(other)) => overlap && other.seconds_since(start).abs() <= START_TOLERANCE_SECS,
+        (None, Some(start)) => {
+            overlap && a.first.is_some_and(|first| start <= first.plus_secs(START_TOLERANCE_SECS))
+        }
+        (_, None) => !b.started && (overlap || !a.has_logged_exit()),
     }
 }
 
-impl Process {
-    /// Takes what another part says of the process, without its runs.
-    fn take(&mut self, part: Self) {
+impl LogProcess {
+    /// Adds the facts of another part of the same process, but not its runs.
+    fn absorb(&mut self, part: Self) {
         if part.is_pod && !self.is_pod {
             (self.name, self.is_pod) = (part.name, true);
         }
-        self.own_name = self.own_name.take().or(part.own_name);
+        self.logged_name = self.logged_name.take().or(part.logged_name);
         self.program = self.program.or(part.program);
-        part.addresses.into_iter().for_each(|address| Facts::keep(&mut self.addresses, address));
+        part.addresses.into_iter().for_each(|address| RunFacts::push_unique(&mut self.addresses, address));
     }
 }
 
-impl Run {
-    fn take(&mut self, part: Self) {
+impl ProcessRun {
+    fn absorb(&mut self, part: Self) {
         self.last = self.last.max(part.last);
         for (time, other) in [
             (&mut self.first, part.first),
@@ -159,11 +170,14 @@ impl Run {
         let (facts, others) = (&mut self.facts, part.facts);
         facts.node = facts.node.take().or(others.node);
         facts.label = facts.label.take().or(others.label);
-        facts.frame = facts.frame.take().or(others.frame);
+        facts.panic_function = facts.panic_function.take().or(others.panic_function);
         facts.reached = facts.reached.max(others.reached);
         facts.unregistered |= others.unregistered;
-        others.ids.into_iter().for_each(|id| Facts::keep(&mut facts.ids, id));
-        others.seeds.into_iter().for_each(|seed| Facts::keep(&mut facts.seeds, seed));
-        others.reasons.into_iter().for_each(|reason| Facts::keep(&mut facts.reasons, reason));
+        others.ids.into_iter().for_each(|id| RunFacts::push_unique(&mut facts.ids, id));
+        others.seeds.into_iter().for_each(|seed| RunFacts::push_unique(&mut facts.seeds, seed));
+        others
+            .exit_errors
+            .into_iter()
+            .for_each(|reason| RunFacts::push_unique(&mut facts.exit_errors, reason));
     }
 }

@@ -1,4 +1,4 @@
-//! Collects everything known about the logs: processes, groups of lines, unknown lines. Nothing is judged yet.
+//! Collects the facts in the logs: processes, groups of lines and unknown lines. Verdicts come later.
 
 pub(super) mod addresses;
 mod duplicates;
@@ -17,84 +17,82 @@ mod unknown;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use duplicates::Repeats;
-use groups::{Group, Groups};
-use line_facts::Signs;
-use process::{Process, host, without_suffix};
-use routine::Routine;
-use stack_trace::Trace;
-use unknown::Unknown;
+use duplicates::DuplicateDetector;
+use groups::{LineGroup, LineGroups};
+use line_facts::LogObservations;
+use process::{LogProcess, host, strip_random_suffix};
+use routine::RoutineLines;
+use stack_trace::StackTrace;
+use unknown::UnknownLineCounter;
 
-use super::catalogue::message::Messages;
+use super::catalogue::message::MessageCache;
 use super::catalogue::recognise::recognise;
-use super::catalogue::{Catalogue, Role, fragment, program};
-use super::model::Totals;
-use super::parse::csv::Columns;
+use super::catalogue::{Catalogue, EntryRole, fragment, program};
+use super::model::LogTotals;
+use super::parse::csv::CsvColumns;
 use super::parse::envelope;
-use super::parse::envelope::Unwrapped;
-use super::parse::lines::{Reason, Sink};
-use super::report::quote::cut;
-use super::timestamp::{Stamp, earliest};
+use super::parse::envelope::UnwrappedLine;
+use super::parse::lines::{LineSink, ParseReason};
+use super::report::quote::truncate;
+use super::timestamp::{LogTime, earliest};
 use crate::base::redact::redact;
 use crate::cluster::platform::unmark_commands;
 
-/// Maximum number of processes in all files. Those beyond it count as one.
-const MOST_PROCESSES: usize = 4_096;
-const OTHERS: &str = "other pods";
+/// Applies to all files together. Any further processes are merged into one.
+const MAX_PROCESSES: usize = 4_096;
+const OVERFLOW_PROCESS_NAME: &str = "other pods";
 
-/// Maximum length of a process's name in bytes.
-pub(super) const LONGEST_NAME: usize = 120;
+pub(super) const MAX_NAME_BYTES: usize = 120;
 
-/// Maximum number of file names kept.
-const MOST_FILES: usize = 10_000;
+const MAX_FILE_NAMES: usize = 10_000;
 
-/// Maximum number of pieces that a wrapped line is joined from, and its size in bytes.
-const MOST_PIECES: usize = 12;
-const LONGEST_PUT_TOGETHER: usize = 16 << 10;
+/// Limits for rejoining a line that a terminal wrapped.
+const MAX_WRAPPED_PIECES: usize = 12;
+const MAX_JOINED_BYTES: usize = 16 << 10;
 
-/// Maximum size in bytes of a line that is kept for the next one.
-const LONGEST_BEFORE: usize = 400;
+/// A longer line isn't kept as context for the next one.
+const MAX_PREVIOUS_LINE_BYTES: usize = 400;
 
-/// A shorter line has no time.
-const SHORTEST: usize = 10;
+/// A shorter line can't hold a timestamp.
+const MIN_LINE_BYTES: usize = 10;
 
-/// After this many complete lines, a file no longer counts as wrapped by a terminal.
-const WHOLE_LINES: u32 = 64;
+/// After this many complete lines, a file is treated as not wrapped by a terminal.
+const WRAP_RESET_LINES: u32 = 64;
 
 /// A recognised line, or an unknown one at warn or above.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Seen {
-    /// Index of the file in [`Totals::files`].
+pub struct ObservedLine {
+    /// Index of the file in [`LogTotals::files`].
     pub file: u32,
-    /// The line's number, from 1.
+    /// 1-based.
     pub line: u64,
     /// Index of the entry in the catalogue.
     pub entry: Option<u32>,
-    /// The group that decides its verdict, for [`super::Verdicts`].
+    /// The group that decides the line's verdict, for [`super::Verdicts`].
     pub group: Option<u32>,
 }
 
-/// Takes what was seen of a line.
-pub(super) type Observer<'o> = Box<dyn FnMut(Seen) + 'o>;
+/// A callback that is invoked for each `ObservedLine`.
+pub(super) type LineObserver<'o> = Box<dyn FnMut(ObservedLine) + 'o>;
 
 /// A line that looks incomplete, and the pieces after it.
 #[derive(Debug)]
-struct Held {
+struct PendingLine {
     pieces: Vec<String>,
     number: u64,
 }
 
-impl Held {
-    /// Joins a line that a terminal wrapped at a column. If a piece is shorter than the widest, a space was lost
-    /// there; a stack trace had lines of its own.
-    fn cut_at_columns(&self) -> String {
+impl PendingLine {
+    /// Joins a line that a terminal wrapped at a fixed column. After a piece that is shorter than the widest,
+    /// a lost space is restored. The lines of a stack trace stay separate.
+    fn join_hard_wrapped(&self) -> String {
         let width = |piece: &String| piece.chars().count();
-        let cut = &self.pieces[..self.pieces.len() - 1];
-        let widest = cut.iter().map(width).max().unwrap_or(0);
+        let wrapped_pieces = &self.pieces[..self.pieces.len() - 1];
+        let widest = wrapped_pieces.iter().map(width).max().unwrap_or(0);
         let mut text = String::new();
-        for (place, piece) in self.pieces.iter().enumerate() {
+        for (index, piece) in self.pieces.iter().enumerate() {
             text.push_str(piece);
-            if self.pieces.get(place + 1).is_some_and(|next| root_error::is_trace(next.trim_start())) {
+            if self.pieces.get(index + 1).is_some_and(|next| root_error::is_trace(next.trim_start())) {
                 text.push('\n');
             } else if width(piece) < widest {
                 text.push(' ');
@@ -104,240 +102,240 @@ impl Held {
     }
 }
 
-pub(super) struct Analysis<'o> {
+pub(super) struct LogAnalysis<'o> {
     pub(super) catalogue: &'static Catalogue,
     /// The processes that wrote the logs.
-    pub(super) processes: Vec<Process>,
-    /// Their numbers by name and by address. Filled when all lines are read.
+    pub(super) processes: Vec<LogProcess>,
+    /// Process indexes by pod name and by host address. Both maps are filled after all lines are read.
     pub(super) pods: BTreeMap<String, Vec<u32>>,
     pub(super) hosts: BTreeMap<String, u32>,
-    pub(super) groups: Groups,
-    /// Failed requests, and instances that rings call unhealthy.
-    pub(super) signs: Signs,
-    /// Names of members by their host, from lines that have both.
+    pub(super) groups: LineGroups,
+    /// Failed requests, and instances that rings report as unhealthy.
+    pub(super) signs: LogObservations,
+    /// Member names by host, from lines that have both.
     pub(super) aliases: BTreeMap<String, String>,
     /// The latest time in each file.
-    file_ends: Vec<Option<Stamp>>,
+    file_ends: Vec<Option<LogTime>>,
     /// The stack trace that is being read.
-    pub(super) trace: Option<Trace>,
+    pub(super) trace: Option<StackTrace>,
     /// Warnings and errors that are not in the catalogue.
-    pub(super) unknown: Unknown,
-    pub(super) totals: Totals,
+    pub(super) unknown: UnknownLineCounter,
+    pub(super) totals: LogTotals,
     /// Columns of the current file, if it is a table.
-    columns: Option<Columns>,
+    columns: Option<CsvColumns>,
     /// The processes in the current file.
     by_name: BTreeMap<String, u32>,
-    /// The process of the previous line, which usually wrote the next one too.
-    recent: Option<u32>,
-    held: Option<Held>,
-    /// The previous line, if it has no fields: an error may stand alone before the module that it stopped.
-    pub(super) before: String,
+    /// The process that wrote the previous line, and therefore probably the next one.
+    last_process: Option<u32>,
+    pending: Option<PendingLine>,
+    /// The previous line, if it has no fields. An error may be logged on its own line before the line about
+    /// the module that it stopped.
+    pub(super) previous_line: String,
     /// Lines of which only the time matters.
-    pub(super) routine: Routine,
-    /// Lines that were read, so that they count once if they are given again.
-    pub(super) repeats: Repeats,
-    /// What the latest lines say.
-    pub(super) messages: Messages,
-    /// Whether a terminal wrapped the lines of this file, and how long ago that was last seen.
-    wrapped: Option<u32>,
+    pub(super) routine: RoutineLines,
+    /// Detects lines that appear in the input again, so that they count once.
+    pub(super) repeats: DuplicateDetector,
+    /// Caches the results for recent lines.
+    pub(super) messages: MessageCache,
+    /// If a terminal wrapped this file, the number of lines since the last wrapped one.
+    lines_since_wrap: Option<u32>,
     pub(super) file: u32,
-    pub(super) observer: Option<Observer<'o>>,
+    pub(super) observer: Option<LineObserver<'o>>,
 }
 
-impl<'o> Analysis<'o> {
-    /// An analysis without lines.
-    pub(super) fn new(catalogue: &'static Catalogue, observer: Option<Observer<'o>>) -> Self {
+impl<'o> LogAnalysis<'o> {
+    pub(super) fn new(catalogue: &'static Catalogue, observer: Option<LineObserver<'o>>) -> Self {
         Self {
             catalogue,
             processes: Vec::new(),
             pods: BTreeMap::new(),
             hosts: BTreeMap::new(),
-            groups: Groups::default(),
-            signs: Signs::default(),
+            groups: LineGroups::default(),
+            signs: LogObservations::default(),
             aliases: BTreeMap::new(),
             file_ends: Vec::new(),
             trace: None,
-            unknown: Unknown::default(),
-            totals: Totals::default(),
+            unknown: UnknownLineCounter::default(),
+            totals: LogTotals::default(),
             columns: None,
             by_name: BTreeMap::new(),
-            recent: None,
-            held: None,
-            before: String::new(),
-            routine: Routine::default(),
-            repeats: Repeats::default(),
-            messages: Messages::default(),
-            wrapped: None,
+            last_process: None,
+            pending: None,
+            previous_line: String::new(),
+            routine: RoutineLines::default(),
+            repeats: DuplicateDetector::default(),
+            messages: MessageCache::default(),
+            lines_since_wrap: None,
             file: 0,
             observer,
         }
     }
 
-    /// Starts another file.
     pub(super) fn begin_file(&mut self, name: &str) {
         self.end_file();
-        if self.totals.files.len() < MOST_FILES {
-            self.totals.files.push(cut(&unmark_commands(name), 200));
+        if self.totals.files.len() < MAX_FILE_NAMES {
+            self.totals.files.push(truncate(&unmark_commands(name), 200));
         }
         self.file = self.totals.files.len() as u32 - 1;
-        self.recent = None;
+        self.last_process = None;
         self.by_name.clear();
     }
 
-    /// Ends the current file.
     pub(super) fn end_file(&mut self) {
-        self.release();
-        self.catch_up();
+        self.flush_pending();
+        self.flush_routine_lines();
         self.columns = None;
-        self.wrapped = None;
+        self.lines_since_wrap = None;
         self.trace = None;
     }
 
-    /// The pod with this address or memberlist name; otherwise the name itself.
+    /// Returns the name of the pod with this address or memberlist name, or else the peer's own name.
     pub(super) fn pod_of_peer(&self, peer: &str) -> String {
         let host = host(peer);
         match self.hosts.get(host) {
-            Some(process) => self.processes[*process as usize].shown_name().to_owned(),
-            None => self.aliases.get(host).cloned().unwrap_or_else(|| without_suffix(peer).to_owned()),
+            Some(process) => self.processes[*process as usize].display_name().to_owned(),
+            None => self.aliases.get(host).cloned().unwrap_or_else(|| strip_random_suffix(peer).to_owned()),
         }
     }
 
-    /// Until when a process would have logged a failure. If it runs and logs nothing, it has none.
-    pub(super) fn end_of(&self, process: u32) -> Option<Stamp> {
+    /// Returns the time up to which a process's failures would be in the logs. A running process that logs
+    /// nothing has no failures, so this may be the end of its file.
+    pub(super) fn observed_until(&self, process: u32) -> Option<LogTime> {
         let process = self.processes.get(process as usize)?;
         let run = process.runs.iter().max_by_key(|run| run.last)?;
-        match run.ended_with_a_word() {
+        match run.has_logged_exit() {
             true => run.last,
             false => run.last.max(self.file_ends.get(process.file as usize).copied().flatten()),
         }
     }
 
-    /// Whether the process was stopping when it logged these lines. It loses its connections then, and no other process is at
-    /// fault.
-    pub(super) fn is_stopping(&self, group: &Group) -> bool {
+    /// Whether the process was shutting down when it logged these lines. It loses its connections then, and
+    /// no other process is at fault.
+    pub(super) fn is_stopping(&self, group: &LineGroup) -> bool {
         let run = self.processes[group.key.process as usize].runs.get(group.key.run as usize);
-        run.and_then(|run| run.stopping).is_some_and(|stop| group.first >= Some(stop.plus(-1)))
+        run.and_then(|run| run.stopping).is_some_and(|stop| group.first >= Some(stop.plus_secs(-1)))
     }
 
-    /// The groups of the entries with a role, in all processes.
-    pub(super) fn lines(&self, role: Role) -> impl Iterator<Item = &Group> {
+    /// Returns the groups of all entries with a role, in all processes.
+    pub(super) fn groups_with_role(&self, role: EntryRole) -> impl Iterator<Item = &LineGroup> {
         let entries = self.catalogue.with_role(role).filter_map(|id| self.catalogue.index(id));
         entries
             .flat_map(|entry| self.groups.all.iter().filter(move |group| group.key.entry as usize == entry))
     }
 
-    /// The same in one process, or only in one of its runs.
-    pub(super) fn lines_in(
+    /// Returns the groups of all entries with a role in one process, or only in one of its runs.
+    pub(super) fn process_groups_with_role(
         &self,
         process: u32,
         run: Option<u32>,
-        role: Role,
-    ) -> impl Iterator<Item = &Group> {
-        self.catalogue.with_role(role).flat_map(move |id| self.lines_of_entry(process, run, id))
+        role: EntryRole,
+    ) -> impl Iterator<Item = &LineGroup> {
+        self.catalogue.with_role(role).flat_map(move |id| self.groups_of_entry(process, run, id))
     }
 
-    /// The groups of one entry there.
-    pub(super) fn lines_of_entry<'s>(
+    /// Returns the groups of one entry in one process, or only in one of its runs.
+    pub(super) fn groups_of_entry<'s>(
         &'s self,
         process: u32,
         run: Option<u32>,
         id: &str,
-    ) -> impl Iterator<Item = &'s Group> + use<'s, 'o> {
+    ) -> impl Iterator<Item = &'s LineGroup> + use<'s, 'o> {
         let entry = self.catalogue.index(id);
-        entry.into_iter().flat_map(move |entry| self.groups.of(process, run, entry as u32))
+        entry.into_iter().flat_map(move |entry| self.groups.for_entry(process, run, entry as u32))
     }
 
-    /// When the stream with the lines of this pod ends. Lines of others may come after its own.
-    pub(super) fn stream_end(&self, pod: &str) -> Option<Stamp> {
-        self.named(pod).filter_map(|process| *self.file_ends.get(process.file as usize)?).max()
+    /// Returns when the log stream that contains this pod's lines ends. Other pods' lines may come after its
+    /// last one.
+    pub(super) fn stream_end(&self, pod: &str) -> Option<LogTime> {
+        self.processes_of_pod(pod).filter_map(|process| *self.file_ends.get(process.file as usize)?).max()
     }
 
-    /// The processes of a pod.
-    pub(super) fn named(&self, pod: &str) -> impl Iterator<Item = &Process> {
-        let numbers = self.pods.get(pod).into_iter().flatten();
-        numbers.map(|number| &self.processes[*number as usize])
+    pub(super) fn processes_of_pod(&self, pod: &str) -> impl Iterator<Item = &LogProcess> {
+        let indexes = self.pods.get(pod).into_iter().flatten();
+        indexes.map(|index| &self.processes[*index as usize])
     }
 
-    /// The process that wrote this line.
-    pub(super) fn process(&mut self, pod: Option<&str>) -> u32 {
+    /// Returns the index of the process for `pod`, or for the current file if the line names no pod. Creates
+    /// the process if it is new.
+    pub(super) fn process_index(&mut self, pod: Option<&str>) -> u32 {
         let file = self.totals.files.get(self.file as usize).map_or("", String::as_str);
         let name = pod.unwrap_or(file);
-        let name = &name[..name.floor_char_boundary(LONGEST_NAME)];
-        if let Some(number) = self.recent.filter(|number| self.processes[*number as usize].name == name) {
-            return number;
+        let name = &name[..name.floor_char_boundary(MAX_NAME_BYTES)];
+        if let Some(index) = self.last_process.filter(|index| self.processes[*index as usize].name == name) {
+            return index;
         }
-        let is_last = self.processes.len() >= MOST_PROCESSES - 1;
-        let known = self.by_name.get(name).copied();
-        let known =
-            known.or_else(|| (self.processes.len() == MOST_PROCESSES).then_some(MOST_PROCESSES as u32 - 1));
-        let number = known.unwrap_or_else(|| {
-            let number = self.processes.len() as u32;
-            let name = if is_last { OTHERS } else { name };
-            self.by_name.insert(name.to_owned(), number);
-            let is_pod = pod.is_some() && !is_last;
-            let mut process = Process::named(name.to_owned(), is_pod, self.file);
-            process.mixed = is_last;
+        let is_overflow = self.processes.len() >= MAX_PROCESSES - 1;
+        let existing = self.by_name.get(name).copied();
+        let existing =
+            existing.or_else(|| (self.processes.len() == MAX_PROCESSES).then_some(MAX_PROCESSES as u32 - 1));
+        let index = existing.unwrap_or_else(|| {
+            let index = self.processes.len() as u32;
+            let name = if is_overflow { OVERFLOW_PROCESS_NAME } else { name };
+            self.by_name.insert(name.to_owned(), index);
+            let is_pod = pod.is_some() && !is_overflow;
+            let mut process = LogProcess::new(name.to_owned(), is_pod, self.file);
+            process.is_mixed = is_overflow;
             self.processes.push(process);
-            self.totals.left_out.pods |= is_last;
-            number
+            self.totals.left_out.pods |= is_overflow;
+            index
         });
-        self.recent = Some(number);
-        number
+        self.last_process = Some(index);
+        index
     }
 
-    /// Appends a piece to the pending line, if it belongs to it.
-    fn takes_a_piece(&mut self, text: &str) -> bool {
-        let Some(held) = &mut self.held else { return false };
-        let length = held.pieces.iter().map(String::len).sum::<usize>();
-        let has_room = held.pieces.len() < MOST_PIECES && length + text.len() < LONGEST_PUT_TOGETHER;
-        if !has_room || text.trim().is_empty() || envelope::begins_a_line(text) {
+    /// Appends `text` to the pending line if it continues that line. Returns whether it did.
+    fn try_append_piece(&mut self, text: &str) -> bool {
+        let Some(pending) = &mut self.pending else { return false };
+        let length = pending.pieces.iter().map(String::len).sum::<usize>();
+        let has_room = pending.pieces.len() < MAX_WRAPPED_PIECES && length + text.len() < MAX_JOINED_BYTES;
+        if !has_room || text.trim().is_empty() || envelope::is_line_start(text) {
             return false;
         }
-        held.pieces.push(text.to_owned());
-        self.wrapped = Some(0);
+        pending.pieces.push(text.to_owned());
+        self.lines_since_wrap = Some(0);
         true
     }
 
-    /// Finishes the pending line.
-    fn release(&mut self) {
-        let Some(held) = self.held.take() else { return };
-        let mut unwrapped = envelope::unwrap(&held.cut_at_columns());
-        if held.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).line.is_none() {
-            // Or it was always wrapped between words.
-            let spaced = held.pieces.join(" ");
+    fn flush_pending(&mut self) {
+        let Some(pending) = self.pending.take() else { return };
+        let mut unwrapped = envelope::unwrap_line(&pending.join_hard_wrapped());
+        if pending.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).line.is_none() {
+            // Otherwise, the line may have been wrapped at word boundaries.
+            let spaced = pending.pieces.join(" ");
             // A space inside a URL would hide its password from `redact`.
             let redacted = |text: &str| text.len().abs_diff(redact(text).len());
-            if redacted(&spaced) == redacted(&held.cut_at_columns()) {
-                unwrapped = envelope::unwrap(&spaced);
+            if redacted(&spaced) == redacted(&pending.join_hard_wrapped()) {
+                unwrapped = envelope::unwrap_line(&spaced);
             }
         }
-        self.read(&unwrapped, &unwrapped.body.fields(), held.number);
+        self.record_line(&unwrapped, &unwrapped.body.fields(), pending.number);
     }
 
-    /// Only uses the timestamp of a line.
-    fn glance(&mut self, bytes: &[u8]) {
-        let unwrapped = self.unwrap(&String::from_utf8_lossy(bytes));
+    /// Records only the timestamp of a line.
+    fn read_timestamp(&mut self, bytes: &[u8]) {
+        let unwrapped = self.strip_wrappers(&String::from_utf8_lossy(bytes));
         let time = unwrapped.body.fields().time.or(unwrapped.time);
         // A line without a time or a pod could belong to any process.
         if time.is_some() {
-            let process = self.process(unwrapped.pod.as_deref());
-            self.note_time(time);
-            self.processes[process as usize].note(time, None);
+            let process = self.process_index(unwrapped.pod.as_deref());
+            self.record_time(time);
+            self.processes[process as usize].record_line(time, None);
         }
     }
 
-    /// Reads the times of the lines that wait for it, before something begins or ends.
-    pub(super) fn catch_up(&mut self) {
-        for line in self.routine.release() {
-            self.glance(&line);
+    /// Records the timestamps of the deferred routine lines. This must happen before a run or a file begins
+    /// or ends.
+    pub(super) fn flush_routine_lines(&mut self) {
+        for line in self.routine.flush() {
+            self.read_timestamp(&line);
         }
     }
 
-    fn unwrap(&self, text: &str) -> Unwrapped {
-        self.columns.map_or_else(|| envelope::unwrap(text), |columns| columns.unwrap(text))
+    fn strip_wrappers(&self, text: &str) -> UnwrappedLine {
+        self.columns.map_or_else(|| envelope::unwrap_line(text), |columns| columns.unwrap_row(text))
     }
 
-    pub(super) fn note_time(&mut self, time: Option<Stamp>) {
+    pub(super) fn record_time(&mut self, time: Option<LogTime>) {
         if time.is_some() {
             self.totals.first = earliest(self.totals.first, time);
             self.totals.last = self.totals.last.max(time);
@@ -347,17 +345,17 @@ impl<'o> Analysis<'o> {
         }
     }
 
-    /// Takes a line of the stack trace after a panic. Returns whether it was one.
-    fn takes_a_frame(&mut self, text: &str) -> bool {
+    /// Consumes a line of the stack trace after a panic. Returns whether the line was part of the trace.
+    fn try_read_frame(&mut self, text: &str) -> bool {
         let Some(trace) = &mut self.trace else { return false };
-        let (process, run) = trace.of;
-        if !trace.goes_on() || text.contains("level=") || text.contains("\"level\"") {
+        let (process, run) = trace.process_and_run;
+        if !trace.advance() || text.contains("level=") || text.contains("\"level\"") {
             self.trace = None;
             return false;
         }
-        if let Some(found) = stack_trace::own_function(text) {
-            if let Some(run) = self.processes[process as usize].run(run) {
-                run.facts.frame = Some(found.to_owned());
+        if let Some(function) = stack_trace::loki_function(text) {
+            if let Some(run) = self.processes[process as usize].run_mut(run) {
+                run.facts.panic_function = Some(function.to_owned());
             }
             self.trace = None;
         }
@@ -365,105 +363,109 @@ impl<'o> Analysis<'o> {
     }
 }
 
-impl Sink for Analysis<'_> {
-    fn line(&mut self, bytes: &[u8], number: u64, reason: Reason) -> bool {
+impl LineSink for LogAnalysis<'_> {
+    fn line(&mut self, bytes: &[u8], number: u64, reason: ParseReason) -> bool {
         let text = std::str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed);
-        if let Some(words) = self.routine.words(number - 1) {
-            let words = String::from_utf8_lossy(words).into_owned();
-            self.keep_before(&words);
+        if let Some(previous) = self.routine.undated_line(number - 1) {
+            let previous = String::from_utf8_lossy(previous).into_owned();
+            self.set_previous_line(&previous);
         }
-        let wants_next = self.take(&text, number, reason);
-        self.note_program(&text, reason);
-        self.keep_before(&text);
+        let wants_next = self.handle_line(&text, number, reason);
+        self.detect_program(&text, reason);
+        self.set_previous_line(&text);
         wants_next
     }
 
     fn fragment(&mut self, text: &str) -> bool {
-        let unwrapped = envelope::unwrap(text);
+        let unwrapped = envelope::unwrap_line(text);
         let mut fields = unwrapped.body.fields();
         if recognise(self.catalogue, &fields).line.is_none() {
             fields.fragment_of = fragment::entry(self.catalogue, &fields);
         }
         if fields.fragment_of.is_some() {
-            self.read(&unwrapped, &fields, 1);
+            self.record_line(&unwrapped, &fields, 1);
         }
         fields.fragment_of.is_some()
     }
 
     fn routine(&mut self, bytes: &[u8], number: u64) {
-        if number == 1 && self.opens_a_table(&String::from_utf8_lossy(bytes)) || bytes.len() < SHORTEST {
+        if number == 1 && self.try_read_table_header(&String::from_utf8_lossy(bytes))
+            || bytes.len() < MIN_LINE_BYTES
+        {
             return;
         }
         let sender = match self.columns {
-            Some(columns) => columns.sender(&String::from_utf8_lossy(bytes)),
-            None => routine::sender(bytes),
+            Some(columns) => columns.sender_hash(&String::from_utf8_lossy(bytes)),
+            None => routine::sender_hash(bytes),
         };
-        let (before, is_due) = self.routine.take(sender, bytes, number);
-        if let Some(before) = before {
-            self.glance(&before);
+        let (deferred, is_due) = self.routine.push(sender, bytes, number);
+        if let Some(deferred) = deferred {
+            self.read_timestamp(&deferred);
         }
         if is_due {
-            self.glance(bytes);
+            self.read_timestamp(bytes);
         }
     }
 }
 
-impl Analysis<'_> {
-    /// Looks in a line for the program that wrote it, until one names it.
-    fn note_program(&mut self, text: &str, reason: Reason) {
-        let process = self.recent.filter(|_| reason == Reason::Candidate).map(|number| number as usize);
-        let Some(process) = process.map(|number| &mut self.processes[number]) else { return };
-        if process.program.is_none() && process.asked < program::MOST_ASKED {
-            process.asked += 1;
-            process.program = program::of(text);
+impl LogAnalysis<'_> {
+    /// Tries to detect which program wrote a line, until one of the process's lines reveals it.
+    fn detect_program(&mut self, text: &str, reason: ParseReason) {
+        let process =
+            self.last_process.filter(|_| reason == ParseReason::Candidate).map(|index| index as usize);
+        let Some(process) = process.map(|index| &mut self.processes[index]) else { return };
+        if process.program.is_none() && process.program_checks < program::MAX_LINES_CHECKED {
+            process.program_checks += 1;
+            process.program = program::detect(text);
         }
     }
 
-    fn keep_before(&mut self, text: &str) {
-        self.before.clear();
-        if text.len() <= LONGEST_BEFORE && !text.contains("level") {
-            self.before.push_str(text.trim());
+    fn set_previous_line(&mut self, text: &str) {
+        self.previous_line.clear();
+        if text.len() <= MAX_PREVIOUS_LINE_BYTES && !text.contains("level") {
+            self.previous_line.push_str(text.trim());
         }
     }
 
-    /// Whether the first line of a file is the header of a table.
-    fn opens_a_table(&mut self, text: &str) -> bool {
-        self.columns = Columns::of_header(text);
+    /// Parses the first line of a file as a table header. Returns whether it is one.
+    fn try_read_table_header(&mut self, text: &str) -> bool {
+        self.columns = CsvColumns::from_header(text);
         self.columns.is_some()
     }
 
-    fn take(&mut self, text: &str, number: u64, reason: Reason) -> bool {
-        if number == 1 && self.opens_a_table(text) {
+    fn handle_line(&mut self, text: &str, number: u64, reason: ParseReason) -> bool {
+        if number == 1 && self.try_read_table_header(text) {
             return false;
         }
         if self.columns.is_some() {
-            let unwrapped = self.unwrap(text);
-            self.read(&unwrapped, &unwrapped.body.fields(), number);
+            let unwrapped = self.strip_wrappers(text);
+            self.record_line(&unwrapped, &unwrapped.body.fields(), number);
             return false;
         }
-        if self.trace.is_some() && self.takes_a_frame(text) {
+        if self.trace.is_some() && self.try_read_frame(text) {
             return self.trace.is_some();
         }
-        if self.takes_a_piece(text) {
+        if self.try_append_piece(text) {
             return true;
         }
-        self.release();
-        self.wrapped = self.wrapped.filter(|lines| *lines < WHOLE_LINES).map(|lines| lines + 1);
+        self.flush_pending();
+        self.lines_since_wrap =
+            self.lines_since_wrap.filter(|lines| *lines < WRAP_RESET_LINES).map(|lines| lines + 1);
         let unwrapped = match reason {
-            Reason::Candidate => envelope::unwrap(text),
-            _ if self.wrapped.is_some() => Unwrapped::default(),
-            Reason::Next => {
-                self.glance(text.as_bytes());
+            ParseReason::Candidate => envelope::unwrap_line(text),
+            _ if self.lines_since_wrap.is_some() => UnwrappedLine::default(),
+            ParseReason::Requested => {
+                self.read_timestamp(text.as_bytes());
                 return false;
             }
         };
         let fields = unwrapped.body.fields();
-        let is_whole = self.wrapped.is_none() && !fields.open;
-        if is_whole || text.len() >= LONGEST_PUT_TOGETHER {
-            self.read(&unwrapped, &fields, number);
-            return self.wrapped.is_some() || self.trace.is_some();
+        let is_complete = self.lines_since_wrap.is_none() && !fields.is_incomplete;
+        if is_complete || text.len() >= MAX_JOINED_BYTES {
+            self.record_line(&unwrapped, &fields, number);
+            return self.lines_since_wrap.is_some() || self.trace.is_some();
         }
-        self.held = Some(Held { pieces: vec![text.to_owned()], number });
+        self.pending = Some(PendingLine { pieces: vec![text.to_owned()], number });
         true
     }
 }

@@ -2,235 +2,243 @@
 
 use std::cmp::Ordering;
 
-use super::root_error::Reason;
-use crate::doctor::logs::catalogue::Mark;
-use crate::doctor::logs::timestamp::{Stamp, earliest};
+use super::root_error::RootError;
+use crate::doctor::logs::catalogue::LifecycleMark;
+use crate::doctor::logs::timestamp::{LogTime, earliest};
 
-/// Maximum number of runs per process. In a longer crash loop the oldest are forgotten.
-const MOST_RUNS: usize = 500;
+/// Per process. In a longer crash loop, the oldest runs are dropped.
+const MAX_RUNS: usize = 500;
 
-/// Maximum number of processes that one may share lines with.
-const MOST_COPIES: usize = 8;
+/// Limits how many processes one process may share duplicate lines with.
+const MAX_OVERLAPS: usize = 8;
 
-/// All startup lines come within this many seconds.
-const START_TAKES: i64 = 60;
+/// All startup lines come within this time.
+const STARTUP_SECS: i64 = 60;
 
-/// Lines of a start may come this many seconds before the one that says so, such as warnings about the configuration.
-const PRELUDE: i64 = 5;
+/// Some lines, such as warnings about the configuration, may come this long before the line that announces
+/// the start.
+const PRE_START_SECS: i64 = 5;
 
-/// Maximum number of reasons, rings and seeds kept per run.
-const MOST_FACTS: usize = 16;
+/// Limits the errors, rings and seeds that are kept per run.
+const MAX_FACTS: usize = 16;
 
-/// A process: a pod in a prefix, or a file.
+/// A source of log lines: a pod that is named in line prefixes, or a file.
 #[derive(Debug, Default)]
-pub(crate) struct Process {
-    /// Its name in the prefix or file.
+pub(crate) struct LogProcess {
+    /// The pod name from the prefixes, or the file name.
     pub(crate) name: String,
-    /// The name it logs when it starts.
-    pub(crate) own_name: Option<String>,
-    /// The name used in sentences, once all is read: the one it logs, the one in prefixes, or the file name.
-    pub(crate) shown: String,
-    /// The program that wrote it, if its lines tell.
+    /// The name that the process logs when it starts.
+    pub(crate) logged_name: Option<String>,
+    /// The name used in sentences: `logged_name` if there is one, otherwise `name` without directories. It is
+    /// set after all lines are read.
+    pub(crate) display_name: String,
+    /// The program that the process runs, if its lines reveal it.
     pub(crate) program: Option<&'static str>,
-    /// How many lines were asked for that.
-    pub(crate) asked: u8,
-    /// Whether lines have its name in their prefix. Otherwise that is a file's.
+    /// How many lines were searched for the program's name.
+    pub(crate) program_checks: u8,
+    /// Whether `name` comes from line prefixes, not from a file.
     pub(crate) is_pod: bool,
-    /// Hosts that it logs as its addresses.
+    /// The hosts that the process logs as its own addresses.
     pub(crate) addresses: Vec<String>,
-    /// Whether several pods wrote these lines, and nothing tells whose they are.
-    pub(crate) mixed: bool,
-    /// The file with its last line.
+    /// Whether several pods wrote these lines, and they can't be told apart.
+    pub(crate) is_mixed: bool,
+    /// The index of the file with the process's last line.
     pub(crate) file: u32,
-    /// Its runs, in order at the end; never empty after the first line.
-    pub(crate) runs: Vec<Run>,
-    /// How many runs there were, including forgotten ones.
-    begun: u32,
+    /// Never empty after the first line. In chronological order once all lines are read.
+    pub(crate) runs: Vec<ProcessRun>,
+    /// The number of runs so far, including dropped ones.
+    runs_begun: u32,
     /// Whether the next line belongs to another run, because a log in reverse order has reached a start.
-    ended: bool,
-    /// The time of the last line that was read.
-    pub(crate) latest: Option<Stamp>,
-    /// How much more often the time went back from line to line than forwards.
-    backwards: i64,
-    /// Processes that logged lines of this one before, which shows that they are the same.
-    pub(crate) copies: Vec<SharedLines>,
-    /// Whether the last line with a time was given before.
-    pub(crate) repeats: bool,
+    run_ended: bool,
+    /// The time of the line that was read last.
+    pub(crate) last_read_time: Option<LogTime>,
+    /// How much more often the time went backwards from one line to the next than forwards.
+    reverse_score: i64,
+    /// The processes that logged some of this one's lines earlier in the input, which shows that they are the
+    /// same process.
+    pub(crate) overlaps: Vec<LineOverlap>,
+    /// Whether the last line with a timestamp was a duplicate.
+    pub(crate) last_was_duplicate: bool,
 }
 
-/// Lines that were given before, as those of another process or of another part of the same log.
+/// Counts the lines that already appeared, under another process or in another part of the same log.
 #[derive(Debug, Clone)]
-pub(crate) struct SharedLines {
-    pub(crate) of: u32,
-    pub(crate) lines: u64,
-    /// Lines that the other does not have, although it logged at that time.
-    pub(crate) others: u64,
-    /// Whether one of them has a time so exact that no other process can have logged the same line.
-    pub(crate) is_sure: bool,
+pub(crate) struct LineOverlap {
+    pub(crate) other_process: u32,
+    pub(crate) shared_lines: u64,
+    /// The lines that the other process lacks, although it was logging at that time.
+    pub(crate) unshared_lines: u64,
+    /// Whether a shared line has a timestamp so precise that two processes can't both have logged it.
+    pub(crate) is_conclusive: bool,
 }
 
-/// One run of a process.
+/// One run of a process, from a start to an exit.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Run {
-    /// Its number among all runs of the process, while lines are read.
+pub(crate) struct ProcessRun {
+    /// Identifies the run within its process while lines are being read.
     pub(crate) number: u32,
     /// The earliest timestamp.
-    pub(crate) first: Option<Stamp>,
+    pub(crate) first: Option<LogTime>,
     /// The latest timestamp.
-    pub(crate) last: Option<Stamp>,
-    /// When it started, if logged.
-    pub(crate) start: Option<Stamp>,
+    pub(crate) last: Option<LogTime>,
+    /// When the run started, if that was logged.
+    pub(crate) start: Option<LogTime>,
     /// Whether a start was logged, even without a timestamp.
     pub(crate) started: bool,
     /// When all modules were running.
-    pub(crate) up: Option<Stamp>,
-    /// When it first joined the cluster.
-    pub(crate) joined: Option<Stamp>,
-    /// When it started to shut down.
-    pub(crate) stopping: Option<Stamp>,
-    /// When it had stopped.
-    pub(crate) stopped: Option<Stamp>,
-    /// When it exited because of an error.
-    pub(crate) crashed: Option<Stamp>,
-    /// Whether it exited because of an error, even without a timestamp.
+    pub(crate) up: Option<LogTime>,
+    /// When the process first joined the cluster.
+    pub(crate) joined: Option<LogTime>,
+    /// When the process began to shut down.
+    pub(crate) stopping: Option<LogTime>,
+    /// When the shutdown was complete.
+    pub(crate) stopped: Option<LogTime>,
+    /// When the process exited because of an error.
+    pub(crate) crashed: Option<LogTime>,
+    /// Whether the process exited because of an error, even if that line has no timestamp.
     pub(crate) failed: bool,
-    /// What it says of itself.
-    pub(crate) facts: Facts,
+    pub(crate) facts: RunFacts,
 }
 
-/// What a run logs about itself and its end.
+/// What a run logs about itself and its exit.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Facts {
-    /// Its name in memberlist, with the random end that each start brings.
+pub(crate) struct RunFacts {
+    /// The memberlist name, with the random suffix that changes on each start.
     pub(crate) node: Option<String>,
-    /// Its `cluster_label`; empty if it has none.
+    /// The `cluster_label`; empty if none is set.
     pub(crate) label: Option<String>,
-    /// Rings, and its id in them.
+    /// (ring, instance ID) for each ring that the process is in.
     pub(crate) ids: Vec<(String, String)>,
-    /// Hosts in its join list.
+    /// The hosts in the join list.
     pub(crate) seeds: Vec<String>,
-    /// How many addresses of the join list answered.
+    /// How many addresses of the join list responded.
     pub(crate) reached: usize,
-    /// Errors it exits with, without what others wrap around them.
-    pub(crate) reasons: Vec<Reason>,
-    /// Loki's first own function in the stack trace of its panic.
-    pub(crate) frame: Option<String>,
-    /// Whether it has removed its entry from the ingesters' ring.
+    /// The innermost errors that the process exits with.
+    pub(crate) exit_errors: Vec<RootError>,
+    /// The first of Loki's own functions in the stack trace of a panic.
+    pub(crate) panic_function: Option<String>,
+    /// Whether the process has removed its entry from the ingesters' ring.
     pub(crate) unregistered: bool,
 }
 
-impl Facts {
-    /// Keeps a fact once, up to a limit.
-    pub(crate) fn keep<T: PartialEq>(facts: &mut Vec<T>, fact: T) {
-        if facts.len() < MOST_FACTS && !facts.contains(&fact) {
+impl RunFacts {
+    /// Adds a fact unless it is already there or `MAX_FACTS` is reached.
+    pub(crate) fn push_unique<T: PartialEq>(facts: &mut Vec<T>, fact: T) {
+        if facts.len() < MAX_FACTS && !facts.contains(&fact) {
             facts.push(fact);
         }
     }
 }
 
-impl Run {
-    /// Whether its log says how it ended.
-    pub(crate) const fn ended_with_a_word(&self) -> bool {
+impl ProcessRun {
+    /// Whether the log shows how the run ended: with a shutdown or with an error.
+    pub(crate) const fn has_logged_exit(&self) -> bool {
         self.stopping.is_some() || self.stopped.is_some() || self.failed
     }
 }
 
-impl Process {
-    /// A process without lines yet.
-    pub(crate) fn named(name: String, is_pod: bool, file: u32) -> Self {
+impl LogProcess {
+    pub(crate) fn new(name: String, is_pod: bool, file: u32) -> Self {
         Self { name, is_pod, file, ..Self::default() }
     }
 
-    /// Begins a run. If there are too many, the oldest is forgotten.
-    fn begin_run(&mut self, start: Option<Stamp>) {
-        if self.runs.len() >= MOST_RUNS {
+    /// Begins a run. If there are too many, the oldest is dropped.
+    fn begin_run(&mut self, start: Option<LogTime>) {
+        if self.runs.len() >= MAX_RUNS {
             let oldest = self.runs.iter().enumerate().min_by_key(|(_, run)| run.first);
-            self.runs.remove(oldest.map_or(0, |(place, _)| place));
+            self.runs.remove(oldest.map_or(0, |(index, _)| index));
         }
-        self.runs.push(Run { number: self.begun, start, ..Run::default() });
-        self.begun += 1;
+        self.runs.push(ProcessRun { number: self.runs_begun, start, ..ProcessRun::default() });
+        self.runs_begun += 1;
     }
 
-    /// The run with this number, unless it is forgotten.
-    pub(crate) fn run(&mut self, number: u32) -> Option<&mut Run> {
+    /// Returns the run with this number, unless it was dropped.
+    pub(crate) fn run_mut(&mut self, number: u32) -> Option<&mut ProcessRun> {
         self.runs.iter_mut().rfind(|run| run.number == number)
     }
 
-    /// Whether its log has the newest lines first.
-    pub(crate) const fn is_backwards(&self) -> bool {
-        self.backwards > 0
+    /// Whether the log has the newest lines first.
+    pub(crate) const fn is_newest_first(&self) -> bool {
+        self.reverse_score > 0
     }
 
-    /// Records that a line was given before.
-    pub(crate) fn copy(&mut self, of: u32, is_sure: bool) {
-        if let Some(copy) = self.copies.iter_mut().find(|copy| copy.of == of) {
-            copy.lines += 1;
-            copy.is_sure |= is_sure;
-        } else if self.copies.len() < MOST_COPIES {
-            self.copies.push(SharedLines { of, lines: 1, others: 0, is_sure });
+    /// Records that a line already appeared under `other_process`.
+    pub(crate) fn record_duplicate(&mut self, other_process: u32, is_conclusive: bool) {
+        if let Some(overlap) = self.overlaps.iter_mut().find(|overlap| overlap.other_process == other_process)
+        {
+            overlap.shared_lines += 1;
+            overlap.is_conclusive |= is_conclusive;
+        } else if self.overlaps.len() < MAX_OVERLAPS {
+            self.overlaps.push(LineOverlap {
+                other_process,
+                shared_lines: 1,
+                unshared_lines: 0,
+                is_conclusive,
+            });
         }
     }
 
     /// Records a line and its mark. Returns the number of its run.
-    pub(crate) fn note(&mut self, time: Option<Stamp>, mark: Option<Mark>) -> u32 {
-        if self.runs.is_empty() || self.ended {
+    pub(crate) fn record_line(&mut self, time: Option<LogTime>, mark: Option<LifecycleMark>) -> u32 {
+        if self.runs.is_empty() || self.run_ended {
             self.begin_run(None);
         }
-        self.ended = false;
+        self.run_ended = false;
         if time.is_some() {
-            let order = self.latest.map_or(Ordering::Equal, |latest| Some(latest).cmp(&time));
-            self.backwards += order as i64;
-            self.latest = time;
+            let order = self.last_read_time.map_or(Ordering::Equal, |latest| Some(latest).cmp(&time));
+            self.reverse_score += order as i64;
+            self.last_read_time = time;
         }
         match mark {
-            Some(Mark::Start) => self.begin(time),
-            Some(Mark::Boot) => self.boot(time),
+            Some(LifecycleMark::Start) => self.handle_start(time),
+            Some(LifecycleMark::Boot) => self.handle_boot(time),
             _ => {}
         }
         let last = self.runs.len() - 1;
         let run = &mut self.runs[last];
-        // Nothing comes before a start. Such lines were saved again, or the log is put together from pieces.
-        let is_older =
-            run.started && run.start.zip(time).is_some_and(|(start, time)| time < start.plus(-PRELUDE));
-        let has_time = |run: &Run| run.first <= time && time <= run.last;
-        let place = self.runs.iter().rposition(has_time).filter(|_| is_older).unwrap_or(last);
-        let run = &mut self.runs[place];
-        run.failed |= mark == Some(Mark::Crashed);
+        // No line of a run can precede its start, so an older line was saved twice, or the log was assembled
+        // from pieces.
+        let is_older = run.started
+            && run.start.zip(time).is_some_and(|(start, time)| time < start.plus_secs(-PRE_START_SECS));
+        let covers_time = |run: &ProcessRun| run.first <= time && time <= run.last;
+        let index = self.runs.iter().rposition(covers_time).filter(|_| is_older).unwrap_or(last);
+        let run = &mut self.runs[index];
+        run.failed |= mark == Some(LifecycleMark::Crashed);
         if let Some(time) = time {
             run.first = run.first.filter(|first| is_older || *first < time).or(Some(time));
             run.last = run.last.max(Some(time));
-            let place = match mark {
-                Some(Mark::Up) => Some(&mut run.up),
-                Some(Mark::Joined) => Some(&mut run.joined),
-                Some(Mark::Stopping) => Some(&mut run.stopping),
-                Some(Mark::Stopped) => Some(&mut run.stopped),
-                Some(Mark::Crashed) => Some(&mut run.crashed),
+            let slot = match mark {
+                Some(LifecycleMark::Up) => Some(&mut run.up),
+                Some(LifecycleMark::Joined) => Some(&mut run.joined),
+                Some(LifecycleMark::Stopping) => Some(&mut run.stopping),
+                Some(LifecycleMark::Stopped) => Some(&mut run.stopped),
+                Some(LifecycleMark::Crashed) => Some(&mut run.crashed),
                 _ => None,
             };
-            if let Some(place) = place {
-                *place = earliest(*place, Some(time));
+            if let Some(slot) = slot {
+                *slot = earliest(*slot, Some(time));
             }
         }
         run.number
     }
 
     /// Handles the first line of a process.
-    fn begin(&mut self, time: Option<Stamp>) {
+    fn handle_start(&mut self, time: Option<LogTime>) {
         let Some(run) = self.runs.last_mut() else { return };
-        let backwards = time.zip(run.first).is_some_and(|(time, first)| time < first) && !run.started;
-        let is_prelude = !run.started
-            && !run.ended_with_a_word()
+        let is_reversed = time.zip(run.first).is_some_and(|(time, first)| time < first) && !run.started;
+        let is_pre_start = !run.started
+            && !run.has_logged_exit()
             && run.up.or(run.joined).is_none()
-            && time.zip(run.first).is_some_and(|(time, first)| time <= first.plus(PRELUDE));
-        let is_new = (run.first.is_some() || run.started) && !backwards && !is_prelude;
-        // Some startup lines may come before that one.
+            && time.zip(run.first).is_some_and(|(time, first)| time <= first.plus_secs(PRE_START_SECS));
+        let is_new = (run.first.is_some() || run.started) && !is_reversed && !is_pre_start;
+        // Other startup lines may come before the start line.
         let just_began = run.start.zip(time).is_some_and(|(start, time)| {
-            (time.0 - start.0).abs() < START_TAKES * crate::doctor::logs::timestamp::SECOND / 6
+            (time.0 - start.0).abs() < STARTUP_SECS * crate::doctor::logs::timestamp::NANOS_PER_SEC / 6
         });
-        if is_new && !(just_began && !run.ended_with_a_word() && !run.started) {
+        if is_new && !(just_began && !run.has_logged_exit() && !run.started) {
             self.begin_run(None);
         }
-        self.ended = backwards;
+        self.run_ended = is_reversed;
         if let Some(run) = self.runs.last_mut() {
             run.start = time.or(run.start);
             run.started = true;
@@ -238,46 +246,48 @@ impl Process {
     }
 
     /// Handles a line that is only logged during startup.
-    fn boot(&mut self, time: Option<Stamp>) {
+    fn handle_boot(&mut self, time: Option<LogTime>) {
         let (Some(run), Some(time)) = (self.runs.last_mut(), time) else { return };
         match (run.start, run.first) {
-            (Some(start), _) if time.seconds_since(start) < 5 * START_TAKES => {}
-            (Some(_), _) if !run.ended_with_a_word() => {}
+            (Some(start), _) if time.seconds_since(start) < 5 * STARTUP_SECS => {}
+            (Some(_), _) if !run.has_logged_exit() => {}
             (None, None) => run.start = Some(time),
-            (None, Some(first)) if time.seconds_since(first).abs() < START_TAKES => {
+            (None, Some(first)) if time.seconds_since(first).abs() < STARTUP_SECS => {
                 run.start = Some(first.min(time));
             }
             _ => self.begin_run(Some(time)),
         }
     }
 
-    /// Whether a name in memberlist shows that this is a new process of the same pod.
+    /// Whether the memberlist name `node` shows that this is a new process of the same pod.
     pub(crate) fn is_new_start(&self, node: &str) -> bool {
-        let known = self.runs.last().and_then(|run| run.facts.node.as_deref());
-        known.is_some_and(|known| known != node && without_suffix(known) == without_suffix(node))
+        let previous = self.runs.last().and_then(|run| run.facts.node.as_deref());
+        previous.is_some_and(|previous| {
+            previous != node && strip_random_suffix(previous) == strip_random_suffix(node)
+        })
     }
 
-    /// The name used in sentences.
-    pub(crate) fn shown_name(&self) -> &str {
-        &self.shown
+    pub(crate) fn display_name(&self) -> &str {
+        &self.display_name
     }
 }
 
-/// A memberlist name without its random end, eight hexadecimal digits: `loki-3-6b7a65c4` becomes `loki-3`. People who
-/// quote such names shorten the end to four.
-pub(crate) fn without_suffix(name: &str) -> &str {
-    let is_random = |end: &str| {
-        let has = |kind: fn(&u8) -> bool| end.as_bytes().iter().any(kind);
-        end.bytes().all(|b| b.is_ascii_hexdigit())
-            && (end.len() == 8 || end.len() == 4 && has(u8::is_ascii_digit) && has(u8::is_ascii_alphabetic))
+/// Strips the random suffix of eight hex digits from a memberlist name: `loki-3-6b7a65c4` becomes `loki-3`.
+/// Also strips four, because people shorten the suffix when they quote a name.
+pub(crate) fn strip_random_suffix(name: &str) -> &str {
+    let is_random = |suffix: &str| {
+        let has = |class: fn(&u8) -> bool| suffix.as_bytes().iter().any(class);
+        suffix.bytes().all(|b| b.is_ascii_hexdigit())
+            && (suffix.len() == 8
+                || suffix.len() == 4 && has(u8::is_ascii_digit) && has(u8::is_ascii_alphabetic))
     };
     match name.rsplit_once('-') {
-        Some((base, end)) if is_random(end) && !base.is_empty() => base,
+        Some((base, suffix)) if is_random(suffix) && !base.is_empty() => base,
         _ => name,
     }
 }
 
-/// The host of `host:port`, without brackets. An IPv6 address without a port is all host.
+/// Returns the host of `host:port`, without brackets. An IPv6 address without a port is returned whole.
 pub(crate) fn host(address: &str) -> &str {
     if let Some(inside) = address.strip_prefix('[') {
         return inside.split(']').next().unwrap_or_default();
@@ -292,77 +302,78 @@ pub(crate) fn host(address: &str) -> &str {
 mod tests {
     use super::*;
 
-    fn at(seconds: i64) -> Option<Stamp> {
-        Some(Stamp(1_700_000_000 * crate::doctor::logs::timestamp::SECOND).plus(seconds))
+    fn at(seconds: i64) -> Option<LogTime> {
+        Some(LogTime(1_700_000_000 * crate::doctor::logs::timestamp::NANOS_PER_SEC).plus_secs(seconds))
     }
 
     #[test]
     fn a_start_begins_a_run_forwards_and_backwards() {
-        let mut forwards = Process::default();
+        let mut forwards = LogProcess::default();
         let marks = [
-            (0, Some(Mark::Start)),
+            (0, Some(LifecycleMark::Start)),
             (5, None),
-            (90, Some(Mark::Stopping)),
-            (100, Some(Mark::Start)),
+            (90, Some(LifecycleMark::Stopping)),
+            (100, Some(LifecycleMark::Start)),
             (105, None),
         ];
-        let runs = marks.map(|(seconds, mark)| forwards.note(at(seconds), mark));
+        let runs = marks.map(|(seconds, mark)| forwards.record_line(at(seconds), mark));
         assert_eq!(runs, [0, 0, 0, 1, 1]);
-        let mut backwards = Process::default();
+        let mut backwards = LogProcess::default();
         let mut reversed = marks;
         reversed.reverse();
-        let runs = reversed.map(|(seconds, mark)| backwards.note(at(seconds), mark));
+        let runs = reversed.map(|(seconds, mark)| backwards.record_line(at(seconds), mark));
         assert_eq!(runs, [0, 0, 1, 1, 1]);
         assert_eq!(backwards.runs[1].start, at(0));
-        assert!(backwards.is_backwards() && !forwards.is_backwards());
+        assert!(backwards.is_newest_first() && !forwards.is_newest_first());
     }
 
     #[test]
-    fn a_crash_loop_keeps_its_newest_runs_in_whatever_order_it_is_told() {
-        let marks = (0..900).flat_map(|n| [(n * 60, Mark::Start), (n * 60 + 3, Mark::Crashed)]);
+    fn a_crash_loop_keeps_its_newest_runs_in_either_order() {
+        let marks =
+            (0..900).flat_map(|n| [(n * 60, LifecycleMark::Start), (n * 60 + 3, LifecycleMark::Crashed)]);
         let forwards = Vec::from_iter(marks);
         let backwards = Vec::from_iter(forwards.iter().copied().rev());
         for lines in [forwards, backwards] {
-            let mut process = Process::default();
+            let mut process = LogProcess::default();
             for (seconds, mark) in lines {
-                process.note(at(seconds), Some(mark));
+                process.record_line(at(seconds), Some(mark));
             }
             let mut starts = Vec::from_iter(process.runs.iter().filter_map(|run| run.start));
             starts.sort();
-            assert_eq!((starts.len(), starts.last().copied()), (MOST_RUNS, at(899 * 60)));
-            // The one that was read last may be older.
+            assert_eq!((starts.len(), starts.last().copied()), (MAX_RUNS, at(899 * 60)));
+            // The run that was read last may be an older one.
             assert_eq!(starts.get(1).copied(), at(401 * 60));
         }
     }
 
     #[test]
-    fn what_comes_just_before_a_start_belongs_to_it() {
-        let starts = |warned: i64| {
-            let mut process = Process::default();
-            process.note(at(warned), None);
-            process.note(at(10), Some(Mark::Start));
+    fn lines_just_before_a_start_belong_to_its_run() {
+        let run_count = |warning_at: i64| {
+            let mut process = LogProcess::default();
+            process.record_line(at(warning_at), None);
+            process.record_line(at(10), Some(LifecycleMark::Start));
             process.runs.len()
         };
-        assert_eq!((starts(9), starts(2)), (1, 2));
+        assert_eq!((run_count(9), run_count(2)), (1, 2));
     }
 
     #[test]
-    fn without_the_first_line_other_lines_of_a_start_tell_it() {
-        let mut process = Process::default();
-        process.note(at(3), Some(Mark::Boot));
+    fn boot_lines_begin_a_run_without_a_start_line() {
+        let mut process = LogProcess::default();
+        process.record_line(at(3), Some(LifecycleMark::Boot));
         assert_eq!(process.runs[0].start, at(3));
-        process.note(at(900), None);
-        process.note(at(901), Some(Mark::Crashed));
-        process.note(at(990), Some(Mark::Boot));
+        process.record_line(at(900), None);
+        process.record_line(at(901), Some(LifecycleMark::Crashed));
+        process.record_line(at(990), Some(LifecycleMark::Boot));
         assert_eq!((process.runs.len(), process.runs[1].start), (2, at(990)));
     }
 
     #[test]
-    fn names_and_addresses_are_reduced_to_what_identifies() {
-        assert_eq!(without_suffix("loki-3-6b7a65c4"), "loki-3");
-        assert_eq!(without_suffix("loki-hz7pj-9f3c"), "loki-hz7pj");
-        for whole in ["loki-ingester-0", "loki-1234", "loki-5d8f7-hz7pj"] {
-            assert_eq!(without_suffix(whole), whole);
+    fn suffixes_and_ports_are_stripped() {
+        assert_eq!(strip_random_suffix("loki-3-6b7a65c4"), "loki-3");
+        assert_eq!(strip_random_suffix("loki-hz7pj-9f3c"), "loki-hz7pj");
+        for unchanged in ["loki-ingester-0", "loki-1234", "loki-5d8f7-hz7pj"] {
+            assert_eq!(strip_random_suffix(unchanged), unchanged);
         }
         for (address, expected) in
             [("10.0.0.1:9095", "10.0.0.1"), ("[::1]:7946", "::1"), ("::1", "::1"), ("a.svc:7946", "a.svc")]

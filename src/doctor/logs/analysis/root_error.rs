@@ -1,12 +1,11 @@
-//! The innermost reason in an error. Modules and services wrap each other's errors, and only the last one says what
-//! happened.
+//! Extracts the innermost error. Modules and services wrap each other's errors, and only the innermost one
+//! says what happened.
 
-use crate::doctor::logs::report::quote::{cut, shorten};
+use crate::doctor::logs::report::quote::{shorten, truncate};
 
-/// Maximum length of a reason in characters.
-const LONGEST: usize = 240;
+const MAX_ERROR_CHARS: usize = 240;
 
-/// What others put before an error; the reason comes after the last of them.
+/// Prefixes that modules and services add to an error. The innermost error comes after the last of them.
 const WRAPPERS: [&str; 11] = [
     "failure: ",
     "has failed: ",
@@ -22,7 +21,7 @@ const WRAPPERS: [&str; 11] = [
 ];
 
 /// Errors that only repeat that something else failed.
-const ECHOES: [&str; 8] = [
+const SECONDARY_ERRORS: [&str; 8] = [
     "context canceled",
     "failed services",
     "invalid service state",
@@ -33,65 +32,67 @@ const ECHOES: [&str; 8] = [
     "not healthy, 0 terminated",
 ];
 
-/// How an error begins that comes from the system, not from Loki.
-const SYSTEM: [&str; 14] = [
+/// The beginnings of errors that come from the system or a library, not from Loki.
+const SYSTEM_ERROR_PREFIXES: [&str; 14] = [
     "Get \"", "Post \"", "Put \"", "dial ", "listen ", "lookup ", "open ", "mkdir ", "stat ", "read ",
     "write ", "rename ", "remove ", "yaml: ",
 ];
 
-/// Why something failed.
+/// The innermost error of a failure.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Reason {
-    /// The module that failed, if the line says it.
+pub(crate) struct RootError {
+    /// The module that failed, if the line names it.
     pub(crate) module: Option<String>,
-    /// The error, without what is wrapped around it.
+    /// The error without its wrappers.
     pub(crate) text: String,
 }
 
-impl Reason {
-    /// The innermost reason in an error. `None` if it only repeats that something else failed.
-    pub(crate) fn in_error(error: &str, module: Option<&str>) -> Option<Self> {
-        // With a stack trace, the innermost error comes first, then what was wrapped around it.
-        let says_something =
-            |line: &&str| !line.is_empty() && !is_frame(line) && !line.starts_with("MULTIPLE CONFIG ERRORS");
-        let mut lines = error.lines().map(str::trim).filter(says_something);
+impl RootError {
+    /// Extracts the innermost error. `None` if it only repeats that something else failed.
+    pub(crate) fn extract(error: &str, module: Option<&str>) -> Option<Self> {
+        // With a stack trace, the innermost error comes first, followed by its wrappers.
+        let is_content = |line: &&str| {
+            !line.is_empty() && !is_stack_frame(line) && !line.starts_with("MULTIPLE CONFIG ERRORS")
+        };
+        let mut lines = error.lines().map(str::trim).filter(is_content);
         let first = lines.next()?;
-        let named = std::iter::once(first).chain(lines).find_map(|line| {
+        let named_module = std::iter::once(first).chain(lines).find_map(|line| {
             let (_, module) = line.split_once("initialising module: ")?;
             module.split([':', ' ']).next()
         });
-        let text = unwrapped(first);
-        let is_echo = text.is_empty() || ECHOES.iter().any(|echo| text.contains(echo));
-        (!is_echo).then(|| Self {
-            module: module.or(named).filter(|name| !name.is_empty()).map(|name| cut(name, 60)),
-            text: shorten(text, LONGEST),
+        let text = strip_wrappers(first);
+        let is_secondary = text.is_empty() || SECONDARY_ERRORS.iter().any(|marker| text.contains(marker));
+        (!is_secondary).then(|| Self {
+            module: module.or(named_module).filter(|name| !name.is_empty()).map(|name| truncate(name, 60)),
+            text: shorten(text, MAX_ERROR_CHARS),
         })
     }
 }
 
-/// Whether a line belongs to the stack trace of an error, with the name of the module above it.
+/// Whether a line belongs to an error's stack trace, including the line above it that names the module.
 pub(crate) fn is_trace(line: &str) -> bool {
-    line.starts_with("error initialising module: ") || is_frame(line)
+    line.starts_with("error initialising module: ") || is_stack_frame(line)
 }
 
-/// A line of a stack trace.
-fn is_frame(line: &str) -> bool {
+fn is_stack_frame(line: &str) -> bool {
     ["github.com/", "main.main", "runtime.", "/usr/local/go", "/src/", "/go/"]
         .iter()
         .any(|start| line.starts_with(start))
 }
 
-fn unwrapped(error: &str) -> &str {
-    let after = |wrapper: &&str| error.rfind(*wrapper).map(|at| at + wrapper.len());
+fn strip_wrappers(error: &str) -> &str {
+    let after = |wrapper: &&str| error.rfind(*wrapper).map(|offset| offset + wrapper.len());
     let mut text = &error[WRAPPERS.iter().filter_map(after).max().unwrap_or(0)..];
-    let begins = |sign: &&str| {
-        text.match_indices(*sign).map(|(at, _)| at).find(|at| *at == 0 || text[..*at].ends_with(": "))
+    let find_start = |prefix: &&str| {
+        text.match_indices(*prefix)
+            .map(|(offset, _)| offset)
+            .find(|offset| *offset == 0 || text[..*offset].ends_with(": "))
     };
-    if let Some(at) = SYSTEM.iter().filter_map(begins).min() {
-        text = &text[at..];
+    if let Some(offset) = SYSTEM_ERROR_PREFIXES.iter().filter_map(find_start).min() {
+        text = &text[offset..];
     }
     text = text.split(". Use `-config.expand-env").next().unwrap_or_default().trim();
-    let count = |text: &str, sign: char| text.matches(sign).count();
+    let count = |text: &str, bracket: char| text.matches(bracket).count();
     while text.ends_with(']') && count(text, ']') > count(text, '[') {
         text = text[..text.len() - 1].trim_end();
     }
@@ -102,8 +103,8 @@ fn unwrapped(error: &str) -> &str {
 mod tests {
     use super::*;
 
-    fn reason(error: &str) -> Option<String> {
-        Reason::in_error(error, None).map(|reason| reason.text)
+    fn root_error(error: &str) -> Option<String> {
+        RootError::extract(error, None).map(|reason| reason.text)
     }
 
     #[test]
@@ -128,22 +129,22 @@ mod tests {
                 "listen tcp :3100: bind: address already in use",
             ),
         ] {
-            assert_eq!(reason(error).as_deref(), Some(expected));
+            assert_eq!(root_error(error).as_deref(), Some(expected));
         }
         let compactor =
-            Reason::in_error("mkdir : x\nerror initialising module: compactor\nmain.main\n", None);
+            RootError::extract("mkdir : x\nerror initialising module: compactor\nmain.main\n", None);
         assert_eq!(compactor.and_then(|reason| reason.module).as_deref(), Some("compactor"));
     }
 
     #[test]
-    fn an_echo_is_no_reason() {
-        for echo in [
+    fn secondary_errors_have_no_root_error() {
+        for secondary in [
             "context canceled",
             "failed services\ngithub.com/grafana/loki/v3/pkg/loki.(*Loki).Run\n\t/src/loki.go:1",
             "failed to start querier, because it depends on module ring, which has failed: context canceled",
             "",
         ] {
-            assert_eq!(reason(echo), None, "{echo}");
+            assert_eq!(root_error(secondary), None, "{secondary}");
         }
     }
 }

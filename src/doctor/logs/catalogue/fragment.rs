@@ -21,7 +21,7 @@ pub(crate) fn entry(catalogue: &Catalogue, fields: &Fields<'_>) -> Option<usize>
         return None;
     }
     // So is a quoted message below a warning: "processing request" is not "error processing request".
-    if fields.structured && !fields.open && fields.level < Level::Warn {
+    if fields.is_structured && !fields.is_incomplete && fields.level < Level::Warn {
         return None;
     }
     let typed = words(&fields.msg);

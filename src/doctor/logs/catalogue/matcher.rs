@@ -1,5 +1,5 @@
-//! Searches for all messages in one pass, with an Aho–Corasick automaton over one literal of each pattern and the
-//! marks of warnings and errors. Only matching lines are parsed.
+//! Searches for all messages in one pass, with an Aho–Corasick automaton over one literal of each pattern and
+//! the markers of warnings and errors. Only matching lines are parsed.
 
 use aho_corasick::automaton::{Automaton as _, OverlappingState};
 use aho_corasick::dfa::DFA;
@@ -7,8 +7,9 @@ use aho_corasick::{Input, MatchKind, StartKind};
 
 use super::pattern::Pattern;
 
-/// Marks of warnings, errors and failed queries in the various log formats. Case does not matter.
-const LOUD: [&str; 25] = [
+/// Markers of warnings, errors and failed queries in the various log formats. They are matched
+/// case-insensitively.
+const SEVERITY_MARKERS: [&str; 25] = [
     "=warn",
     "=error",
     "=err ",
@@ -21,7 +22,7 @@ const LOUD: [&str; 25] = [
     ": \"warn",
     ": \"error",
     ": \"fatal",
-    // JSON in a wrapper of JSON, and in a table.
+    // JSON that is escaped inside a JSON wrapper, and inside a CSV cell.
     ":\\\"warn",
     ":\\\"error",
     ":\\\"fatal",
@@ -38,24 +39,24 @@ const LOUD: [&str; 25] = [
 ];
 
 /// Longer literals make the automaton larger but rarely more precise.
-const LONGEST: usize = 18;
+const MAX_LITERAL_BYTES: usize = 18;
 
-/// The automaton: literals of the patterns first, then the marks.
+/// An automaton over the literals of the patterns, followed by `SEVERITY_MARKERS`.
 #[derive(Debug, Default)]
 pub struct Matcher {
     automaton: Option<DFA>,
-    patterns: usize,
+    pattern_count: usize,
 }
 
 impl Matcher {
-    /// A matcher for `patterns`, numbered in their order.
+    /// Builds a matcher for `patterns`, which are indexed in iteration order.
     pub fn new<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Self {
         let mut literals = Vec::from_iter(patterns.map(|pattern| {
             let anchor = pattern.anchor();
-            &anchor[..anchor.len().min(LONGEST)]
+            &anchor[..anchor.len().min(MAX_LITERAL_BYTES)]
         }));
-        let patterns = literals.len();
-        literals.extend(LOUD.iter().map(|mark| mark.as_bytes()));
+        let pattern_count = literals.len();
+        literals.extend(SEVERITY_MARKERS.iter().map(|marker| marker.as_bytes()));
         let automaton = DFA::builder()
             .ascii_case_insensitive(true)
             .match_kind(MatchKind::Standard)
@@ -63,25 +64,25 @@ impl Matcher {
             .prefilter(false)
             .build(&literals)
             .ok();
-        Self { automaton, patterns }
+        Self { automaton, pattern_count }
     }
 
-    /// Start and end of the first match in `bytes` after `from`.
-    pub fn next(&self, bytes: &[u8], from: usize) -> Option<(usize, usize)> {
+    /// Returns the start and end of the first match in `bytes` at or after `from`.
+    pub fn find_from(&self, bytes: &[u8], from: usize) -> Option<(usize, usize)> {
         let found = self.automaton.as_ref()?.try_find(&Input::new(bytes).range(from..)).ok()??;
         Some((found.start(), found.end()))
     }
 
-    /// Numbers of the patterns whose literal is in `text`, each once.
-    pub fn patterns_in(&self, text: &str, numbers: &mut Vec<usize>) {
-        numbers.clear();
+    /// Fills `indexes` with the patterns whose literal occurs in `text`, without duplicates.
+    pub fn patterns_in(&self, text: &str, indexes: &mut Vec<usize>) {
+        indexes.clear();
         let Some(automaton) = &self.automaton else { return };
         let (input, mut state) = (Input::new(text), OverlappingState::start());
         while automaton.try_find_overlapping(&input, &mut state).is_ok() {
             let Some(found) = state.get_match() else { break };
-            let number = found.pattern().as_usize();
-            if number < self.patterns && !numbers.contains(&number) {
-                numbers.push(number);
+            let index = found.pattern().as_usize();
+            if index < self.pattern_count && !indexes.contains(&index) {
+                indexes.push(index);
             }
         }
     }

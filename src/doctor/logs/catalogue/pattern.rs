@@ -8,34 +8,34 @@ use memchr::memmem::Finder;
 
 #[derive(Debug)]
 pub struct Pattern {
-    at_start: bool,
-    at_end: bool,
+    anchored_start: bool,
+    anchored_end: bool,
     /// The parts between `{}`, in order.
     blocks: Vec<Block>,
-    /// Starts with a gap, so its first part need not be at the start.
-    open_start: bool,
+    /// Whether the pattern starts with `{}`, so that its first part need not be at the start of the text.
+    starts_with_gap: bool,
 }
 
-/// Literals with words between them.
+/// A sequence of literals, with a one-word capture between each pair.
 #[derive(Debug, Default)]
 struct Block {
     literals: Vec<Finder<'static>>,
-    /// The name of the word after each literal. There is one fewer than literals, or as many if the pattern ends with
-    /// a word.
-    words: Vec<String>,
+    /// The name of the capture after each literal. There is one fewer than literals, or as many if the
+    /// pattern ends with a capture.
+    capture_names: Vec<String>,
 }
 
-/// Maximum length of a captured word in bytes.
-const LONGEST_WORD: usize = 300;
+const MAX_CAPTURE_BYTES: usize = 300;
 
 /// Position of a match, and its captures.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Found<'t> {
+pub struct PatternMatch<'t> {
     /// Start of the first literal.
     pub start: usize,
     /// End of the last literal or word.
     pub end: usize,
-    /// Bytes from the start of the first literal to the end of the last. The longer of two matches is more specific.
+    /// The number of bytes from the start of the first literal to the end of the last. The longer of two
+    /// matches is more specific.
     pub length: usize,
     /// Name and text of each named gap, trimmed.
     pub captures: Vec<(&'t str, &'t str)>,
@@ -56,13 +56,13 @@ pub enum PatternError {
 }
 
 impl Pattern {
-    /// Parses the notation described above.
+    /// Parses the notation that is described in the module's documentation.
     pub fn parse(text: &str) -> Result<Self, PatternError> {
         let body = text.strip_prefix('^').unwrap_or(text);
-        let (at_start, at_end) = (body.len() < text.len(), body.ends_with('$'));
+        let (anchored_start, anchored_end) = (body.len() < text.len(), body.ends_with('$'));
         let mut rest = body.strip_suffix('$').unwrap_or(body);
         let (mut blocks, mut block, mut longest) = (Vec::new(), Block::default(), 0);
-        let open_start = rest.starts_with("{}");
+        let starts_with_gap = rest.starts_with("{}");
         while !rest.is_empty() {
             let open = rest.find('{').unwrap_or(rest.len());
             let (literal, after) = rest.split_at(open);
@@ -83,9 +83,9 @@ impl Pattern {
                     match &inside[..close] {
                         "" if block.literals.is_empty() => {}
                         "" => blocks.push(std::mem::take(&mut block)),
-                        // What stands before the first literal has no beginning.
+                        // A capture before the first literal has no defined start, so it is ignored.
                         _ if block.literals.is_empty() => {}
-                        name => block.words.push(name.to_owned()),
+                        name => block.capture_names.push(name.to_owned()),
                     }
                     &inside[close + 1..]
                 }
@@ -97,11 +97,11 @@ impl Pattern {
         if longest < 4 {
             return Err(PatternError::NoLiteral(text.to_owned()));
         }
-        Ok(Self { at_start, at_end, blocks, open_start })
+        Ok(Self { anchored_start, anchored_end, blocks, starts_with_gap })
     }
 
-    /// The longest literal, in lower case. Without it the pattern cannot match. Ends at quotes and backslashes, which
-    /// encodings change.
+    /// Returns the longest literal in lower case, without which the pattern cannot match. Literals are split
+    /// at characters that encodings escape, such as quotes and backslashes.
     pub fn anchor(&self) -> &[u8] {
         let literals = self.blocks.iter().flat_map(|block| &block.literals);
         let pieces = literals.flat_map(|literal| literal.needle().split(|b| b"\"\\<>&".contains(b)));
@@ -109,61 +109,63 @@ impl Pattern {
     }
 
     /// Searches for the pattern. `lower` must be `text` in ASCII lower case.
-    pub fn find<'t>(&'t self, text: &'t str, lower: &str) -> Option<Found<'t>> {
-        let mut found = Found { start: 0, end: 0, length: 0, captures: Vec::new() };
-        for (number, block) in self.blocks.iter().enumerate() {
-            let held = self.at_start && number == 0 && !self.open_start;
-            let (start, last_literal) = block.find(text, lower.as_bytes(), held, &mut found)?;
-            if number == 0 {
+    pub fn find<'t>(&'t self, text: &'t str, lower: &str) -> Option<PatternMatch<'t>> {
+        let mut found = PatternMatch { start: 0, end: 0, length: 0, captures: Vec::new() };
+        for (index, block) in self.blocks.iter().enumerate() {
+            let is_anchored = self.anchored_start && index == 0 && !self.starts_with_gap;
+            let (start, last_literal) = block.find(text, lower.as_bytes(), is_anchored, &mut found)?;
+            if index == 0 {
                 found.start = start;
             }
             found.length = last_literal - found.start;
         }
-        (!self.at_end || found.end == text.len()).then_some(found)
+        (!self.anchored_end || found.end == text.len()).then_some(found)
     }
 }
 
 impl Block {
-    /// Searches for a part from `found.end` on, and adds its captures. Returns where the part starts and where its
-    /// last literal ends.
+    /// Searches for the block from `found.end` on, and adds its captures. Returns where the block starts and
+    /// where its last literal ends.
     fn find<'t>(
         &'t self,
         text: &'t str,
         lower: &[u8],
-        only_here: bool,
-        found: &mut Found<'t>,
+        is_anchored: bool,
+        found: &mut PatternMatch<'t>,
     ) -> Option<(usize, usize)> {
         let (first, rest) = self.literals.split_first()?;
-        let (mut from, known) = (found.end, found.captures.len());
-        'starts: while let Some(step) = first.find(lower.get(from..)?) {
-            let start = from + step;
-            if only_here && start > found.end {
+        let (mut from, capture_count) = (found.end, found.captures.len());
+        'starts: while let Some(distance) = first.find(lower.get(from..)?) {
+            let start = from + distance;
+            if is_anchored && start > found.end {
                 return None;
             }
             from = start + 1;
-            found.captures.truncate(known);
-            let mut at = start + first.needle().len();
-            for (literal, name) in rest.iter().zip(&self.words) {
-                let window = &lower[at..lower.len().min(at + LONGEST_WORD + literal.needle().len())];
+            found.captures.truncate(capture_count);
+            let mut cursor = start + first.needle().len();
+            for (literal, name) in rest.iter().zip(&self.capture_names) {
+                let window =
+                    &lower[cursor..lower.len().min(cursor + MAX_CAPTURE_BYTES + literal.needle().len())];
                 let Some(length) = literal.find(window) else { continue 'starts };
-                let Some(word) =
-                    text.get(at..at + length).filter(|word| !word.trim().contains(char::is_whitespace))
+                let Some(word) = text
+                    .get(cursor..cursor + length)
+                    .filter(|word| !word.trim().contains(char::is_whitespace))
                 else {
                     continue 'starts;
                 };
                 found.captures.push((name, word.trim()));
-                at += length + literal.needle().len();
+                cursor += length + literal.needle().len();
             }
-            found.end = at;
-            if let Some(name) = self.words.get(rest.len()) {
-                let after = text.get(at..)?;
-                let ends = |c: char| c.is_whitespace() || ",;\"')]}".contains(c);
-                let length = after.find(ends).unwrap_or(after.len());
+            found.end = cursor;
+            if let Some(name) = self.capture_names.get(rest.len()) {
+                let after = text.get(cursor..)?;
+                let is_delimiter = |c: char| c.is_whitespace() || ",;\"')]}".contains(c);
+                let length = after.find(is_delimiter).unwrap_or(after.len());
                 let word = after[..length].trim_end_matches(':');
                 found.captures.push((name, word));
-                found.end = at + word.len();
+                found.end = cursor + word.len();
             }
-            return Some((start, at));
+            return Some((start, cursor));
         }
         None
     }
@@ -173,7 +175,7 @@ impl Block {
 mod tests {
     use super::*;
 
-    fn find(pattern: &str, text: &'static str) -> Option<Found<'static>> {
+    fn find(pattern: &str, text: &'static str) -> Option<PatternMatch<'static>> {
         let pattern: &'static Pattern = Box::leak(Box::new(Pattern::parse(pattern).unwrap()));
         pattern.find(text, &text.to_ascii_lowercase())
     }
@@ -195,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn anchors_hold_a_pattern_to_the_ends_of_the_text() {
+    fn anchors_tie_a_pattern_to_the_ends_of_the_text() {
         assert!(find("^instance not found$", "instance not found").is_some());
         assert!(find("^instance not found", "err: instance not found").is_none());
         assert!(find("instance not found$", "instance not found in the ring").is_none());
@@ -210,13 +212,13 @@ mod tests {
     }
 
     #[test]
-    fn repeated_starts_in_one_long_word_are_no_trouble() {
+    fn repeated_starts_in_one_long_word_stay_fast() {
         let text: &'static str = Box::leak("abcd".repeat(4000).into_boxed_str());
         assert!(find("abcd{x}efgh", text).is_none());
     }
 
     #[test]
-    fn what_cannot_be_matched_is_refused() {
+    fn invalid_patterns_are_rejected() {
         for bad in ["{open", "close}", "text {a}{b} text", "ab{x}c", ""] {
             assert!(Pattern::parse(bad).is_err(), "{bad}");
         }

@@ -1,82 +1,89 @@
-//! Which program wrote a line, by words that only it writes. Reports mix programs, and the fix is in the one that logged the line.
-//! The words are in `program.json`, which can be extended without Rust.
+//! Detects which program wrote a line, by text that only that program logs. Pasted logs mix programs, and the
+//! fix belongs in the one that logged the line. The signatures are in `program.json`, which can be extended
+//! without writing Rust.
 
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-const EMBEDDED: &str = include_str!("program.json");
+const PROGRAM_JSON: &str = include_str!("program.json");
 
-/// What a line of a program contains.
+/// A substring that identifies a program.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Sign {
+struct Signature {
     text: String,
     program: String,
 }
 
-/// The first one in a line counts, because programs that send to Loki also name it, and so do its siblings.
-static SIGNS: LazyLock<Vec<Sign>> = LazyLock::new(|| serde_json::from_str(EMBEDDED).unwrap_or_default());
+/// The first signature that matches wins, because Loki's clients and sibling projects also mention Loki.
+static SIGNATURES: LazyLock<Vec<Signature>> =
+    LazyLock::new(|| serde_json::from_str(PROGRAM_JSON).unwrap_or_default());
 
 pub(crate) const DOCKER: &str = "Docker";
 pub(crate) const ALLOY: &str = "Alloy";
 
-/// Where programs take HTTP requests that don't use Loki's port.
-const PORTS: [(&str, u16); 1] = [("Mimir", 8080)];
+/// The HTTP ports of programs that don't use Loki's.
+const HTTP_PORTS: [(&str, u16); 1] = [("Mimir", 8080)];
 
-/// The port of HTTP requests, if all these programs have the same and it isn't Loki's.
-pub(crate) fn port(programs: impl Iterator<Item = &'static str>) -> Option<u16> {
+/// Returns the HTTP port if all of `programs` use the same one and it isn't Loki's.
+pub(crate) fn shared_http_port(programs: impl Iterator<Item = &'static str>) -> Option<u16> {
     let mut ports =
-        programs.map(|name| PORTS.iter().find(|(known, _)| *known == name).map(|(_, port)| *port));
+        programs.map(|name| HTTP_PORTS.iter().find(|(program, _)| *program == name).map(|(_, port)| *port));
     let first = ports.next()?;
     first.filter(|_| ports.all(|port| port == first))
 }
 
 /// How many lines of a process are searched for the name of its program.
-pub(crate) const MOST_ASKED: u8 = 60;
+pub(crate) const MAX_LINES_CHECKED: u8 = 60;
 
-/// The program that wrote a line, if it says so.
-pub(crate) fn of(line: &str) -> Option<&'static str> {
-    SIGNS.iter().find(|sign| line.contains(&sign.text)).map(|sign| sign.program.as_str())
+pub(crate) fn detect(line: &str) -> Option<&'static str> {
+    SIGNATURES
+        .iter()
+        .find(|signature| line.contains(&signature.text))
+        .map(|signature| signature.program.as_str())
 }
 
 /// Whether a name is that of a program, not of a pod.
-pub(crate) fn is_one(name: &str) -> bool {
-    name == UNKNOWN || SIGNS.iter().any(|sign| sign.program == name)
+pub(crate) fn is_program_name(name: &str) -> bool {
+    name == UNKNOWN_PROGRAM || SIGNATURES.iter().any(|signature| signature.program == name)
 }
 
-/// A process that does not say what it is.
-pub(crate) const UNKNOWN: &str = "this process";
+/// The name for a process whose program isn't known.
+pub(crate) const UNKNOWN_PROGRAM: &str = "this process";
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn the_built_in_words_of_programs_are_all_reached() {
-        let signs = serde_json::from_str::<Vec<Sign>>(EMBEDDED).unwrap();
-        for (number, Sign { text, program }) in signs.iter().enumerate() {
+    fn every_built_in_signature_is_reachable() {
+        let signatures = serde_json::from_str::<Vec<Signature>>(PROGRAM_JSON).unwrap();
+        for (index, Signature { text, program }) in signatures.iter().enumerate() {
             assert!(!text.is_empty() && !program.is_empty(), "{text:?} of {program:?} is empty");
-            let earlier =
-                signs[..number].iter().map(|sign| &sign.text).find(|earlier| text.contains(*earlier));
+            let earlier = signatures[..index]
+                .iter()
+                .map(|signature| &signature.text)
+                .find(|earlier| text.contains(*earlier));
             assert_eq!(earlier, None, "comes first, so {text:?} is never reached");
         }
         for program in [DOCKER, ALLOY] {
-            assert!(is_one(program), "no line tells that {program} wrote it");
+            assert!(is_program_name(program), "no line tells that {program} wrote it");
         }
     }
 
     #[test]
-    fn a_line_tells_its_program_and_not_whom_it_talks_to() {
+    fn a_line_identifies_its_writer_and_not_its_peer() {
         for (line, program) in [
             ("msg=\"error sending batch, will retry\" host=loki:3100", Some("Promtail")),
             ("msg=\"POST /loki/api/v1/push (500) User-Agent: promtail/2.9\"", Some("Loki")),
             ("caller=mimir.go:804 msg=\"module failed\"", Some("Mimir")),
             ("msg=\"empty ring\"", None),
         ] {
-            assert_eq!(of(line), program, "{line}");
+            assert_eq!(detect(line), program, "{line}");
         }
-        let ports = [&["Mimir", "Mimir"][..], &["Mimir", "Loki"], &[]].map(|all| port(all.iter().copied()));
+        let ports = [&["Mimir", "Mimir"][..], &["Mimir", "Loki"], &[]]
+            .map(|programs| shared_http_port(programs.iter().copied()));
         assert_eq!(ports, [Some(8080), None, None]);
     }
 }

@@ -1,74 +1,75 @@
-//! Finds the catalogue entries for a line. The longest match in the message wins, then in the errors. Other matches
-//! are reasons.
+//! Finds the catalogue entries for a line. The longest match in the message wins, or else the longest in the
+//! error fields. The other matches count as its reasons.
 
 use std::cmp::Reverse;
 
-use super::{Catalogue, Part};
+use super::{Catalogue, LinePart};
 use crate::doctor::logs::parse::fields::Fields;
 
-/// Maximum length searched per field.
-const LONGEST_PART: usize = 16 << 10;
+/// Only this much of each field is searched.
+const MAX_FIELD_BYTES: usize = 16 << 10;
 
-/// A match of an entry.
+/// A match of a catalogue entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Hit<'l> {
-    /// Its index in the catalogue.
+pub(crate) struct CatalogueHit<'l> {
+    /// The index of the entry in the catalogue.
     pub(crate) entry: usize,
     /// Captured names and their values.
     pub(crate) captures: Vec<(&'l str, &'l str)>,
 }
 
-impl<'l> Hit<'l> {
-    /// The member that it names.
+impl<'l> CatalogueHit<'l> {
+    /// Returns the `peer` capture.
     pub(crate) fn peer(&self) -> Option<&'l str> {
         self.captures.iter().find(|(name, _)| *name == "peer").map(|(_, peer)| *peer)
     }
 }
 
-/// The result for a line.
+/// The catalogue entries that match a line.
 #[derive(Debug, Default)]
-pub(crate) struct Recognised<'l> {
+pub(crate) struct LineHits<'l> {
     /// The entry that the line is counted under.
-    pub(crate) line: Option<Hit<'l>>,
-    /// Other entries that match its errors, each once.
-    pub(crate) inner: Vec<Hit<'l>>,
+    pub(crate) line: Option<CatalogueHit<'l>>,
+    /// The other entries that match the line's errors, each once.
+    pub(crate) inner: Vec<CatalogueHit<'l>>,
 }
 
 struct Candidate<'l> {
-    /// The part of the line; the message is 0.
+    /// The index of the field that matched; the message is 0.
     part: usize,
     start: usize,
     end: usize,
     length: usize,
-    /// What follows it after a colon is its reason.
-    gives_a_reason: bool,
-    hit: Hit<'l>,
+    /// Whether a colon follows the match, so that the text after it is its reason.
+    precedes_colon: bool,
+    hit: CatalogueHit<'l>,
 }
 
-pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l Fields<'_>) -> Recognised<'l> {
-    let (mut candidates, mut numbers) = (Vec::<Candidate<'l>>::new(), Vec::new());
+pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l Fields<'_>) -> LineHits<'l> {
+    let (mut candidates, mut pattern_indexes) = (Vec::<Candidate<'l>>::new(), Vec::new());
     let parts = std::iter::once((true, fields.msg.as_ref())).chain(fields.errors().map(|text| (false, text)));
     for (part, (in_message, text)) in parts.enumerate() {
-        let text = &text[..text.floor_char_boundary(LONGEST_PART)];
-        catalogue.matcher.patterns_in(text, &mut numbers);
-        if numbers.is_empty() {
+        let text = &text[..text.floor_char_boundary(MAX_FIELD_BYTES)];
+        catalogue.matcher.patterns_in(text, &mut pattern_indexes);
+        if pattern_indexes.is_empty() {
             continue;
         }
         let lower = text.to_ascii_lowercase();
-        for &number in &numbers {
-            let (entry, pattern) = &catalogue.patterns[number];
-            let known = &catalogue.entries[*entry];
-            let has = |need: &String| match need.split_once('~') {
+        for &index in &pattern_indexes {
+            let (entry, pattern) = &catalogue.patterns[index];
+            let definition = &catalogue.entries[*entry];
+            let has_field = |requirement: &String| match requirement.split_once('~') {
                 Some((name, part)) => fields.get(name).is_some_and(|value| value.contains(part)),
-                None => fields.get(need).is_some(),
+                None => fields.get(requirement).is_some(),
             };
-            let needs = known.needs.is_empty() || known.needs.iter().any(has);
-            let has_what_it_needs = !fields.structured || needs && !known.lacks.iter().any(has);
-            let allowed = has_what_it_needs
-                && match known.part {
-                    Part::Any => true,
-                    Part::Msg => in_message,
-                    Part::Err => !in_message || !fields.structured,
+            let has_required = definition.needs.is_empty() || definition.needs.iter().any(has_field);
+            let fields_match =
+                !fields.is_structured || has_required && !definition.lacks.iter().any(has_field);
+            let allowed = fields_match
+                && match definition.part {
+                    LinePart::Any => true,
+                    LinePart::Msg => in_message,
+                    LinePart::Err => !in_message || !fields.is_structured,
                 };
             let Some(found) = pattern.find(text, &lower).filter(|_| allowed) else { continue };
             candidates.push(Candidate {
@@ -76,31 +77,31 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l Fields<'_
                 start: found.start,
                 end: found.end,
                 length: found.length,
-                gives_a_reason: text[found.end..].starts_with(':'),
-                hit: Hit { entry: *entry, captures: found.captures },
+                precedes_colon: text[found.end..].starts_with(':'),
+                hit: CatalogueHit { entry: *entry, captures: found.captures },
             });
         }
     }
-    // Message before errors, then the longest, then the earlier entry.
-    candidates.sort_by_key(|c| (c.part > 0, Reverse(c.length), c.hit.entry));
-    // Unless the longest match is the reason after another match's colon. Then that other match counts.
-    let (first_part, first_start) = candidates.first().map_or((0, 0), |c| (c.part, c.start));
-    let outer = candidates
-        .iter()
-        .enumerate()
-        .filter(|(_, c)| c.gives_a_reason && c.part == first_part && c.end <= first_start);
-    if let Some((place, _)) = outer.min_by_key(|(_, c)| c.start) {
-        candidates[..=place].rotate_right(1);
+    // The message comes before the errors, then the longest match, then the earlier entry.
+    candidates.sort_by_key(|candidate| (candidate.part > 0, Reverse(candidate.length), candidate.hit.entry));
+    // If the best match comes after another match's colon, it is only the reason, so that other match wins.
+    let (first_part, first_start) =
+        candidates.first().map_or((0, 0), |candidate| (candidate.part, candidate.start));
+    let outer = candidates.iter().enumerate().filter(|(_, candidate)| {
+        candidate.precedes_colon && candidate.part == first_part && candidate.end <= first_start
+    });
+    if let Some((index, _)) = outer.min_by_key(|(_, candidate)| candidate.start) {
+        candidates[..=index].rotate_right(1);
     }
-    let mut recognised = Recognised::default();
+    let mut hits = LineHits::default();
     for Candidate { hit, .. } in candidates {
-        let known = recognised.line.iter().chain(&recognised.inner).any(|other| other.entry == hit.entry);
-        match recognised.line {
-            _ if known => {}
-            None => recognised.line = Some(hit),
-            Some(_) => recognised.inner.push(hit),
+        let is_duplicate = hits.line.iter().chain(&hits.inner).any(|other| other.entry == hit.entry);
+        match hits.line {
+            _ if is_duplicate => {}
+            None => hits.line = Some(hit),
+            Some(_) => hits.inner.push(hit),
         }
     }
-    recognised.line = recognised.line.or(fields.fragment_of.map(|entry| Hit { entry, captures: Vec::new() }));
-    recognised
+    hits.line = hits.line.or(fields.fragment_of.map(|entry| CatalogueHit { entry, captures: Vec::new() }));
+    hits
 }

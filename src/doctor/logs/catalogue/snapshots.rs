@@ -1,4 +1,5 @@
-//! What is said of each message in the catalogue, as a text to read aloud.
+//! A snapshot of the report for each message in the catalogue, so that the wording can be reviewed in one
+//! place.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -6,36 +7,37 @@ use std::fmt::Write as _;
 use serde::Deserialize;
 
 use crate::base::kept::assert_kept;
-use crate::base::text::sentences;
-use crate::doctor::finding::then;
-use crate::doctor::logs::Decoder;
+use crate::base::text::join_sentences;
+use crate::doctor::finding::format_follow_up;
+use crate::doctor::logs::LogDecoder;
 
-/// Real lines by the entry that they belong to.
-const LINES: &str = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/doctor/lines.json"));
+/// Real log lines, by the ID of their catalogue entry.
+const SAMPLE_LINES_JSON: &str =
+    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/doctor/lines.json"));
 
 #[derive(Deserialize)]
-struct Lines {
+struct SampleLines {
     hits: Vec<String>,
 }
 
 #[test]
-fn of_each_message_the_same_is_said_as_before() {
-    let lines = serde_json::from_str::<BTreeMap<String, Lines>>(LINES).unwrap();
-    let (mut text, mut known) = (String::new(), BTreeSet::new());
-    for (id, Lines { hits }) in lines {
+fn message_texts_match_the_snapshot() {
+    let lines = serde_json::from_str::<BTreeMap<String, SampleLines>>(SAMPLE_LINES_JSON).unwrap();
+    let (mut text, mut seen) = (String::new(), BTreeSet::new());
+    for (id, SampleLines { hits }) in lines {
         let _ = writeln!(text, "\n## {id}");
         for line in hits {
-            let mut log = Decoder::new();
+            let mut log = LogDecoder::new();
             log.feed(line.as_bytes());
-            let reading = log.finish();
-            let check = reading.incidents.first().filter(|first| !first.check.is_empty());
+            let report = log.finish();
+            let check = report.incidents.first().filter(|first| !first.check.is_empty());
             let check = check.map(|first| format!("First: {}", first.check));
-            let headline = format!("{}: {}", reading.verdict.key(), reading.headline);
-            // What is said several times stands there once.
-            let fix = Some(then(reading.fix())).filter(|then| !then.is_empty());
-            let why = sentences([reading.why.as_str()].into_iter().chain(reading.avoid.as_deref()));
-            let all = [headline].into_iter().chain(check).chain(fix).chain([why]);
-            for part in all.filter(|part| known.insert(part.clone())) {
+            let headline = format!("{}: {}", report.verdict.key(), report.headline);
+            // A text that occurs several times is only written once.
+            let fix = Some(format_follow_up(report.fix())).filter(|text| !text.is_empty());
+            let why = join_sentences([report.why.as_str()].into_iter().chain(report.avoid.as_deref()));
+            let parts = [headline].into_iter().chain(check).chain(fix).chain([why]);
+            for part in parts.filter(|part| seen.insert(part.clone())) {
                 let _ = writeln!(text, "{part}");
             }
         }

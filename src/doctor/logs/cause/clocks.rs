@@ -2,53 +2,68 @@
 
 use std::collections::BTreeSet;
 
-use super::template::{Cause, NAMED, called, clock};
-use crate::base::text::short_list;
-use crate::doctor::finding::templates::Words;
-use crate::doctor::logs::analysis::Analysis;
-use crate::doctor::logs::analysis::groups::Group;
-use crate::doctor::logs::analysis::process::{Process, Run, host};
-use crate::doctor::logs::catalogue::Role;
-use crate::doctor::logs::timestamp::Stamp;
+use super::template::{Cause, MAX_LISTED_NAMES, subject_name, time_phrase};
+use crate::base::text::format_short_list;
+use crate::doctor::finding::templates::TemplateArgs;
+use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::analysis::groups::LineGroup;
+use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun, host};
+use crate::doctor::logs::catalogue::EntryRole;
+use crate::doctor::logs::timestamp::LogTime;
 
-/// An entry turns UNHEALTHY after a minute. If it is called that earlier, it was UNHEALTHY when the process started.
-const AT_START: i64 = 75;
+/// An entry turns UNHEALTHY after a minute. If a process reports that about as soon after its start, it saw
+/// the entry as UNHEALTHY from the beginning.
+const STARTUP_WINDOW_SECS: i64 = 75;
 
-/// Fewer writes without an effect may be chance.
-const OFTEN: u64 = 3;
+/// Fewer writes without an effect may be a coincidence.
+const MIN_IGNORED_WRITES: u64 = 3;
 
-pub(super) fn find(analysis: &Analysis<'_>) -> Option<Cause> {
-    let processes = || analysis.processes.iter().zip(0_u32..).filter(|(process, _)| !process.mixed);
-    let last = |process: &Process| process.runs.len().saturating_sub(1);
-    let ahead = processes().find_map(|(process, number)| ahead(analysis, process, number, last(process)));
-    ahead.or_else(|| {
-        processes().find_map(|(process, number)| overruled(analysis, process, number, last(process)))
+pub(super) fn find(analysis: &LogAnalysis<'_>) -> Option<Cause> {
+    let processes = || analysis.processes.iter().zip(0_u32..).filter(|(process, _)| !process.is_mixed);
+    let last_run = |process: &LogProcess| process.runs.len().saturating_sub(1);
+    let fast_clock = processes().find_map(|(process, process_index)| {
+        clock_ahead(analysis, process, process_index, last_run(process))
+    });
+    fast_clock.or_else(|| {
+        processes().find_map(|(process, process_index)| {
+            writes_ignored(analysis, process, process_index, last_run(process))
+        })
     })
 }
 
-/// A process that sees members as dead although it has just reached them.
-fn ahead(analysis: &Analysis<'_>, process: &Process, number: u32, run_number: usize) -> Option<Cause> {
-    let run = process.runs.get(run_number)?;
+/// Detects a process that sees members as dead although it has just reached them.
+fn clock_ahead(
+    analysis: &LogAnalysis<'_>,
+    process: &LogProcess,
+    process_index: u32,
+    run_index: usize,
+) -> Option<Cause> {
+    let run = process.runs.get(run_index)?;
     let start = run.start?;
-    let at_start = |at: Option<Stamp>| at.is_some_and(|at| at <= start.plus(AT_START));
+    let is_at_startup =
+        |time: Option<LogTime>| time.is_some_and(|time| time <= start.plus_secs(STARTUP_WINDOW_SECS));
     let is_own = |address: &str| process.addresses.iter().any(|own| own == address);
-    let listed = analysis.signs.listed.iter().filter(|((by, address), listed)| {
-        *by == number && listed.run as usize == run_number && at_start(listed.first) && !is_own(address)
+    let listed = analysis.signs.unhealthy.iter().filter(|((reporter, address), listed)| {
+        *reporter == process_index
+            && listed.run as usize == run_index
+            && is_at_startup(listed.first)
+            && !is_own(address)
     });
     let mut stale = BTreeSet::from_iter(listed.map(|((_, address), _)| address.clone()));
-    let named = |role: Role, by: i64| {
-        let groups = analysis.lines_in(number, Some(run_number as u32), role);
-        let early = groups.filter(move |group| group.first.is_some_and(|at| at <= start.plus(by)));
+    let peers_named = |role: EntryRole, window_secs: i64| {
+        let groups = analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
+        let early =
+            groups.filter(move |group| group.first.is_some_and(|time| time <= start.plus_secs(window_secs)));
         let peers = early.map(|group| host(analysis.groups.peer_name(group.key.peer)).to_owned());
         BTreeSet::from_iter(peers.filter(|peer| !peer.is_empty() && !is_own(peer)))
     };
-    stale.extend(named(Role::SeesStale, AT_START));
-    let forgotten = named(Role::Forgets, AT_START + 60);
+    stale.extend(peers_named(EntryRole::SeesStale, STARTUP_WINDOW_SECS));
+    let forgotten = peers_named(EntryRole::Forgets, STARTUP_WINDOW_SECS + 60);
     let is_reached = |address: &String| run.facts.seeds.contains(address);
-    let all_seeds = run.facts.seeds.len() > 2 && run.facts.reached >= run.facts.seeds.len();
-    let alive = match all_seeds {
+    let reached_all_seeds = run.facts.seeds.len() > 2 && run.facts.reached >= run.facts.seeds.len();
+    let alive = match reached_all_seeds {
         true => Vec::from_iter(stale.into_iter().filter(is_reached)),
-        // Seeds with a name stand for any number of members.
+        // A seed that is a DNS name can stand for any number of members.
         false if run.facts.reached > 2 && stale.len() + 1 >= run.facts.reached => Vec::from_iter(stale),
         false => Vec::new(),
     };
@@ -58,32 +73,45 @@ fn ahead(analysis: &Analysis<'_>, process: &Process, number: u32, run_number: us
         _ => return None,
     };
     let members = Vec::from_iter(members.iter().map(|address| analysis.pod_of_peer(address)));
-    let name = called(analysis, process);
-    let words: &Words<'_> =
-        &[("name", &name), ("at", &clock("at", Some(start))), ("members", &short_list(&members, NAMED))];
-    let cause = Cause::new(cause, words).about([name.clone()]);
-    Some(cause.at(Some(start), run.last).with_lines(analysis, Some(number)))
+    let name = subject_name(analysis, process);
+    let args: &TemplateArgs<'_> = &[
+        ("name", &name),
+        ("at", &time_phrase("at", Some(start))),
+        ("members", &format_short_list(&members, MAX_LISTED_NAMES)),
+    ];
+    let cause = Cause::new(cause, args).with_pods([name.clone()]);
+    Some(cause.with_times(Some(start), run.last).with_evidence(analysis, Some(process_index)))
 }
 
-/// A process whose writes have no effect because the ring has a newer entry.
-fn overruled(analysis: &Analysis<'_>, process: &Process, number: u32, run_number: usize) -> Option<Cause> {
-    let run = process.runs.get(run_number)?;
-    let stops = |group: &&Group| run.stopping.is_none_or(|stop| group.first < Some(stop.plus(-2)));
-    let groups =
-        Vec::from_iter(analysis.lines_in(number, Some(run_number as u32), Role::Overruled).filter(stops));
+/// Detects a process whose writes have no effect because the ring has a newer entry.
+fn writes_ignored(
+    analysis: &LogAnalysis<'_>,
+    process: &LogProcess,
+    process_index: u32,
+    run_index: usize,
+) -> Option<Cause> {
+    let run = process.runs.get(run_index)?;
+    let is_before_shutdown =
+        |group: &&LineGroup| run.stopping.is_none_or(|stop| group.first < Some(stop.plus_secs(-2)));
+    let groups = Vec::from_iter(
+        analysis
+            .process_groups_with_role(process_index, Some(run_index as u32), EntryRole::Overruled)
+            .filter(is_before_shutdown),
+    );
     let count = groups.iter().map(|group| group.count).sum::<u64>();
-    if groups.is_empty() || !(run.failed || count >= OFTEN) {
+    if groups.is_empty() || !(run.failed || count >= MIN_IGNORED_WRITES) {
         return None;
     }
     let first = groups.iter().filter_map(|group| group.first).min();
-    let name = called(analysis, process);
+    let name = subject_name(analysis, process);
     let cause = if is_starting(run, first) { "clock/behind" } else { "clock/future" };
-    let words: &Words<'_> =
-        &[("name", &name), ("at", &clock("at", first)), ("since", &clock("since", first))];
-    let cause = Cause::new(cause, words).about([name.clone()]);
-    Some(cause.at(first, run.last).with_lines(analysis, Some(number)))
+    let args: &TemplateArgs<'_> =
+        &[("name", &name), ("at", &time_phrase("at", first)), ("since", &time_phrase("since", first))];
+    let cause = Cause::new(cause, args).with_pods([name.clone()]);
+    Some(cause.with_times(first, run.last).with_evidence(analysis, Some(process_index)))
 }
 
-fn is_starting(run: &Run, first: Option<Stamp>) -> bool {
-    run.failed || run.start.zip(first).is_some_and(|(start, first)| first <= start.plus(AT_START))
+fn is_starting(run: &ProcessRun, first: Option<LogTime>) -> bool {
+    run.failed
+        || run.start.zip(first).is_some_and(|(start, first)| first <= start.plus_secs(STARTUP_WINDOW_SECS))
 }

@@ -1,99 +1,102 @@
-//! What the errors of the system, of YAML and of object stores mean for Loki and its siblings, and what to do first, from
-//! `meanings.json`, which can be extended without Rust. docs/extending.md explains its fields.
+//! Explains operating system, YAML and object store errors in Loki and its sibling projects, and what to do
+//! first. The texts are in `meanings.json`, which can be extended without writing Rust; docs/extending.md
+//! explains its fields.
 
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::base::text::fill;
+use crate::base::text::fill_template;
 
-const EMBEDDED: &str = include_str!("meanings.json");
+const MEANINGS_JSON: &str = include_str!("meanings.json");
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct File {
-    errors: Vec<Meaning>,
-    /// Here the error is the function that panics.
-    panics: Vec<Meaning>,
+struct MeaningsFile {
+    errors: Vec<ErrorMeaning>,
+    /// In these entries, `error` is the name of the function that panics.
+    panics: Vec<ErrorMeaning>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Meaning {
-    /// What the error contains. `{}` is any text up to what follows, at the end a word.
+struct ErrorMeaning {
+    /// A pattern that the error contains. `{}` matches any text up to the next literal part, or one word at
+    /// the end of the pattern.
     error: String,
-    /// Whether that has to be the whole error.
+    /// Whether `error` has to match the whole error.
     #[serde(default)]
     whole: bool,
-    /// Empty if the error says enough. `{1}` is the text of the first `{}`, here and below.
+    /// The explanation; empty if the error is clear enough. Here and in `check` and `fix`, `{1}` is the text
+    /// that the first `{}` matched.
     #[serde(default)]
     what: String,
     check: String,
     fix: String,
 }
 
-static FILE: LazyLock<File> = LazyLock::new(|| serde_json::from_str(EMBEDDED).unwrap_or_default());
+static MEANINGS: LazyLock<MeaningsFile> =
+    LazyLock::new(|| serde_json::from_str(MEANINGS_JSON).unwrap_or_default());
 
-/// What an error means, if more than it says, what to look at first, and what to do.
+/// An explanation of an error (if it needs one), what to check first, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Advice {
-    pub(crate) what: Option<String>,
+pub(crate) struct ErrorAdvice {
+    pub(crate) explanation: Option<String>,
     pub(crate) check: String,
     pub(crate) fix: String,
 }
 
-/// The meaning of an error, if it is known.
-pub(crate) fn known(error: &str) -> Option<Advice> {
-    let advice = first(&FILE.errors, error)?;
-    Some(Advice { what: full_disk(error).or(advice.what), ..advice })
+pub(crate) fn advice_for_error(error: &str) -> Option<ErrorAdvice> {
+    let advice = first_match(&MEANINGS.errors, error)?;
+    Some(ErrorAdvice { explanation: describe_full_disk(error).or(advice.explanation), ..advice })
 }
 
-/// What a panic means whose function is known.
-pub(super) fn of_panic(function: &str) -> Option<Advice> {
-    first(&FILE.panics, function)
+/// Returns the advice for a panic in `function`, if there is any.
+pub(super) fn advice_for_panic(function: &str) -> Option<ErrorAdvice> {
+    first_match(&MEANINGS.panics, function)
 }
 
-/// Which disk is full, by the file that could not be written.
-fn full_disk(error: &str) -> Option<String> {
+/// Names the disk that is full, from the path of the file that could not be written.
+fn describe_full_disk(error: &str) -> Option<String> {
     let (path, _) = error.split_once(": no space left on device")?;
     let (folder, _) = path.rsplit([' ', '"']).next()?.rsplit_once('/')?;
     (!folder.is_empty()).then(|| format!("the disk with {folder} is full"))
 }
 
-fn first(meanings: &[Meaning], error: &str) -> Option<Advice> {
-    meanings.iter().find_map(|meaning| meaning.of(error))
+fn first_match(meanings: &[ErrorMeaning], error: &str) -> Option<ErrorAdvice> {
+    meanings.iter().find_map(|meaning| meaning.advice_for(error))
 }
 
-impl Meaning {
-    /// What it means for an error, with the words that the error has; nothing if it is another one.
-    fn of(&self, error: &str) -> Option<Advice> {
-        let gaps = self.gaps(error)?;
-        let word = |gap: &str| {
-            let number = gap.parse::<usize>().ok()?;
-            gaps.get(number.checked_sub(1)?).map(|gap| (*gap).to_owned())
+impl ErrorMeaning {
+    /// Returns this entry's advice with the captures from `error` filled in. `None` if `error` doesn't match.
+    fn advice_for(&self, error: &str) -> Option<ErrorAdvice> {
+        let captured = self.captures(error)?;
+        let resolve = |placeholder: &str| {
+            let number = placeholder.parse::<usize>().ok()?;
+            captured.get(number.checked_sub(1)?).map(|capture| (*capture).to_owned())
         };
-        let complete = |text: &str| fill(text, word);
-        let what = (!self.what.is_empty()).then(|| complete(&self.what));
-        Some(Advice { what, check: complete(&self.check), fix: complete(&self.fix) })
+        let render = |text: &str| fill_template(text, resolve);
+        let explanation = (!self.what.is_empty()).then(|| render(&self.what));
+        Some(ErrorAdvice { explanation, check: render(&self.check), fix: render(&self.fix) })
     }
 
-    /// The text of each `{}`; nothing if the error is another one.
-    fn gaps<'e>(&self, error: &'e str) -> Option<Vec<&'e str>> {
+    /// Returns the text that each `{}` matches. `None` if `error` doesn't match.
+    fn captures<'e>(&self, error: &'e str) -> Option<Vec<&'e str>> {
         if self.whole {
             return (error == self.error).then(Vec::new);
         }
         let mut parts = self.error.split("{}");
         let (_, mut rest) = error.split_once(parts.next()?)?;
-        let mut gaps = Vec::new();
+        let mut captured = Vec::new();
         for part in parts {
-            let (gap, after) = match part {
+            let (capture, after) = match part {
                 "" => (rest.split([' ', ',', ';', '"', '\n']).next()?, ""),
                 part => rest.split_once(part)?,
             };
-            gaps.push(gap);
+            captured.push(capture);
             rest = after;
         }
-        Some(gaps)
+        Some(captured)
     }
 }
 
@@ -101,53 +104,58 @@ impl Meaning {
 mod tests {
     use super::*;
 
-    /// What is wrong with a list of meanings, each by its error.
-    fn faults(meanings: &[Meaning]) -> Vec<String> {
-        let mut faults = Vec::new();
+    /// Returns a message for each problem in a list of meanings, prefixed with the entry's pattern.
+    fn table_problems(meanings: &[ErrorMeaning]) -> Vec<String> {
+        let mut problems = Vec::new();
         for meaning in meanings {
-            let Meaning { error, what, check, fix, .. } = meaning;
-            let mut fault = |text: String| faults.push(format!("{error:?}: {text}"));
+            let ErrorMeaning { error, what, check, fix, .. } = meaning;
+            let mut report = |text: String| problems.push(format!("{error:?}: {text}"));
             for (name, text) in [("error", error), ("check", check), ("fix", fix)] {
                 if text.trim().is_empty() {
-                    fault(format!("{name} is empty"));
+                    report(format!("{name} is empty"));
                 }
             }
             if error.contains("{}{}") {
-                fault("two {} without text between them".to_owned());
+                report("two {} without text between them".to_owned());
             }
-            let gaps = error.matches("{}").count();
+            let capture_count = error.matches("{}").count();
             for (name, text) in [("what", what), ("check", check), ("fix", fix)] {
-                let numbers = (0..10).filter(|number| !(1..=gaps).contains(number));
+                let numbers = (0..10).filter(|number| !(1..=capture_count).contains(number));
                 let names = numbers.map(|number| number.to_string()).chain([String::new()]);
-                for gap in names.map(|number| format!("{{{number}}}")).filter(|gap| text.contains(gap)) {
-                    fault(format!("{name} has {gap}; the error has {gaps} {{}}, and the first is {{1}}"));
+                for placeholder in names
+                    .map(|number| format!("{{{number}}}"))
+                    .filter(|placeholder| text.contains(placeholder))
+                {
+                    report(format!(
+                        "{name} has {placeholder}; the error has {capture_count} {{}}, and the first is {{1}}"
+                    ));
                 }
             }
             let example = error.replace("{}", "x");
-            match meanings.iter().find(|other| other.gaps(&example).is_some()) {
+            match meanings.iter().find(|other| other.captures(&example).is_some()) {
                 Some(first) if std::ptr::eq(first, meaning) => {}
-                Some(first) => fault(format!("never reached, as {:?} comes first", first.error)),
-                None => fault("`whole` goes without {}".to_owned()),
+                Some(first) => report(format!("never reached, as {:?} comes first", first.error)),
+                None => report("`whole` goes without {}".to_owned()),
             }
         }
-        faults
+        problems
     }
 
     #[test]
-    fn the_built_in_meanings_are_sound() {
-        let File { errors, panics } = serde_json::from_str(EMBEDDED).unwrap();
-        assert_eq!([faults(&errors), faults(&panics)].concat(), [""; 0]);
+    fn the_built_in_meanings_are_valid() {
+        let MeaningsFile { errors, panics } = serde_json::from_str(MEANINGS_JSON).unwrap();
+        assert_eq!([table_problems(&errors), table_problems(&panics)].concat(), [""; 0]);
     }
 
     #[test]
-    fn a_meaning_with_a_fault_is_named_with_what_is_wrong() {
+    fn an_invalid_meaning_is_reported_with_its_problem() {
         let good = r#"{"error": "disk {} is full", "check": "Look at {1}.", "fix": "Enlarge it."}"#;
-        let faults = |entries: &[&str]| {
-            faults(&Vec::from_iter(
-                entries.iter().map(|entry| serde_json::from_str::<Meaning>(entry).unwrap()),
+        let problems_in = |entries: &[&str]| {
+            table_problems(&Vec::from_iter(
+                entries.iter().map(|entry| serde_json::from_str::<ErrorMeaning>(entry).unwrap()),
             ))
         };
-        assert_eq!(faults(&[good]), [""; 0]);
+        assert_eq!(problems_in(&[good]), [""; 0]);
         for (from, to, expected) in [
             ("Enlarge it.", " ", "\"disk {} is full\": fix is empty"),
             ("{1}", "{2}", "\"disk {} is full\": check has {2}"),
@@ -155,35 +163,41 @@ mod tests {
             ("disk {}", "disk {}{}", "\"disk {}{} is full\": two {}"),
             ("\"check\"", "\"whole\": true, \"check\"", "\"disk {} is full\": `whole`"),
         ] {
-            let found = faults(&[&good.replacen(from, to, 1)]);
-            assert!(found[0].starts_with(expected), "{found:?}");
+            let problems = problems_in(&[&good.replacen(from, to, 1)]);
+            assert!(problems[0].starts_with(expected), "{problems:?}");
         }
-        let special = good.replace("disk {} is", "the disk {} is");
-        let hidden = "\"the disk {} is full\": never reached, as \"disk {} is full\" comes first";
-        assert_eq!(faults(&[good, &special]), [hidden]);
-        assert_eq!(faults(&[&special, good]), [""; 0]);
+        let more_specific = good.replace("disk {} is", "the disk {} is");
+        let shadowed = "\"the disk {} is full\": never reached, as \"disk {} is full\" comes first";
+        assert_eq!(problems_in(&[good, &more_specific]), [shadowed]);
+        assert_eq!(problems_in(&[&more_specific, good]), [""; 0]);
     }
 
     #[test]
-    fn a_meaning_names_what_the_error_names() {
-        let what = |error: &str| known(error)?.what;
-        for (error, named) in [
+    fn explanations_include_details_from_the_error() {
+        let explain = |error: &str| advice_for_error(error)?.explanation;
+        for (error, detail) in [
             ("flag provided but not defined: -cluster.peer", "-cluster.peer"),
             ("parsing time \"0\" as \"2006-01-02\": cannot parse", "\u{201c}0\u{201d}"),
             ("mkdir rules: permission denied", " rules,"),
             ("open /var/loki/wal/0003: no space left on device", "/var/loki/wal "),
         ] {
-            assert!(what(error).is_some_and(|what| what.contains(named)), "{:?}", what(error));
+            assert!(explain(error).is_some_and(|text| text.contains(detail)), "{:?}", explain(error));
         }
-        assert!(what("timeout").is_some() && what("write: no space left on device").is_some());
-        assert_eq!(what("mkdir /loki/rules: permission denied"), None, "the error says it all");
-        assert_eq!(known("a timeout of another kind"), None);
+        assert!(explain("timeout").is_some() && explain("write: no space left on device").is_some());
+        assert_eq!(explain("mkdir /loki/rules: permission denied"), None, "the error says it all");
+        assert_eq!(advice_for_error("a timeout of another kind"), None);
     }
 
     #[test]
     fn a_crash_because_of_the_configuration_is_not_a_bug() {
-        assert!(of_panic("loki.validateSchemaRequirements").unwrap().what.unwrap().contains("schema_config"));
-        assert!(of_panic("loki.(*Config).Validate").is_some());
-        assert_eq!(of_panic("compactor.(*Compactor).loop"), None);
+        assert!(
+            advice_for_panic("loki.validateSchemaRequirements")
+                .unwrap()
+                .explanation
+                .unwrap()
+                .contains("schema_config")
+        );
+        assert!(advice_for_panic("loki.(*Config).Validate").is_some());
+        assert_eq!(advice_for_panic("compactor.(*Compactor).loop"), None);
     }
 }

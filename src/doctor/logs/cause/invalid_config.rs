@@ -1,37 +1,39 @@
-//! A configuration that was refused: which keys are wrong, and which release added or removed them.
+//! Explains a configuration that Loki rejected: which keys are wrong, and which version added or removed
+//! them.
 
-use super::error_meanings::{Advice, known};
+use super::error_meanings::{ErrorAdvice, advice_for_error};
 use super::template::Cause;
-use crate::base::text::{capital, short_list};
-use crate::doctor::changed_keys::{Changed, brought, removed};
-use crate::doctor::logs::analysis::process::Run;
+use crate::base::text::{capitalize, format_short_list};
+use crate::doctor::changed_keys::{KeyChange, find_added, find_removed};
+use crate::doctor::logs::analysis::process::ProcessRun;
 
-/// If more keys are wrong, it isn't a typo but a configuration of another version.
-const FEW: usize = 3;
+/// More wrong keys than this aren't typos, but a configuration for another version.
+const MAX_TYPO_KEYS: usize = 3;
 
-/// These programs have keys with the same names, but their own releases.
-const SIBLINGS: [&str; 3] = ["Mimir", "Tempo", "Cortex"];
+/// These programs have keys with the same names, but their own version history.
+const SIBLING_PRODUCTS: [&str; 3] = ["Mimir", "Tempo", "Cortex"];
 
-/// Sections of Promtail. Its file is often mounted where Loki's should be.
-const PROMTAIL: [&str; 3] = ["scrape_configs", "positions", "clients"];
+/// Promtail's configuration is often mounted instead of Loki's by mistake.
+const PROMTAIL_SECTIONS: [&str; 3] = ["scrape_configs", "positions", "clients"];
 
-/// A key that a type does not have.
-struct Key<'e> {
+/// A key that Go's YAML decoder didn't find in the target type.
+struct UnknownKey<'e> {
     line: &'e str,
     name: &'e str,
-    of: &'e str,
+    go_type: &'e str,
 }
 
-impl<'e> Key<'e> {
-    /// Reads `line 21: field shared_store not found in type compactor.Config`. The line may be missing.
-    fn of(error: &'e str) -> Option<Self> {
+impl<'e> UnknownKey<'e> {
+    /// Parses `line 21: field shared_store not found in type compactor.Config`. The line number may be
+    /// missing.
+    fn parse(error: &'e str) -> Option<Self> {
         let (before, rest) = error.split_once("field ")?;
-        let (name, of) = rest.split_once(" not found in type ")?;
+        let (name, go_type) = rest.split_once(" not found in type ")?;
         let line = before.rsplit_once("line ").map_or("", |(_, line)| line.trim_end_matches([':', ' ']));
-        Some(Self { line, name, of })
+        Some(Self { line, name, go_type })
     }
 
-    fn told(&self) -> String {
+    fn describe(&self) -> String {
         match self.line {
             "" => self.name.to_owned(),
             line => format!("{} (line {line})", self.name),
@@ -39,98 +41,109 @@ impl<'e> Key<'e> {
     }
 }
 
-pub(super) fn refused(name: &str, run: &Run) -> Cause {
-    let reasons = Vec::from_iter(run.facts.reasons.iter().map(|reason| reason.text.as_str()));
-    let exact = reasons.iter().filter(|reason| {
-        [" not found in type ", "line ", "CONFIG ERROR"].iter().any(|sign| reason.contains(sign))
+pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
+    let reasons = Vec::from_iter(run.facts.exit_errors.iter().map(|reason| reason.text.as_str()));
+    let specific = reasons.iter().filter(|reason| {
+        [" not found in type ", "line ", "CONFIG ERROR"].iter().any(|marker| reason.contains(marker))
     });
-    let exact = Vec::from_iter(exact.copied());
-    let keys = Vec::from_iter(exact.iter().filter_map(|reason| Key::of(reason)));
-    let said = if exact.is_empty() { &reasons[..reasons.len().min(1)] } else { &exact[..] };
-    let said = said.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
-    let is_promtails = keys.iter().any(|key| PROMTAIL.contains(&key.name));
+    let specific = Vec::from_iter(specific.copied());
+    let keys = Vec::from_iter(specific.iter().filter_map(|reason| UnknownKey::parse(reason)));
+    let quoted_reasons = if specific.is_empty() { &reasons[..reasons.len().min(1)] } else { &specific[..] };
+    let message = quoted_reasons.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
+    let is_promtail_config = keys.iter().any(|key| PROMTAIL_SECTIONS.contains(&key.name));
     let advice = match keys.first() {
-        Some(first) if !is_promtails => {
-            let of_version = of_version(&keys).filter(|_| !SIBLINGS.contains(&name));
-            Some(of_version.unwrap_or_else(|| misspelt(first, &keys)))
+        Some(first) if !is_promtail_config => {
+            let by_version = version_advice(&keys).filter(|_| !SIBLING_PRODUCTS.contains(&name));
+            Some(by_version.unwrap_or_else(|| typo_advice(first, &keys)))
         }
-        _ => known(&said),
+        _ => advice_for_error(&message),
     };
-    let meaning = advice.as_ref().and_then(|advice| advice.what.clone());
+    let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let (error, quote) = match meaning {
-        Some(_) => (format!("The error is \u{201c}{said}\u{201d}. "), ""),
-        None => (String::new(), said.as_str()),
+        Some(_) => (format!("The error is \u{201c}{message}\u{201d}. "), ""),
+        None => (String::new(), message.as_str()),
     };
-    let what = meaning.as_ref().unwrap_or(&said);
-    Cause::new("config", &[("name", &name), ("what", what), ("error", &error)]).quoting(quote).advise(advice)
+    let what = meaning.as_ref().unwrap_or(&message);
+    Cause::new("config", &[("name", &name), ("what", what), ("error", &error)])
+        .with_quote(quote)
+        .with_advice(advice)
 }
 
-/// What is wrong if another release has those keys.
-fn of_version(keys: &[Key<'_>]) -> Option<Advice> {
-    let known = |find: fn(&str, &str) -> Option<&'static Changed>| {
-        let found = keys.iter().filter_map(|key| Some((key, find(key.name, key.of)?)));
-        Vec::from_iter(found)
+/// Returns advice if the keys exist in another Loki version.
+fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
+    let lookup_all = |find: fn(&str, &str) -> Option<&'static KeyChange>| {
+        let matches = keys.iter().filter_map(|key| Some((key, find(key.name, key.go_type)?)));
+        Vec::from_iter(matches)
     };
-    let (gone, new) = (known(removed), known(brought));
-    let places = |found: &[(&Key<'_>, &Changed)]| {
-        let told = found.iter().map(|(key, _)| key.told());
-        short_list(&Vec::from_iter(told), FEW)
+    let (removed_keys, added_keys) = (lookup_all(find_removed), lookup_all(find_added));
+    let list_keys = |matches: &[(&UnknownKey<'_>, &KeyChange)]| {
+        let descriptions = matches.iter().map(|(key, _)| key.describe());
+        format_short_list(&Vec::from_iter(descriptions), MAX_TYPO_KEYS)
     };
-    let lines = |keys: &[&str]| match keys {
+    let list_lines = |line_numbers: &[&str]| match line_numbers {
         [""] => "it".to_owned(),
-        [one] => format!("line {one}"),
-        all => format!("lines {}", short_list(all, 12)),
+        [line] => format!("line {line}"),
+        all => format!("lines {}", format_short_list(all, 12)),
     };
-    if let Some((_, changed)) = gone.first() {
-        let all = match keys.len() > gone.len() {
+    if let Some((_, changed)) = removed_keys.first() {
+        let count_prefix = match keys.len() > removed_keys.len() {
             true => format!("{} keys don\u{2019}t exist in this version; ", keys.len()),
             false => String::new(),
         };
         let release = changed.release.as_str();
         let instead =
-            gone.iter().map(|(_, changed)| changed.instead.as_str()).filter(|text| !text.is_empty());
+            removed_keys.iter().map(|(_, changed)| changed.instead.as_str()).filter(|text| !text.is_empty());
         let mut instead = Vec::from_iter(instead);
         instead.dedup();
         let instead =
-            if instead.is_empty() { String::new() } else { format!(" {}.", capital(&instead.join("; "))) };
-        let own = lines(&Vec::from_iter(keys.iter().map(|key| key.line)));
-        let back = if release == "3.0" { "2.9" } else { "the version before" };
-        let (correct, back) = (
-            format!("delete {own}"),
-            format!("go back to {back} (a tag like `latest` always gets the newest version)"),
+            if instead.is_empty() { String::new() } else { format!(" {}.", capitalize(&instead.join("; "))) };
+        let affected_lines = list_lines(&Vec::from_iter(keys.iter().map(|key| key.line)));
+        let previous_version = if release == "3.0" { "2.9" } else { "the version before" };
+        let (delete_step, downgrade_step) = (
+            format!("delete {affected_lines}"),
+            format!("go back to {previous_version} (a tag like `latest` always gets the newest version)"),
         );
-        let check = match keys.len() > FEW {
-            true => format!("{}, or correct {own}.", capital(&back)),
-            false => format!("{}, or {back}.{instead}", capital(&correct)),
+        let check = match keys.len() > MAX_TYPO_KEYS {
+            true => format!("{}, or correct {affected_lines}.", capitalize(&downgrade_step)),
+            false => format!("{}, or {downgrade_step}.{instead}", capitalize(&delete_step)),
         };
-        return Some(Advice {
-            what: Some(format!("{all}Loki {release} removed {}", places(&gone))),
+        return Some(ErrorAdvice {
+            explanation: Some(format!("{count_prefix}Loki {release} removed {}", list_keys(&removed_keys))),
             check,
             fix: format!(
                 "Run `loki -verify-config` to see what else is wrong.{}",
-                if keys.len() > FEW { instead } else { String::new() }
+                if keys.len() > MAX_TYPO_KEYS { instead } else { String::new() }
             ),
         });
     }
-    let (_, changed) = new.iter().max_by_key(|(_, changed)| changed.order())?;
-    Some(Advice {
-        what: Some(format!("this Loki is older than {}, which added {}", changed.release, places(&new))),
+    let (_, changed) = added_keys.iter().max_by_key(|(_, changed)| changed.release_order())?;
+    Some(ErrorAdvice {
+        explanation: Some(format!(
+            "this Loki is older than {}, which added {}",
+            changed.release,
+            list_keys(&added_keys)
+        )),
         check: format!(
             "Upgrade to Loki {} or later, or remove {}.",
             changed.release,
-            lines(&Vec::from_iter(keys.iter().map(|key| key.line)))
+            list_lines(&Vec::from_iter(keys.iter().map(|key| key.line)))
         ),
         fix: "Use examples for your own version. Those on the main branch are for the next one.".to_owned(),
     })
 }
 
-/// Keys that no release has there.
-fn misspelt(first: &Key<'_>, keys: &[Key<'_>]) -> Advice {
-    let Key { line, name, .. } = first;
-    let told = || Vec::from_iter(keys.iter().map(Key::told));
-    Advice {
-        what: (keys.len() > FEW)
-            .then(|| format!("{} keys don\u{2019}t exist there: {}", keys.len(), short_list(&told(), FEW))),
+/// Returns advice for keys that no Loki version has in that section.
+fn typo_advice(first: &UnknownKey<'_>, keys: &[UnknownKey<'_>]) -> ErrorAdvice {
+    let UnknownKey { line, name, .. } = first;
+    let descriptions = || Vec::from_iter(keys.iter().map(UnknownKey::describe));
+    ErrorAdvice {
+        explanation: (keys.len() > MAX_TYPO_KEYS).then(|| {
+            format!(
+                "{} keys don\u{2019}t exist there: {}",
+                keys.len(),
+                format_short_list(&descriptions(), MAX_TYPO_KEYS)
+            )
+        }),
         check: match *line {
             "" => format!(
                 "Look for {name} in the configuration. Is it spelled correctly, and in the right section?"

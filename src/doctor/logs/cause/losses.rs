@@ -1,308 +1,341 @@
-//! Members that are gone, or were for a while: which ones, how, since when, and what follows.
+//! Reports members that are gone, or were gone for a while: which ones, how and when they were lost, and the
+//! consequences.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use super::members::{How, Loss, losses};
-use super::template::{Cause, clock};
-use super::user_impact::Harm;
-use crate::base::text::short_list;
+use super::members::{ExitKind, MemberLoss, find_losses};
+use super::template::{Cause, time_phrase};
+use super::user_impact::UserImpact;
+use crate::base::text::format_short_list;
 use crate::cluster::platform::{address_or, name_or};
 use crate::doctor::finding::scenarios;
 use crate::doctor::finding::scenarios::SEVERAL_LOST;
-use crate::doctor::finding::templates::Words;
-use crate::doctor::logs::analysis::Analysis;
-use crate::doctor::logs::model::Peer;
-use crate::doctor::logs::report::wording;
-use crate::doctor::logs::report::wording::times;
+use crate::doctor::finding::templates::TemplateArgs;
+use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::model::PeerCount;
+use crate::doctor::logs::report::wording::format_times;
 
-/// With more names the sentence would be too long.
-const NAMED: usize = 4;
+/// More names would make a sentence too long.
+const MAX_LISTED_NAMES: usize = 4;
 
-/// Members that are gone, unless `told` already names them.
-pub(super) fn find(analysis: &Analysis<'_>, harm: &Harm, told: &[Cause]) -> Option<Cause> {
-    let is_told = |loss: &Loss| told.iter().any(|cause| cause.incident.pods.contains(&loss.name));
-    let mut losses = losses(analysis);
-    losses.retain(|loss| !is_told(loss));
+/// Builds a cause for the lost members that no cause in `reported` names yet.
+pub(super) fn find(analysis: &LogAnalysis<'_>, impact: &UserImpact, reported: &[Cause]) -> Option<Cause> {
+    let is_reported =
+        |loss: &MemberLoss| reported.iter().any(|cause| cause.incident.pods.contains(&loss.name));
+    let mut losses = find_losses(analysis);
+    losses.retain(|loss| !is_reported(loss));
     // Only the latest loss of each member counts.
-    let is_last = |loss: &&Loss| !losses.iter().any(|other| other.name == loss.name && other.at > loss.at);
-    let gone = losses.iter().filter(is_last).filter(|loss| loss.back.is_none());
-    // A member without its own log is probably back if requests failed without it and work again.
-    let is_missed = |loss: &&Loss| {
-        !matches!(loss.how, How::Declared | How::Stale) || harm.end().is_none() || loss.at > harm.end()
+    let is_latest =
+        |loss: &&MemberLoss| !losses.iter().any(|other| other.name == loss.name && other.at > loss.at);
+    let gone = losses.iter().filter(is_latest).filter(|loss| loss.back_at.is_none());
+    // A member whose own log is missing is probably back if requests failed after its loss and have
+    // recovered.
+    let is_still_gone = |loss: &&MemberLoss| {
+        !matches!(loss.kind, ExitKind::DeclaredDead | ExitKind::Stale)
+            || impact.ended_at().is_none()
+            || loss.at > impact.ended_at()
     };
-    let (gone, settled): (Vec<_>, Vec<_>) = gone.partition(is_missed);
-    let is_starting = !gone.is_empty() && gone.iter().all(|loss| loss.starting.is_some());
-    let cause = match (is_trouble(&gone, harm), settled.is_empty()) {
-        (true, _) if is_starting => starting(&gone, harm),
-        (true, _) => gone_now(analysis, &gone, &losses, harm),
-        (false, false) => settled_since(&settled, harm),
-        (false, true) => over(&losses, harm).or_else(|| asked_to_stop(&losses, harm))?,
+    let (gone, presumed_back): (Vec<_>, Vec<_>) = gone.partition(is_still_gone);
+    let is_starting = !gone.is_empty() && gone.iter().all(|loss| loss.starting_since.is_some());
+    let cause = match (needs_report(&gone, impact), presumed_back.is_empty()) {
+        (true, _) if is_starting => restarting_cause(&gone, impact),
+        (true, _) => still_gone_cause(analysis, &gone, &losses, impact),
+        (false, false) => presumed_back_cause(&presumed_back, impact),
+        (false, true) => recovered_cause(&losses, impact).or_else(|| clean_stop_cause(&losses, impact))?,
     };
-    Some(cause.with_lines(analysis, None))
+    Some(cause.with_evidence(analysis, None))
 }
 
-/// Members that stopped as told are only trouble if requests fail.
-fn is_trouble(gone: &[&Loss], harm: &Harm) -> bool {
+/// Members that were stopped or crashed are only reported as lost if requests fail.
+fn needs_report(gone: &[&MemberLoss], impact: &UserImpact) -> bool {
     let first = gone.iter().filter_map(|loss| loss.at).min();
-    match gone.iter().any(|loss| !matches!(loss.how, How::Stopped | How::Crashed)) {
+    match gone.iter().any(|loss| !matches!(loss.kind, ExitKind::Stopped | ExitKind::Crashed)) {
         true => true,
-        false => !gone.is_empty() && harm.goes_on() && harm.any_since(first),
+        false => !gone.is_empty() && impact.is_ongoing() && impact.failed_since(first),
     }
 }
 
-fn gone_now(analysis: &Analysis<'_>, gone: &[&Loss], all: &[Loss], harm: &Harm) -> Cause {
+fn still_gone_cause(
+    analysis: &LogAnalysis<'_>,
+    gone: &[&MemberLoss],
+    all: &[MemberLoss],
+    impact: &UserImpact,
+) -> Cause {
     let names = Vec::from_iter(gone.iter().map(|loss| loss.name.as_str()));
     let since = gone.iter().filter_map(|loss| loss.at).min();
-    let is_stale = gone.iter().all(|loss| loss.how == How::Stale);
-    let who = match gone {
-        [one] if is_stale => format!("The ingester {} is UNHEALTHY in the ring", one.name),
+    let is_stale = gone.iter().all(|loss| loss.kind == ExitKind::Stale);
+    let subject = match gone {
+        [only] if is_stale => format!("The ingester {} is UNHEALTHY in the ring", only.name),
         _ if is_stale => {
-            format!("{} ingesters are UNHEALTHY in the ring: {}", gone.len(), short_list(&names, NAMED))
+            format!(
+                "{} ingesters are UNHEALTHY in the ring: {}",
+                gone.len(),
+                format_short_list(&names, MAX_LISTED_NAMES)
+            )
         }
-        [one] => alone(one, all),
-        _ => format!("{}: {}", so_many(analysis, &names), each(gone)),
+        [only] => describe_single_loss(only, all),
+        _ => format!("{}: {}", describe_count(analysis, &names), list_losses(gone)),
     };
-    let harmed = harm.of_cause(since);
-    let mut why = Vec::from_iter(reasons(gone));
-    let is_gone = |loss: &&Loss| gone.iter().any(|gone| gone.name == loss.name && gone.at == loss.at);
-    let before = Vec::from_iter(all.iter().filter(|loss| loss.how != How::Stopped && !is_gone(loss)));
-    if !before.is_empty() {
-        why.push(format!("Lost before that: {}.", each(&before)));
+    let consequence = impact.describe_for_cause(since);
+    let mut why = Vec::from_iter(explanations(gone));
+    let is_gone = |loss: &&MemberLoss| gone.iter().any(|gone| gone.name == loss.name && gone.at == loss.at);
+    let earlier = Vec::from_iter(all.iter().filter(|loss| loss.kind != ExitKind::Stopped && !is_gone(loss)));
+    if !earlier.is_empty() {
+        why.push(format!("Lost before that: {}.", list_losses(&earlier)));
     }
-    let name = if harmed.is_empty() { "lost/unnoticed" } else { "lost" };
+    let case = if consequence.is_empty() { "lost/unnoticed" } else { "lost" };
     let first = all.iter().filter_map(|loss| loss.at).min();
-    let is_outage = gone.len() > 1 && !harmed.is_empty();
-    let mut cause = cause(name, gone, &[("who", &who), ("reasons", &why.join(" "))]);
+    let is_outage = gone.len() > 1 && !consequence.is_empty();
+    let mut cause = new_cause(case, gone, &[("who", &subject), ("reasons", &why.join(" "))]);
     if is_outage {
-        cause.incident.scenario = scenarios::of_cause(SEVERAL_LOST);
+        cause.incident.scenario = scenarios::for_cause(SEVERAL_LOST);
     }
-    cause.followed_by(harmed).at(first, None)
+    cause.with_consequence(consequence).with_times(first, None)
 }
 
 /// The lost members have new processes, which aren't up yet.
-fn starting(gone: &[&Loss], harm: &Harm) -> Cause {
-    let told = gone.iter().map(|loss| format!("{} {}", loss.name, was(loss)));
-    let since = gone.iter().filter_map(|loss| loss.starting).max();
+fn restarting_cause(gone: &[&MemberLoss], impact: &UserImpact) -> Cause {
+    let descriptions = gone.iter().map(|loss| format!("{} {}", loss.name, loss_phrase(loss)));
+    let since = gone.iter().filter_map(|loss| loss.starting_since).max();
     let have = if gone.len() == 1 { "has" } else { "have" };
-    let words: &Words<'_> = &[
-        ("who", &short_list(&Vec::from_iter(told), NAMED)),
+    let args: &TemplateArgs<'_> = &[
+        ("who", &format_short_list(&Vec::from_iter(descriptions), MAX_LISTED_NAMES)),
         ("have", &have),
-        ("since", &clock("since", since)),
-        ("reasons", &Vec::from_iter(reasons(gone)).join(" ")),
+        ("since", &time_phrase("since", since)),
+        ("reasons", &Vec::from_iter(explanations(gone)).join(" ")),
     ];
     let first = gone.iter().filter_map(|loss| loss.at).min();
-    cause("lost/starting", gone, words).followed_by(harm.of_cause(first)).at(first, since)
+    new_cause("lost/starting", gone, args)
+        .with_consequence(impact.describe_for_cause(first))
+        .with_times(first, since)
 }
 
-fn cause(name: &str, losses: &[&Loss], words: &Words<'_>) -> Cause {
-    let (check, fix) = advice(losses);
-    let advice: [(&str, &dyn Display); 2] = [("check", &check), ("fix", &fix)];
-    let cause = Cause::new(name, &[words, &advice].concat());
-    let mut cause = cause.about(losses.iter().map(|loss| loss.name.clone()));
+fn new_cause(name: &str, losses: &[&MemberLoss], args: &TemplateArgs<'_>) -> Cause {
+    let (check, fix) = check_and_fix(losses);
+    let advice_args: [(&str, &dyn Display); 2] = [("check", &check), ("fix", &fix)];
+    let cause = Cause::new(name, &[args, &advice_args].concat());
+    let mut cause = cause.with_pods(losses.iter().map(|loss| loss.name.clone()));
     cause.incident.peers = losses
         .iter()
-        .map(|loss| Peer { name: loss.name.clone(), count: loss.starts.max(1) as u64 })
+        .map(|loss| PeerCount { name: loss.name.clone(), count: loss.starts.max(1) as u64 })
         .collect();
-    let alive = losses.first().filter(|first| first.how == How::Unheard);
-    let avoid = |one: &&Loss| format!("Leave the entry of {} in the ring: the process is alive.", one.name);
+    let alive = losses.first().filter(|first| first.kind == ExitKind::Unreachable);
+    let avoid =
+        |loss: &&MemberLoss| format!("Leave the entry of {} in the ring: the process is alive.", loss.name);
     cause.incident.avoid = alive.map(avoid);
     cause
 }
 
-/// Members that only others reported as lost, while requests work again.
-fn settled_since(lost: &[&Loss], harm: &Harm) -> Cause {
+/// The members were only reported as lost by others, and requests have recovered.
+fn presumed_back_cause(lost: &[&MemberLoss], impact: &UserImpact) -> Cause {
     let first = lost.iter().filter_map(|loss| loss.at).min();
-    let (name, who) = match lost {
-        [one] => ("lost/settled", format!("{} {}", one.name, was(one))),
-        _ => ("lost/all-settled", format!("{} were lost", each(lost))),
+    let (name, subject) = match lost {
+        [only] => ("lost/settled", format!("{} {}", only.name, loss_phrase(only))),
+        _ => ("lost/all-settled", format!("{} were lost", list_losses(lost))),
     };
-    cause(name, lost, &[("who", &who)]).followed_by(harm.of_cause(first)).at(first, harm.end())
+    new_cause(name, lost, &[("who", &subject)])
+        .with_consequence(impact.describe_for_cause(first))
+        .with_times(first, impact.ended_at())
 }
 
 /// All members are back.
-fn over(losses: &[Loss], harm: &Harm) -> Option<Cause> {
+fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> {
     let first = losses.iter().filter_map(|loss| loss.at).min();
-    let is_noted = |loss: &&Loss| match loss.how {
-        How::Stopped => false,
-        _ => loss.back.is_some(),
+    let is_recovered = |loss: &&MemberLoss| match loss.kind {
+        ExitKind::Stopped => false,
+        _ => loss.back_at.is_some(),
     };
-    let back = Vec::from_iter(losses.iter().filter(is_noted));
-    let one = back.first()?;
-    if harm.goes_on() {
+    let back = Vec::from_iter(losses.iter().filter(is_recovered));
+    let first_back = back.first()?;
+    if impact.is_ongoing() {
         return None;
     }
-    let until = back.iter().filter_map(|loss| loss.back).max();
-    let harmed = harm.of_cause(first);
-    let times = back.iter().filter(|loss| loss.name == one.name).count();
-    let who = match (back.len(), times) {
-        (1, _) if one.how == How::Unheard => format!("{} {}", one.name, was(one)),
-        (1, _) => format!("{} {} and came back{}", one.name, was(one), clock("at", one.back)),
-        (all, times) if all == times => format!(
-            "{} was lost {}{}{}, and is back",
-            one.name,
-            wording::times(times as u64),
-            clock("between", one.at),
-            clock("and", until)
+    let until = back.iter().filter_map(|loss| loss.back_at).max();
+    let consequence = impact.describe_for_cause(first);
+    let loss_count = back.iter().filter(|loss| loss.name == first_back.name).count();
+    let subject = match (back.len(), loss_count) {
+        (1, _) if first_back.kind == ExitKind::Unreachable => {
+            format!("{} {}", first_back.name, loss_phrase(first_back))
+        }
+        (1, _) => format!(
+            "{} {} and came back{}",
+            first_back.name,
+            loss_phrase(first_back),
+            time_phrase("at", first_back.back_at)
         ),
-        _ => format!("{} were lost and came back{}", each(&back), clock("by", until)),
+        (total, loss_count) if total == loss_count => format!(
+            "{} was lost {}{}{}, and is back",
+            first_back.name,
+            format_times(loss_count as u64),
+            time_phrase("between", first_back.at),
+            time_phrase("and", until)
+        ),
+        _ => format!("{} were lost and came back{}", list_losses(&back), time_phrase("by", until)),
     };
-    let why = reasons(&back).collect::<Vec<_>>().join(" ");
-    let name = if times > 1 { "lost/often" } else { "lost/before" };
-    let cause = cause(name, &back, &[("who", &who), ("reasons", &why)]);
-    Some(cause.followed_by(harmed).at(first, until))
+    let why = explanations(&back).collect::<Vec<_>>().join(" ");
+    let name = if loss_count > 1 { "lost/often" } else { "lost/before" };
+    let cause = new_cause(name, &back, &[("who", &subject), ("reasons", &why)]);
+    Some(cause.with_consequence(consequence).with_times(first, until))
 }
 
-/// Members that stopped as they were told to, while the others kept running.
-fn asked_to_stop(losses: &[Loss], harm: &Harm) -> Option<Cause> {
-    let stopped = Vec::from_iter(losses.iter().filter(|loss| loss.how == How::Stopped));
+/// The members were stopped on request, while the others kept running.
+fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> {
+    let stopped = Vec::from_iter(losses.iter().filter(|loss| loss.kind == ExitKind::Stopped));
     let (first, last) = (*stopped.first()?, *stopped.last()?);
-    if harm.goes_on() {
+    if impact.is_ongoing() {
         return None;
     }
-    let names = |is_one: fn(&Loss) -> bool| {
-        let these = stopped.iter().filter(|loss| is_one(loss)).map(|loss| loss.name.as_str());
-        Vec::from_iter(BTreeSet::from_iter(these))
+    let names_where = |predicate: fn(&MemberLoss) -> bool| {
+        let matching = stopped.iter().filter(|loss| predicate(loss)).map(|loss| loss.name.as_str());
+        Vec::from_iter(BTreeSet::from_iter(matching))
     };
-    let (names, missing) = (names(|_| true), names(|loss| loss.back.is_none()));
-    let was = if names.len() == 1 { "was" } else { "were" };
+    let (names, missing) = (names_where(|_| true), names_where(|loss| loss.back_at.is_none()));
+    let auxiliary = if names.len() == 1 { "was" } else { "were" };
     let them = if missing.len() == 1 { "it" } else { "them" };
     let when = match stopped.len() {
-        1 => clock("at", first.at),
-        _ => format!("{}{}", clock("between", first.at), clock("and", last.at)),
+        1 => time_phrase("at", first.at),
+        _ => format!("{}{}", time_phrase("between", first.at), time_phrase("and", last.at)),
     };
-    let did = if missing.is_empty() { "restarted" } else { "told to stop" };
-    let then = match missing.len() {
-        0 => format!("came back{}", clock("at", first.back.filter(|_| stopped.len() == 1))),
-        all if all == names.len() => format!("these logs don\u{2019}t show {them} coming back"),
-        _ => format!("these logs don\u{2019}t show {} coming back", short_list(&missing, NAMED)),
+    let verb = if missing.is_empty() { "restarted" } else { "told to stop" };
+    let outcome = match missing.len() {
+        0 => format!("came back{}", time_phrase("at", first.back_at.filter(|_| stopped.len() == 1))),
+        count if count == names.len() => format!("these logs don\u{2019}t show {them} coming back"),
+        _ => format!(
+            "these logs don\u{2019}t show {} coming back",
+            format_short_list(&missing, MAX_LISTED_NAMES)
+        ),
     };
-    let who = format!("{} {was} {did}{when}", short_list(&names, NAMED));
-    let cause = cause("lost/stopped", &stopped, &[("who", &who), ("then", &then)]);
-    Some(cause.followed_by(harm.of_cause(first.at)).at(first.at, last.at))
+    let subject = format!("{} {auxiliary} {verb}{when}", format_short_list(&names, MAX_LISTED_NAMES));
+    let cause = new_cause("lost/stopped", &stopped, &[("who", &subject), ("then", &outcome)]);
+    Some(cause.with_consequence(impact.describe_for_cause(first.at)).with_times(first.at, last.at))
 }
 
-/// `2 of 3 ingesters were lost`, or without a total if the logs do not show all of them.
-fn so_many(analysis: &Analysis<'_>, lost: &[&str]) -> String {
+/// Returns `2 of 3 ingesters were lost`, or omits the total if the logs do not show all of them.
+fn describe_count(analysis: &LogAnalysis<'_>, lost: &[&str]) -> String {
     let base = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
     let group = lost.first().map(|name| base(name)).unwrap_or_default();
-    let alike = !group.is_empty() && group.ends_with('-') && lost.iter().all(|name| base(name) == group);
-    let mut names = Vec::from_iter(analysis.processes.iter().map(|process| process.shown_name()));
+    let same_statefulset =
+        !group.is_empty() && group.ends_with('-') && lost.iter().all(|name| base(name) == group);
+    let mut names = Vec::from_iter(analysis.processes.iter().map(|process| process.display_name()));
     let has_logs = names.iter().filter(|name| base(name) == group).count() > 1;
     names.extend(lost);
     names.retain(|name| base(name) == group);
     names.sort_unstable();
     names.dedup();
-    match alike && has_logs && names.len() > lost.len() {
+    match same_statefulset && has_logs && names.len() > lost.len() {
         true => format!("{} of {} ingesters were lost", lost.len(), names.len()),
         false => format!("{} instances were lost", lost.len()),
     }
 }
 
-fn alone(loss: &Loss, all: &[Loss]) -> String {
+fn describe_single_loss(loss: &MemberLoss, all: &[MemberLoss]) -> String {
     let name = &loss.name;
     if loss.starts > 1 {
         return format!(
             "{name} keeps crashing: it was declared dead {}, each time as a new process{}",
-            times(loss.starts as u64),
-            loss.at.map_or_else(String::new, |at| format!(", last at {}", at.clock()))
+            format_times(loss.starts as u64),
+            loss.at.map_or_else(String::new, |at| format!(", last at {}", at.time_of_day()))
         );
     }
-    let before =
-        all.iter().filter(|other| other.name == *name && other.at < loss.at && other.how == How::Killed);
-    let again = match before.count() {
+    let earlier = all
+        .iter()
+        .filter(|other| other.name == *name && other.at < loss.at && other.kind == ExitKind::Killed);
+    let again = match earlier.count() {
         0 => String::new(),
-        count => format!(", and {} before that", times(count as u64)),
+        count => format!(", and {} before that", format_times(count as u64)),
     };
-    format!("{name} {}{again}", was(loss))
+    format!("{name} {}{again}", loss_phrase(loss))
 }
 
-/// In a sentence: `stopped without a clean shutdown at 10:16:12`.
-fn was(loss: &Loss) -> String {
-    match loss.how {
-        How::Killed => format!("stopped without a clean shutdown{}", clock("at", loss.at)),
-        How::Stopped => format!("was told to stop{}", clock("at", loss.at)),
-        How::Crashed => format!("crashed{}", clock("at", loss.at)),
-        How::Unheard => format!("didn\u{2019}t respond to the others{}", span(loss)),
-        How::Declared if loss.back.is_some() => {
-            format!("stopped responding{} and was declared dead", clock("at", loss.at))
+/// Returns the verb phrase for a sentence about a loss: `stopped without a clean shutdown at 10:16:12`.
+fn loss_phrase(loss: &MemberLoss) -> String {
+    match loss.kind {
+        ExitKind::Killed => format!("stopped without a clean shutdown{}", time_phrase("at", loss.at)),
+        ExitKind::Stopped => format!("was told to stop{}", time_phrase("at", loss.at)),
+        ExitKind::Crashed => format!("crashed{}", time_phrase("at", loss.at)),
+        ExitKind::Unreachable => format!("didn\u{2019}t respond to the others{}", format_period(loss)),
+        ExitKind::DeclaredDead if loss.back_at.is_some() => {
+            format!("stopped responding{} and was declared dead", time_phrase("at", loss.at))
         }
-        How::Declared => format!("hasn\u{2019}t responded{} and was declared dead", clock("since", loss.at)),
-        How::Stale => format!("had no recent heartbeat in the ring{}", clock("at", loss.at)),
+        ExitKind::DeclaredDead => {
+            format!("hasn\u{2019}t responded{} and was declared dead", time_phrase("since", loss.at))
+        }
+        ExitKind::Stale => format!("had no recent heartbeat in the ring{}", time_phrase("at", loss.at)),
     }
 }
 
-fn span(loss: &Loss) -> String {
-    match loss.back {
-        Some(back) => format!("{}{}", clock("from", loss.at), clock("to", Some(back))),
-        None => clock("since", loss.at),
+fn format_period(loss: &MemberLoss) -> String {
+    match loss.back_at {
+        Some(back) => format!("{}{}", time_phrase("from", loss.at), time_phrase("to", Some(back))),
+        None => time_phrase("since", loss.at),
     }
 }
 
-/// `loki-1 (crashed at 10:16:12) and loki-2 (shut down)`
-fn each(losses: &[&Loss]) -> String {
-    let told = losses.iter().map(|loss| format!("{} ({})", loss.name, how(loss)));
-    short_list(&Vec::from_iter(told), NAMED)
+/// Returns a list such as `loki-1 (crashed at 10:16:12) and loki-2 (shut down)`.
+fn list_losses(losses: &[&MemberLoss]) -> String {
+    let descriptions = losses.iter().map(|loss| format!("{} ({})", loss.name, short_loss_phrase(loss)));
+    format_short_list(&Vec::from_iter(descriptions), MAX_LISTED_NAMES)
 }
 
-/// In brackets: `crashed at 10:16:12`.
-fn how(loss: &Loss) -> String {
-    let (what, word) = match loss.how {
-        How::Killed => ("stopped without a clean shutdown", "at"),
-        How::Stopped => ("shut down", "at"),
-        How::Crashed => ("crashed", "at"),
-        How::Unheard => ("alive, but not responding to the others", "since"),
-        How::Declared => ("declared dead, not responding", "since"),
-        How::Stale => ("no recent heartbeat", "at"),
+/// Returns the short form of a loss, for use in parentheses: `crashed at 10:16:12`.
+fn short_loss_phrase(loss: &MemberLoss) -> String {
+    let (phrase, preposition) = match loss.kind {
+        ExitKind::Killed => ("stopped without a clean shutdown", "at"),
+        ExitKind::Stopped => ("shut down", "at"),
+        ExitKind::Crashed => ("crashed", "at"),
+        ExitKind::Unreachable => ("alive, but not responding to the others", "since"),
+        ExitKind::DeclaredDead => ("declared dead, not responding", "since"),
+        ExitKind::Stale => ("no recent heartbeat", "at"),
     };
-    let left = if loss.left_entry { "; its entry stays LEAVING" } else { "" };
-    format!("{what}{}{left}", clock(word, loss.at))
+    let leaving_note = if loss.left_entry { "; its entry stays LEAVING" } else { "" };
+    format!("{phrase}{}{leaving_note}", time_phrase(preposition, loss.at))
 }
 
-/// What the logs show about each kind of loss.
-fn reasons(losses: &[&Loss]) -> impl Iterator<Item = String> {
-    let told = |how: How, tell: fn(&str) -> String| {
-        let names = losses.iter().filter(|loss| loss.how == how).map(|loss| loss.name.as_str());
+/// Returns one explanation for each kind of loss among `losses`.
+fn explanations(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
+    let explain = |kind: ExitKind, render: fn(&str) -> String| {
+        let names = losses.iter().filter(|loss| loss.kind == kind).map(|loss| loss.name.as_str());
         let mut names = Vec::from_iter(names);
         names.dedup();
-        (!names.is_empty()).then(|| tell(&short_list(&names, NAMED)))
+        (!names.is_empty()).then(|| render(&format_short_list(&names, MAX_LISTED_NAMES)))
     };
-    let killed = told(How::Killed, |names| {
+    let killed = explain(ExitKind::Killed, |names| {
         format!(
             "{names} stopped logging without a clean shutdown. Likely causes are SIGKILL, too little memory, or a lost node."
         )
     });
-    let stopped = told(How::Stopped, |names| format!("{names} received SIGTERM."));
-    let left = losses.iter().any(|loss| loss.left_entry).then(|| {
+    let stopped = explain(ExitKind::Stopped, |names| format!("{names} received SIGTERM."));
+    let left_entry = losses.iter().any(|loss| loss.left_entry).then(|| {
         "The entry stays in the ring as LEAVING, probably because unregister_on_shutdown is false.".to_owned()
     });
-    let unheard = told(How::Unheard, |names| {
+    let unheard = explain(ExitKind::Unreachable, |names| {
         format!(
             "{names} kept logging. Likely causes are a paused process, too little CPU, or a broken network."
         )
     });
-    let declared = told(How::Declared, |names| {
+    let declared = explain(ExitKind::DeclaredDead, |names| {
         format!(
             "After a clean shutdown, {names} wouldn\u{2019}t have been declared dead. Likely causes are SIGKILL, a paused \
              process, or a broken network."
         )
     });
-    let stale = told(How::Stale, |names| {
+    let stale = explain(ExitKind::Stale, |names| {
         format!(
             "The ring still lists {names}, but without a recent heartbeat. Either there was no clean shutdown, or the heartbeats \
              don\u{2019}t arrive."
         )
     });
-    [killed, stopped, left, unheard, declared, stale].into_iter().flatten()
+    [killed, stopped, left_entry, unheard, declared, stale].into_iter().flatten()
 }
 
-/// What to check of the first of these, and what to do about all of them.
-fn advice(losses: &[&Loss]) -> (String, String) {
+/// Returns what to check for the first loss, and how to fix all of them.
+fn check_and_fix(losses: &[&MemberLoss]) -> (String, String) {
     let Some(loss) = losses.first() else { return Default::default() };
     let name = &loss.name;
     let (argument, address) = (name_or(name, "POD"), address_or(name, "ADDRESS"));
     let is_address = name.contains('.') || name.contains(':');
-    let pod = match is_address {
+    let pod_check = match is_address {
         true => {
             format!(
                 "Does a pod still have the address {name}? `kubectl get pods -A -o wide | grep {address}`"
@@ -313,40 +346,43 @@ fn advice(losses: &[&Loss]) -> (String, String) {
              {argument}`"
         ),
     };
-    let is_one = losses.iter().all(|other| other.name == *name);
-    let it = if is_one { "it" } else { "them" };
-    match loss.how {
-        How::Killed | How::Crashed if loss.starts <= 1 => {
-            let fix = match (losses.iter().all(|loss| loss.back.is_some()), is_one) {
-                (true, _) => format!("Fix what stopped {it}."),
+    let is_single_member = losses.iter().all(|other| other.name == *name);
+    let pronoun = if is_single_member { "it" } else { "them" };
+    match loss.kind {
+        ExitKind::Killed | ExitKind::Crashed if loss.starts <= 1 => {
+            let fix = match (losses.iter().all(|loss| loss.back_at.is_some()), is_single_member) {
+                (true, _) => format!("Fix what stopped {pronoun}."),
                 (false, true) => "Bring it back, and fix what stopped it.".to_owned(),
                 (false, false) => "Bring all of them back, and fix what stopped them.".to_owned(),
             };
             (
-                format!("{pod}. `kubectl -n loki logs -p {argument}` shows its last lines."),
+                format!("{pod_check}. `kubectl -n loki logs -p {argument}` shows its last lines."),
                 format!(
                     "{fix} If a pod was OOMKilled, raise its memory limit. If a probe failed, relax the probe."
                 ),
             )
         }
-        How::Stopped => {
-            (pod, format!("Start {it} again, or let the rollout do it. Stop only one ingester at a time."))
-        }
-        How::Unheard => (
+        ExitKind::Stopped => (
+            pod_check,
+            format!("Start {pronoun} again, or let the rollout do it. Stop only one ingester at a time."),
+        ),
+        ExitKind::Unreachable => (
             format!(
-                "{pod}. Was the process or its node paused, or its CPU throttled? Is port 7946 open to it?"
+                "{pod_check}. Was the process or its node paused, or its CPU throttled? Is port 7946 open to it?"
             ),
-            format!("Give {it} more CPU, or open TCP port 7946 to {it}."),
+            format!("Give {pronoun} more CPU, or open TCP port 7946 to {pronoun}."),
         ),
         _ if loss.starts > 1 => (
-            format!("Why does {name} exit? `kubectl -n loki logs -p {argument}` shows its last lines. {pod}"),
+            format!(
+                "Why does {name} exit? `kubectl -n loki logs -p {argument}` shows its last lines. {pod_check}"
+            ),
             format!("Fix what makes {name} exit. Its old names disappear by themselves."),
         ),
         _ => {
             let fix = "If it\u{2019}s running, fix the network path to it. If it crashed, bring it back. Forget its entry on /ring \
                        only if it\u{2019}s gone for good.";
-            let each = format!("For each of them: {}", fix.replacen("If", "if", 1));
-            (pod, if is_one { fix.to_owned() } else { each })
+            let fix_for_each = format!("For each of them: {}", fix.replacen("If", "if", 1));
+            (pod_check, if is_single_member { fix.to_owned() } else { fix_for_each })
         }
     }
 }

@@ -1,6 +1,8 @@
-//! Finds the causes behind the lines: what happened first, to which pod, when, what follows from it, and whether it is over.
+//! Finds the causes behind the lines: what happened first, to which pod and when, what the consequences are,
+//! and whether it is over.
 //!
-//! A single line shows a symptom. A cause is put together from several lines, and from what is missing in the log of a pod.
+//! A single line shows a symptom. A cause is inferred from several lines, and from what is missing in a pod's
+//! log.
 
 mod clocks;
 mod error_meanings;
@@ -16,23 +18,24 @@ mod timeouts;
 mod too_few_ingesters;
 mod user_impact;
 
-pub(super) use error_meanings::known as meaning;
-pub(super) use members::vanishings;
-pub(super) use template::{Cause, Known};
-pub(super) use user_impact::Harm;
+pub(super) use error_meanings::advice_for_error as meaning;
+pub(super) use members::unclean_restarts;
+pub(super) use template::{Cause, CauseTemplate};
+pub(super) use user_impact::UserImpact;
 
-use super::analysis::Analysis;
+use super::analysis::LogAnalysis;
 
-/// The causes that the logs show. Causes of other causes come first.
-pub(super) fn find(analysis: &Analysis<'_>) -> Vec<Cause> {
+/// Returns the causes that the logs show, root causes first.
+pub(super) fn find(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     if let Some(cause) = foreign_gossip::find(analysis) {
         return vec![cause];
     }
-    let harm = Harm::of(analysis);
+    let impact = UserImpact::from_analysis(analysis);
     let mut causes = exits::find(analysis);
-    // Processes also exit without their store. It explains that, unless it is only missing in the configuration.
+    // Processes also exit when their store is down. The outage explains those exits, unless the store just
+    // isn't configured.
     if let Some(store) = stores::find(analysis)
-        && causes.iter().all(|cause| cause.incident.id == "exit" && !cause.names_store)
+        && causes.iter().all(|cause| cause.incident.id == "exit" && !cause.mentions_default_store)
     {
         causes = vec![store];
     }
@@ -42,15 +45,15 @@ pub(super) fn find(analysis: &Analysis<'_>) -> Vec<Cause> {
     causes.extend(clocks::find(analysis));
     causes.extend(splits::find(analysis));
     for cause in &mut causes {
-        cause.incident.consequence = harm.of_cause(cause.incident.first);
+        cause.incident.consequence = impact.describe_for_cause(cause.incident.first);
     }
-    // A wrong clock or a split makes living members look dead.
-    if causes.iter().all(|cause| !cause.known.hides_losses) {
-        let lost = losses::find(analysis, &harm, &causes);
+    // A wrong clock or a split cluster makes live members look dead.
+    if causes.iter().all(|cause| !cause.template.hides_losses) {
+        let lost = losses::find(analysis, &impact, &causes);
         causes.extend(lost);
     }
     if causes.is_empty() {
-        causes.extend(too_few_ingesters::find(analysis, &harm));
+        causes.extend(too_few_ingesters::find(analysis, &impact));
     }
     causes
 }

@@ -1,149 +1,151 @@
-//! A cause with its texts, as it is shown. The texts are in `causes.json`, which can be extended without Rust; docs/extending.md
-//! explains its fields.
+//! Builds a `Cause` from its template. The templates are in `causes.json`, which can be extended without
+//! writing Rust; docs/extending.md explains its fields.
 
 use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use super::error_meanings::Advice;
-use crate::base::text::{capital, fill};
+use super::error_meanings::ErrorAdvice;
+use crate::base::text::{capitalize, fill_template};
 use crate::doctor::finding::scenarios;
-use crate::doctor::finding::templates::{Words, id, read, word};
-use crate::doctor::logs::analysis::Analysis;
-use crate::doctor::logs::analysis::process::Process;
+use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
+use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::program;
-use crate::doctor::logs::model::{Evidence, Incident, Verdict};
-use crate::doctor::logs::timestamp::Stamp;
+use crate::doctor::logs::model::{EvidenceLine, Incident, Verdict};
+use crate::doctor::logs::timestamp::LogTime;
 
-const EMBEDDED: &str = include_str!("causes.json");
+const CAUSES_JSON: &str = include_str!("causes.json");
 
-/// With more names a sentence would be too long.
-pub(super) const NAMED: usize = 3;
+/// More names would make a sentence too long.
+pub(super) const MAX_LISTED_NAMES: usize = 3;
 
-/// What is known of a cause, or of one of its cases.
+/// The texts and properties of a cause, or of one of its cases.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub(crate) struct Known {
+pub(crate) struct CauseTemplate {
     name: String,
     verdict: Verdict,
     /// Order among incidents with the same verdict, highest first.
     pub(crate) weight: u8,
-    /// Entries that follow from it, besides those with an effect; `*` is all.
+    /// The catalogue entries that this cause explains, besides those with an effect; `*` means all.
     explains: Vec<String>,
-    /// Entries that pass by themselves after it, unless they need action.
+    /// The catalogue entries that clear on their own after this cause, unless they need action.
     passing: Vec<String>,
-    /// Entries whose lines show it.
+    /// The catalogue entries whose lines are quoted as evidence.
     lines: Vec<String>,
-    /// Whether it only holds if no message says more.
+    /// Whether the cause only applies if no message is more specific.
     pub(crate) is_guess: bool,
-    /// Whether it makes live members look dead.
+    /// Whether the cause makes live members look dead.
     pub(crate) hides_losses: bool,
     /// A whole sentence without its full stop.
     title: String,
     why: String,
     check: String,
-    /// Whether rings answer `check`.
+    /// Whether the rings' state answers `check`.
     asks_rings: bool,
     fix: String,
-    /// What follows "Wait until".
+    /// Completes the sentence "Wait until …".
     until: String,
 }
 
-static CAUSES: LazyLock<Vec<Known>> = LazyLock::new(|| read(EMBEDDED).unwrap_or_default());
+static TEMPLATES: LazyLock<Vec<CauseTemplate>> =
+    LazyLock::new(|| parse_table(CAUSES_JSON).unwrap_or_default());
 
-impl Known {
-    /// A cause by its name in `causes.json`.
-    pub(super) fn of(name: &str) -> &'static Self {
-        static NONE: LazyLock<Known> = LazyLock::new(Known::default);
+impl CauseTemplate {
+    /// Looks up a template by its name in `causes.json`. An unknown name gives an empty template.
+    pub(super) fn by_name(name: &str) -> &'static Self {
+        static EMPTY_TEMPLATE: LazyLock<CauseTemplate> = LazyLock::new(CauseTemplate::default);
 
-        CAUSES.iter().find(|known| known.name == name).unwrap_or(&NONE)
+        TEMPLATES.iter().find(|template| template.name == name).unwrap_or(&EMPTY_TEMPLATE)
     }
 
-    /// Whether an entry follows from it.
+    /// Whether this cause explains the catalogue entry `id`.
     pub(crate) fn explains(&self, id: &str) -> bool {
-        self.explains.iter().any(|known| known == id || known == "*")
+        self.explains.iter().any(|listed| listed == id || listed == "*")
     }
 
-    /// Whether an entry passes by itself after it, unless it needs action.
-    pub(crate) fn lets_pass(&self, id: &str) -> bool {
-        self.passing.iter().any(|known| known == id)
+    /// Whether the catalogue entry `id` clears on its own after this cause, unless it needs action.
+    pub(crate) fn is_transient(&self, id: &str) -> bool {
+        self.passing.iter().any(|listed| listed == id)
     }
 }
 
-/// A cause that was put together from many lines.
+/// An incident that was inferred from many lines.
 #[derive(Debug)]
 pub(crate) struct Cause {
     pub(crate) incident: Incident,
-    pub(crate) known: &'static Known,
-    /// Whether its error names the store that Loki uses if none is set.
-    pub(crate) names_store: bool,
+    pub(crate) template: &'static CauseTemplate,
+    /// Whether the error names the store that Loki uses if none is configured.
+    pub(crate) mentions_default_store: bool,
 }
 
 impl Cause {
-    /// A cause by its name in `causes.json`, with words for the gaps in its sentences.
-    pub(super) fn new(name: &str, words: &Words<'_>) -> Self {
-        let known = Known::of(name);
-        let text = |text: &str| fill(text, |gap| word(words, gap));
-        let title = text(&known.title);
+    /// Builds the cause with this name in `causes.json`, with `args` filled into its placeholders.
+    pub(super) fn new(name: &str, args: &TemplateArgs<'_>) -> Self {
+        let template = CauseTemplate::by_name(name);
+        let text = |text: &str| fill_template(text, |placeholder| lookup_arg(args, placeholder));
+        let title = text(&template.title);
         let incident = Incident {
-            id: id(name).to_owned(),
-            verdict: known.verdict,
-            title: if title.starts_with(program::UNKNOWN) { capital(&title) } else { title },
-            why: text(&known.why),
-            check: text(&known.check),
-            asks_rings: known.asks_rings,
-            fix: text(&known.fix),
-            until: (!known.until.is_empty()).then(|| text(&known.until)),
-            scenario: scenarios::of_cause(name),
+            id: entry_id(name).to_owned(),
+            verdict: template.verdict,
+            title: if title.starts_with(program::UNKNOWN_PROGRAM) { capitalize(&title) } else { title },
+            why: text(&template.why),
+            check: text(&template.check),
+            asks_rings: template.asks_rings,
+            fix: text(&template.fix),
+            until: (!template.until.is_empty()).then(|| text(&template.until)),
+            scenario: scenarios::for_cause(name),
             told: true,
             count: 1,
             ..Incident::default()
         };
-        Self { incident, known, names_store: false }
+        Self { incident, template, mentions_default_store: false }
     }
 
-    /// With what to do about its error, if that is known.
-    pub(super) fn advise(mut self, advice: Option<Advice>) -> Self {
-        if let Some(Advice { check, fix, .. }) = advice {
+    /// Replaces `check` and `fix` with the advice for the error, if there is any.
+    pub(super) fn with_advice(mut self, advice: Option<ErrorAdvice>) -> Self {
+        if let Some(ErrorAdvice { check, fix, .. }) = advice {
             (self.incident.check, self.incident.fix) = (check, fix);
         }
         self
     }
 
-    /// With an error that its title has word for word.
-    pub(super) fn quoting(mut self, error: &str) -> Self {
+    /// Records an error that the title quotes verbatim.
+    pub(super) fn with_quote(mut self, error: &str) -> Self {
         error.clone_into(&mut self.incident.quote);
         self
     }
 
-    /// With the requests that fail because of it, in words.
-    pub(super) fn followed_by(mut self, consequence: String) -> Self {
+    /// Sets the description of the requests that fail because of this cause.
+    pub(super) fn with_consequence(mut self, consequence: String) -> Self {
         self.incident.consequence = consequence;
         self
     }
 
-    pub(super) fn at(mut self, first: Option<Stamp>, last: Option<Stamp>) -> Self {
+    pub(super) fn with_times(mut self, first: Option<LogTime>, last: Option<LogTime>) -> Self {
         self.incident.first = first;
         self.incident.last = last.max(first);
         self
     }
 
-    pub(super) fn about(mut self, pods: impl IntoIterator<Item = String>) -> Self {
+    pub(super) fn with_pods(mut self, pods: impl IntoIterator<Item = String>) -> Self {
         self.incident.pods = pods.into_iter().collect();
         self
     }
 
-    /// With the lines that show it, of one process or of all.
-    pub(super) fn with_lines(mut self, analysis: &Analysis<'_>, process: Option<u32>) -> Self {
-        const MOST: usize = 4;
-        let entries = Vec::from_iter(self.known.lines.iter().filter_map(|id| analysis.catalogue.index(id)));
+    /// Adds the lines that show the cause, from one process or from all.
+    pub(super) fn with_evidence(mut self, analysis: &LogAnalysis<'_>, process: Option<u32>) -> Self {
+        const MAX_EVIDENCE_LINES: usize = 4;
+        let entries =
+            Vec::from_iter(self.template.lines.iter().filter_map(|id| analysis.catalogue.index(id)));
         let groups = analysis.groups.all.iter().filter(|group| {
             entries.contains(&(group.key.entry as usize))
                 && process.is_none_or(|process| group.key.process == process)
         });
-        let mut lines = Vec::<Evidence>::new();
+        let mut lines = Vec::<EvidenceLine>::new();
         for line in groups.flat_map(|group| &group.evidence) {
-            if lines.len() < MOST && !lines.contains(line) {
+            if lines.len() < MAX_EVIDENCE_LINES && !lines.contains(line) {
                 lines.push(line.clone());
             }
         }
@@ -152,18 +154,20 @@ impl Cause {
     }
 }
 
-/// The name of a process in a sentence: its own or that of its file, or its program if there is only one process.
-pub(super) fn called(analysis: &Analysis<'_>, process: &Process) -> String {
+/// Returns the name for a process in a sentence: its own name or its file's, or its program's if there is
+/// only one unnamed process.
+pub(super) fn subject_name(analysis: &LogAnalysis<'_>, process: &LogProcess) -> String {
     let files = &analysis.totals.files;
-    match process.own_name.is_none() && files.len() == 1 && files.contains(&process.name) {
-        true => process.program.unwrap_or(program::UNKNOWN).to_owned(),
-        false => process.shown_name().to_owned(),
+    match process.logged_name.is_none() && files.len() == 1 && files.contains(&process.name) {
+        true => process.program.unwrap_or(program::UNKNOWN_PROGRAM).to_owned(),
+        false => process.display_name().to_owned(),
     }
 }
 
-/// `about 10:16:12 UTC`, with a word before it; empty without a time.
-pub(super) fn clock(word: &str, at: Option<Stamp>) -> String {
-    at.map_or_else(String::new, |at| format!(" {word} {}", at.clock()))
+/// Formats a time for appending to a sentence: a space, `preposition` and the clock time. Empty without a
+/// time.
+pub(super) fn time_phrase(preposition: &str, at: Option<LogTime>) -> String {
+    at.map_or_else(String::new, |at| format!(" {preposition} {}", at.time_of_day()))
 }
 
 #[cfg(test)]
@@ -173,15 +177,19 @@ mod tests {
     use crate::doctor::logs::catalogue::Catalogue;
 
     #[test]
-    fn the_built_in_causes_are_sound() {
-        let causes: Vec<Known> = read(EMBEDDED).unwrap();
-        let texts = causes.iter().map(|known| {
-            let texts =
-                [("title", &known.title), ("why", &known.why), ("check", &known.check), ("fix", &known.fix)];
-            (known.name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
+    fn the_built_in_causes_are_valid() {
+        let causes: Vec<CauseTemplate> = parse_table(CAUSES_JSON).unwrap();
+        let texts = causes.iter().map(|template| {
+            let texts = [
+                ("title", &template.title),
+                ("why", &template.why),
+                ("check", &template.check),
+                ("fix", &template.fix),
+            ];
+            (template.name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        assert_eq!(templates::faults(texts), [""; 0]);
-        for Known { name, explains, passing, lines, .. } in &causes {
+        assert_eq!(templates::validate(texts), [""; 0]);
+        for CauseTemplate { name, explains, passing, lines, .. } in &causes {
             let mut ids = explains.iter().chain(passing).chain(lines).filter(|id| *id != "*");
             let unknown = ids.find(|id| Catalogue::embedded().index(id).is_none());
             assert_eq!(unknown, None, "{name} names an entry that isn\u{2019}t in the catalogue");

@@ -1,60 +1,64 @@
-//! Fewer ingesters than the replication factor needs, although none was lost: the ring never had more.
+//! Detects a ring with fewer ingesters than the replication factor needs although none was lost, because it
+//! never had more.
 
 use std::collections::BTreeSet;
 
-use super::template::{Cause, NAMED, called};
-use super::user_impact::Harm;
-use crate::base::text::{capital, short_list};
+use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
+use super::user_impact::UserImpact;
+use crate::base::text::{capitalize, format_short_list};
 use crate::cluster::platform::address_or;
-use crate::doctor::finding::templates::Words;
-use crate::doctor::logs::analysis::Analysis;
-use crate::doctor::logs::analysis::line_facts::{Others, Quorum};
-use crate::doctor::logs::catalogue::{Effect, Role, program};
-use crate::doctor::logs::model::Clue;
+use crate::doctor::finding::templates::TemplateArgs;
+use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::analysis::line_facts::{MissedQuorum, MissingReplicas};
+use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, program};
+use crate::doctor::logs::model::ConfigClue;
 
-/// Seconds from a start until the others have heard of it.
-const JOINING: i64 = 60;
+/// The time from a process's start until the other members know about it.
+const JOIN_DELAY_SECS: i64 = 60;
 
-pub(super) fn find(analysis: &Analysis<'_>, harm: &Harm) -> Option<Cause> {
-    few(analysis, harm).or_else(|| no_compactor(analysis, harm))
+pub(super) fn find(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
+    too_few_ingesters(analysis, impact).or_else(|| stale_compactor(analysis, impact))
 }
 
-fn few(analysis: &Analysis<'_>, harm: &Harm) -> Option<Cause> {
-    let missed = analysis.signs.short.iter().filter(|(_, (quorum, _))| quorum.need > quorum.found);
-    // Requests that fail for another reason by now say nothing about the ring.
-    let mut lately =
-        missed.filter(|(_, (_, at))| harm.last().zip(*at).is_none_or(|(last, at)| at.plus(JOINING) >= last));
-    let (process, (quorum, _)) = lately.next()?;
-    let pod = called(analysis, analysis.processes.get(*process as usize)?);
-    if !harm.goes_on() {
-        return grown(analysis, *process, &pod, harm);
+fn too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
+    let missed_quorums =
+        analysis.signs.missed_quorums.iter().filter(|(_, (quorum, _))| quorum.required > quorum.found);
+    // An old quorum error doesn't explain requests that have since failed for another reason.
+    let mut recent = missed_quorums.filter(|(_, (_, at))| {
+        impact.last_failure_at().zip(*at).is_none_or(|(last, at)| at.plus_secs(JOIN_DELAY_SECS) >= last)
+    });
+    let (process, (quorum, _)) = recent.next()?;
+    let pod = subject_name(analysis, analysis.processes.get(*process as usize)?);
+    if !impact.is_ongoing() {
+        return resolved_by_joins(analysis, *process, &pod, impact);
     }
-    // Cortex, Tempo and Mimir log the same.
-    let seen_by = if program::is_one(&pod) { program::UNKNOWN } else { pod.as_str() };
-    let Quorum { need, found, zones, others } = *quorum;
+    // Cortex, Tempo and Mimir log the same message.
+    let seen_by = if program::is_program_name(&pod) { program::UNKNOWN_PROGRAM } else { pod.as_str() };
+    let MissedQuorum { required: need, found, is_zone_aware: zones, missing: others } = *quorum;
     let name = match others {
-        Others::None => "few/none",
+        MissingReplicas::EmptyRing => "few/none",
         _ if found == 0 => "few/dead",
-        Others::Unhealthy if zones => "few/unhealthy-zones",
-        Others::Unhealthy => "few/unhealthy",
-        Others::Unsaid if zones => "few/zones",
-        Others::Unsaid => "few",
+        MissingReplicas::Unhealthy if zones => "few/unhealthy-zones",
+        MissingReplicas::Unhealthy => "few/unhealthy",
+        MissingReplicas::Unspecified if zones => "few/zones",
+        MissingReplicas::Unspecified => "few",
     };
-    let words: &Words<'_> = &[
+    let args: &TemplateArgs<'_> = &[
         ("ring", &seen_by),
         ("need", &need),
         ("found", &found),
         ("less", &(2 * need).saturating_sub(2)),
         ("more", &(2 * need).saturating_sub(1)),
-        ("others", &unsaid(analysis, zones)),
+        ("others", &describe_missing(analysis, zones)),
     ];
-    let mut cause = Cause::new(name, words).followed_by(harm.words(None)).about([pod.clone()]);
-    cause.incident.clue = (others == Others::None).then_some(Clue::EmptyRing);
-    Some(cause.with_lines(analysis, Some(*process)))
+    let mut cause = Cause::new(name, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
+    cause.incident.clue = (others == MissingReplicas::EmptyRing).then_some(ConfigClue::EmptyRing);
+    Some(cause.with_evidence(analysis, Some(*process)))
 }
 
-/// Where the other ingesters are. Since Loki 2.4 the line lists those that are unhealthy.
-fn unsaid(analysis: &Analysis<'_>, zones: bool) -> String {
+/// Describes the state of the missing ingesters if the line names none. Since Loki 2.4, the line lists those
+/// that are unhealthy.
+fn describe_missing(analysis: &LogAnalysis<'_>, zones: bool) -> String {
     let others_are =
         if zones { "in the other zones, the ingesters for this push are" } else { "the others are" };
     let is_old = |version: &String| {
@@ -63,45 +67,57 @@ fn unsaid(analysis: &Analysis<'_>, zones: bool) -> String {
     };
     let versions = &analysis.totals.versions;
     match versions.is_empty() || versions.iter().any(is_old) {
-        true => format!("{} UNHEALTHY or missing from the ring.", capital(others_are)),
+        true => format!("{} UNHEALTHY or missing from the ring.", capitalize(others_are)),
         false => format!("None is listed as unhealthy, so {others_are} missing from the ring."),
     }
 }
 
-/// Requests that failed until more processes had started.
-fn grown(analysis: &Analysis<'_>, process: u32, pod: &str, harm: &Harm) -> Option<Cause> {
-    let end = harm.end()?;
-    let others = analysis.processes.iter().zip(0_u32..).filter(|(_, number)| *number != process);
+/// Explains requests that failed only until more processes had started.
+fn resolved_by_joins(
+    analysis: &LogAnalysis<'_>,
+    process: u32,
+    pod: &str,
+    impact: &UserImpact,
+) -> Option<Cause> {
+    let end = impact.ended_at()?;
+    let others = analysis.processes.iter().zip(0_u32..).filter(|(_, index)| *index != process);
     let mut starts = others.flat_map(|(other, _)| &other.runs).filter_map(|run| run.joined.or(run.start));
-    let own = analysis.processes.get(process as usize)?.runs.iter();
-    let joined = own.filter(|run| run.facts.reached > 1).filter_map(|run| run.joined).max();
-    if !starts.any(|start| start.plus(JOINING) >= end) && joined < Some(end) {
+    let own_runs = analysis.processes.get(process as usize)?.runs.iter();
+    let joined = own_runs.filter(|run| run.facts.reached > 1).filter_map(|run| run.joined).max();
+    if !starts.any(|start| start.plus_secs(JOIN_DELAY_SECS) >= end) && joined < Some(end) {
         return None;
     }
-    let is_late = analysis.lines_in(process, None, Role::Unresolved).next().is_some();
-    let because = if is_late && joined.is_some() {
+    let had_dns_failures =
+        analysis.process_groups_with_role(process, None, EntryRole::Unresolved).next().is_some();
+    let because = if had_dns_failures && joined.is_some() {
         ", because the names in its join list didn\u{2019}t resolve at first"
     } else {
         ""
     };
     let cause = Cause::new("few/before", &[("ring", &pod), ("because", &because)]);
-    Some(cause.followed_by(harm.words(None)).about([pod.to_owned()]).at(Some(end), None))
+    Some(
+        cause.with_consequence(impact.describe(None)).with_pods([pod.to_owned()]).with_times(Some(end), None),
+    )
 }
 
 /// The compactor's ring lists an instance that is gone, so no other instance may compact.
-fn no_compactor(analysis: &Analysis<'_>, harm: &Harm) -> Option<Cause> {
-    let since = harm.since(Effect::NoCompaction)?;
+fn stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
+    let since = impact.ongoing_since(FailureEffect::NoCompaction)?;
     let keys = analysis.groups.all.iter().map(|group| &group.key);
-    let keys = keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(Effect::NoCompaction));
+    let keys =
+        keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(FailureEffect::NoCompaction));
     let waiting = BTreeSet::from_iter(keys.map(|key| key.process));
-    let listed =
-        analysis.signs.listed.iter().filter(|((by, _), listed)| !listed.by_ingesters && waiting.contains(by));
+    let listed = analysis
+        .signs
+        .unhealthy
+        .iter()
+        .filter(|((reporter, _), listed)| !listed.in_ingester_ring && waiting.contains(reporter));
     let hosts = Vec::from_iter(listed.map(|((_, host), _)| host.as_str()));
     let first = hosts.first()?;
-    let words: &Words<'_> = &[
-        ("since", &since.map_or_else(String::new, |at| format!(" since {}", at.clock()))),
-        ("instances", &short_list(&hosts, NAMED)),
+    let args: &TemplateArgs<'_> = &[
+        ("since", &since.map_or_else(String::new, |at| format!(" since {}", at.time_of_day()))),
+        ("instances", &format_short_list(&hosts, MAX_LISTED_NAMES)),
         ("first", &address_or(first, "ADDRESS")),
     ];
-    Some(Cause::new("compactor", words).at(since, None).with_lines(analysis, None))
+    Some(Cause::new("compactor", args).with_times(since, None).with_evidence(analysis, None))
 }

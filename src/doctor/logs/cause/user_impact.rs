@@ -1,45 +1,46 @@
-//! What users notice: pushes and queries that fail, since when, and whether they still do.
+//! The impact on users: which pushes and queries fail, since when, and whether they still do.
 
 use std::collections::BTreeMap;
 
-use crate::doctor::logs::analysis::Analysis;
-use crate::doctor::logs::analysis::line_facts::Spell;
-use crate::doctor::logs::analysis::process::Run;
-use crate::doctor::logs::catalogue::Effect;
-use crate::doctor::logs::timestamp::Stamp;
-use crate::loki::service::failing;
+use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::analysis::line_facts::FailureWindow;
+use crate::doctor::logs::analysis::process::ProcessRun;
+use crate::doctor::logs::catalogue::FailureEffect;
+use crate::doctor::logs::timestamp::LogTime;
+use crate::loki::service::describe_failures;
 
-/// Failures are over if the process runs this many seconds without another one, or fewer if failures came often.
-const SETTLED: i64 = 60;
-const SOONEST: i64 = 15;
-const OFTEN: u64 = 5;
+/// Failures are over once the process runs this long without another one. If they were frequent, a shorter
+/// time is enough, down to `MIN_QUIET_SECS`.
+const MAX_QUIET_SECS: i64 = 60;
+const MIN_QUIET_SECS: i64 = 15;
+const MIN_FREQUENT_FAILURES: u64 = 5;
 
-/// Processes that stop within this many seconds of each other were stopped together.
-const TOGETHER: i64 = 30;
+/// Processes that stop within this time of each other were stopped together.
+const SHUTDOWN_WINDOW_SECS: i64 = 30;
 
-/// A spell of failures in all processes.
+/// One process's window of failures, and whether it is still going on.
 #[derive(Debug, Clone, Copy)]
-struct Failing {
-    effect: Effect,
-    spell: Spell,
-    goes_on: bool,
+struct FailurePeriod {
+    effect: FailureEffect,
+    window: FailureWindow,
+    is_ongoing: bool,
 }
 
-/// All failures.
+/// The failures in all processes.
 #[derive(Debug, Default)]
-pub(crate) struct Harm {
-    failing: Vec<Failing>,
-    /// Failures without a time.
-    timeless: Vec<Effect>,
+pub(crate) struct UserImpact {
+    periods: Vec<FailurePeriod>,
+    /// Failures from lines without a timestamp.
+    untimed: Vec<FailureEffect>,
 }
 
-/// When the last processes were stopped together. That is the end of the recording, not a fault.
-pub(super) fn curtain(analysis: &Analysis<'_>) -> Option<Stamp> {
-    // Each start of a pod may have a file of its own.
-    let mut by_pod = BTreeMap::<&str, &Run>::new();
+/// A shutdown of everything at once ends the recording; it isn't a fault.
+pub(super) fn final_shutdown_at(analysis: &LogAnalysis<'_>) -> Option<LogTime> {
+    // Each restart of a pod may be in a separate file.
+    let mut by_pod = BTreeMap::<&str, &ProcessRun>::new();
     for process in &analysis.processes {
         for run in &process.runs {
-            let latest = by_pod.entry(process.shown_name()).or_insert(run);
+            let latest = by_pod.entry(process.display_name()).or_insert(run);
             if run.first > latest.first {
                 *latest = run;
             }
@@ -48,125 +49,143 @@ pub(super) fn curtain(analysis: &Analysis<'_>) -> Option<Stamp> {
     let last_runs = || by_pod.values().copied();
     let stops = last_runs().filter_map(|run| run.stopping.or(run.stopped));
     let latest = stops.max()?;
-    let stopped_then = |stop: Option<Stamp>| stop.filter(|stop| *stop >= latest.plus(-TOGETHER));
-    let first = last_runs().filter_map(|run| stopped_then(run.stopping.or(run.stopped))).min()?;
-    let has_stopped = |run: &&Run| stopped_then(run.stopping.or(run.stopped)).is_some();
-    let others_go_on = last_runs().any(|run| run.last > Some(latest.plus(5)) && !has_stopped(&run));
-    // If only a few stop, the others may just have nothing to say.
-    let others_go_on = others_go_on || last_runs().filter(has_stopped).count() * 2 < last_runs().count();
-    (!others_go_on).then_some(first)
+    let if_in_window =
+        |stop: Option<LogTime>| stop.filter(|stop| *stop >= latest.plus_secs(-SHUTDOWN_WINDOW_SECS));
+    let first = last_runs().filter_map(|run| if_in_window(run.stopping.or(run.stopped))).min()?;
+    let has_stopped = |run: &&ProcessRun| if_in_window(run.stopping.or(run.stopped)).is_some();
+    let others_keep_running =
+        last_runs().any(|run| run.last > Some(latest.plus_secs(5)) && !has_stopped(&run));
+    // If only a few pods stop, the others may still be running without logging anything.
+    let others_keep_running =
+        others_keep_running || last_runs().filter(has_stopped).count() * 2 < last_runs().count();
+    (!others_keep_running).then_some(first)
 }
 
-impl Harm {
-    pub(crate) fn of(analysis: &Analysis<'_>) -> Self {
-        let curtain = curtain(analysis);
-        let end_of = |process: u32| {
-            let last = analysis.end_of(process);
-            last.map(|last| curtain.map_or(last, |curtain| last.min(curtain)))
+impl UserImpact {
+    pub(crate) fn from_analysis(analysis: &LogAnalysis<'_>) -> Self {
+        let shutdown_at = final_shutdown_at(analysis);
+        let end_of_process = |process: u32| {
+            let last = analysis.observed_until(process);
+            last.map(|last| shutdown_at.map_or(last, |shutdown_at| last.min(shutdown_at)))
         };
-        // A process that has reached others since then has another ring now.
-        let joined_since = |process: u32, spell: &Spell| {
+        // A process that has joined other members since the failures has a different view of the ring.
+        let joined_since = |process: u32, window: &FailureWindow| {
             let mut runs =
                 analysis.processes.get(process as usize).into_iter().flat_map(|process| &process.runs);
-            runs.any(|run| run.facts.reached > 1 && run.joined >= Some(spell.last))
+            runs.any(|run| run.facts.reached > 1 && run.joined >= Some(window.last))
         };
-        let mut failing = Vec::new();
-        for ((process, effect), spells) in &analysis.signs.spells {
-            for spell in spells.iter().filter(|spell| curtain.is_none_or(|curtain| spell.first < curtain)) {
-                let goes_on = end_of(*process).is_none_or(|end| end < spell.last.plus(pause(spell)))
-                    && !joined_since(*process, spell);
-                failing.push(Failing { effect: *effect, spell: *spell, goes_on });
+        let mut periods = Vec::new();
+        for ((process, effect), windows) in &analysis.signs.failure_windows {
+            for window in windows
+                .iter()
+                .filter(|window| shutdown_at.is_none_or(|shutdown_at| window.first < shutdown_at))
+            {
+                let is_ongoing = end_of_process(*process)
+                    .is_none_or(|end| end < window.last.plus_secs(quiet_secs(window)))
+                    && !joined_since(*process, window);
+                periods.push(FailurePeriod { effect: *effect, window: *window, is_ongoing });
             }
         }
-        Self { failing, timeless: analysis.signs.timeless.keys().copied().collect() }
+        Self { periods, untimed: analysis.signs.untimed_failures.keys().copied().collect() }
     }
 
-    /// Whether requests of users still fail.
-    pub(super) fn goes_on(&self) -> bool {
-        self.users().any(|failing| failing.goes_on) || self.timeless.iter().any(|effect| is_noticed(*effect))
+    /// Whether pushes or queries still fail.
+    pub(super) fn is_ongoing(&self) -> bool {
+        self.user_facing().any(|period| period.is_ongoing)
+            || self.untimed.iter().any(|effect| is_user_facing(*effect))
     }
 
-    /// Whether requests of users fail or failed after `since`.
-    pub(super) fn any_since(&self, since: Option<Stamp>) -> bool {
-        self.users().any(|failing| since.is_none_or(|since| failing.spell.last >= since))
+    /// Whether any push or query failed after `since`.
+    pub(super) fn failed_since(&self, since: Option<LogTime>) -> bool {
+        self.user_facing().any(|period| since.is_none_or(|since| period.window.last >= since))
     }
 
-    /// Since when something else goes on; the time is missing if no line has one.
-    pub(super) fn since(&self, effect: Effect) -> Option<Option<Stamp>> {
-        let spells = self.failing.iter().filter(|failing| failing.effect == effect);
-        let goes_on = spells.clone().any(|failing| failing.goes_on);
-        let first = spells.map(|failing| failing.spell.first).min().filter(|_| goes_on);
-        first.map(Some).or_else(|| self.timeless.contains(&effect).then_some(None))
+    /// If failures with this effect are ongoing, returns when they began. The inner value is `None` if no
+    /// line has a timestamp.
+    pub(super) fn ongoing_since(&self, effect: FailureEffect) -> Option<Option<LogTime>> {
+        let periods = self.periods.iter().filter(|period| period.effect == effect);
+        let is_ongoing = periods.clone().any(|period| period.is_ongoing);
+        let first = periods.map(|period| period.window.first).min().filter(|_| is_ongoing);
+        first.map(Some).or_else(|| self.untimed.contains(&effect).then_some(None))
     }
 
-    /// When requests stopped failing, if they did.
-    pub(super) fn end(&self) -> Option<Stamp> {
-        self.last().filter(|_| !self.goes_on())
+    /// Returns when requests stopped failing, if they did.
+    pub(super) fn ended_at(&self) -> Option<LogTime> {
+        self.last_failure_at().filter(|_| !self.is_ongoing())
     }
 
-    /// When the last request failed.
-    pub(super) fn last(&self) -> Option<Stamp> {
-        self.users().map(|failing| failing.spell.last).max()
+    pub(super) fn last_failure_at(&self) -> Option<LogTime> {
+        self.user_facing().map(|period| period.window.last).max()
     }
 
-    fn users(&self) -> impl Iterator<Item = &Failing> {
-        self.failing.iter().filter(|failing| is_noticed(failing.effect))
+    fn user_facing(&self) -> impl Iterator<Item = &FailurePeriod> {
+        self.periods.iter().filter(|period| is_user_facing(period.effect))
     }
 
-    /// Which requests failed because of something that the log shows since then.
-    pub(super) fn of_cause(&self, first: Option<Stamp>) -> String {
-        /// Requests may fail this many seconds before a log shows the cause.
-        const EARLIER: i64 = 10;
+    /// Describes the requests that failed because of a cause that first appears in the logs at `first`.
+    pub(super) fn describe_for_cause(&self, first: Option<LogTime>) -> String {
+        /// Requests may begin to fail this long before a log shows the cause.
+        const CAUSE_LAG_SECS: i64 = 10;
 
-        self.words(first.map(|at| at.plus(-EARLIER)))
+        self.describe(first.map(|at| at.plus_secs(-CAUSE_LAG_SECS)))
     }
 
-    /// `pushes and queries have failed since 10:58:02`, or when they failed; empty if nothing failed after `since`.
-    pub(crate) fn words(&self, since: Option<Stamp>) -> String {
-        let told = |effect: Effect| -> Option<(bool, Stamp, Stamp)> {
-            let all = || {
-                self.failing.iter().filter(move |failing| {
-                    failing.effect == effect && since.is_none_or(|since| failing.spell.last >= since)
+    /// Describes the failures after `since`, such as `pushes and queries have failed since 10:58:02`. Empty
+    /// if there are none.
+    pub(crate) fn describe(&self, since: Option<LogTime>) -> String {
+        let summarize = |effect: FailureEffect| -> Option<(bool, LogTime, LogTime)> {
+            let matching = || {
+                self.periods.iter().filter(move |period| {
+                    period.effect == effect && since.is_none_or(|since| period.window.last >= since)
                 })
             };
-            let goes_on = all().any(|failing| failing.goes_on);
-            let these = || all().map(|failing| failing.spell);
-            Some((goes_on, these().map(|spell| spell.first).min()?, these().map(|spell| spell.last).max()?))
+            let is_ongoing = matching().any(|period| period.is_ongoing);
+            let windows = || matching().map(|period| period.window);
+            Some((
+                is_ongoing,
+                windows().map(|window| window.first).min()?,
+                windows().map(|window| window.last).max()?,
+            ))
         };
-        let when = |(goes_on, first, last): (bool, Stamp, Stamp)| match goes_on {
-            true => format!("have failed since {}", first.clock()),
-            false if last.seconds_since(first) < 2 => format!("failed at {}", first.clock()),
-            false => format!("failed from {} to {}", first.clock(), last.clock()),
+        let format_period = |(is_ongoing, first, last): (bool, LogTime, LogTime)| match is_ongoing {
+            true => format!("have failed since {}", first.time_of_day()),
+            false if last.seconds_since(first) < 2 => format!("failed at {}", first.time_of_day()),
+            false => format!("failed from {} to {}", first.time_of_day(), last.time_of_day()),
         };
-        match (told(Effect::PushesFail), told(Effect::QueriesFail)) {
+        match (summarize(FailureEffect::PushesFail), summarize(FailureEffect::QueriesFail)) {
             (Some(push), Some(query))
-                if push.0 == query.0 && push.1.seconds_since(query.1).abs() < SETTLED =>
+                if push.0 == query.0 && push.1.seconds_since(query.1).abs() < MAX_QUIET_SECS =>
             {
-                format!("pushes and queries {}", when((push.0, push.1.min(query.1), push.2.max(query.2))))
+                format!(
+                    "pushes and queries {}",
+                    format_period((push.0, push.1.min(query.1), push.2.max(query.2)))
+                )
             }
-            (Some(push), Some(query)) => format!("pushes {}, and queries {}", when(push), when(query)),
-            (Some(push), None) => format!("pushes {}", when(push)),
-            (None, Some(query)) => format!("queries {}", when(query)),
+            (Some(push), Some(query)) => {
+                format!("pushes {}, and queries {}", format_period(push), format_period(query))
+            }
+            (Some(push), None) => format!("pushes {}", format_period(push)),
+            (None, Some(query)) => format!("queries {}", format_period(query)),
             (None, None) => {
-                let [pushes, queries] =
-                    [Effect::PushesFail, Effect::QueriesFail].map(|effect| self.timeless.contains(&effect));
-                failing(pushes, queries).to_owned()
+                let [pushes, queries] = [FailureEffect::PushesFail, FailureEffect::QueriesFail]
+                    .map(|effect| self.untimed.contains(&effect));
+                describe_failures(pushes, queries).to_owned()
             }
         }
     }
 }
 
-/// How long it has to be quiet before a spell of failures counts as over.
-fn pause(spell: &Spell) -> i64 {
-    match spell.count {
-        OFTEN.. => {
-            let apart = spell.last.seconds_since(spell.first) / (spell.count as i64 - 1);
-            (4 * apart).clamp(SOONEST, SETTLED)
+/// Returns how many seconds must pass without a failure before a window of failures counts as over.
+fn quiet_secs(window: &FailureWindow) -> i64 {
+    match window.count {
+        MIN_FREQUENT_FAILURES.. => {
+            let mean_gap = window.last.seconds_since(window.first) / (window.count as i64 - 1);
+            (4 * mean_gap).clamp(MIN_QUIET_SECS, MAX_QUIET_SECS)
         }
-        _ => SETTLED,
+        _ => MAX_QUIET_SECS,
     }
 }
 
-const fn is_noticed(effect: Effect) -> bool {
-    matches!(effect, Effect::PushesFail | Effect::QueriesFail)
+const fn is_user_facing(effect: FailureEffect) -> bool {
+    matches!(effect, FailureEffect::PushesFail | FailureEffect::QueriesFail)
 }

@@ -1,7 +1,9 @@
-//! Lines as zerolog writes them for a terminal: `WRN logging.go:128 > component=distributor msg=something with spaces`.
+//! Converts human-readable log formats to logfmt or JSON: zerolog's console output (`WRN logging.go:128 >
+//! component=distributor msg=something with spaces`), the OpenTelemetry Collector's, and tables copied from
+//! Grafana.
 
-/// The same line as logfmt, with its level and its values in quotes; nothing if it is another.
-pub(crate) fn logfmt(text: &str) -> Option<String> {
+/// Converts a zerolog console line to logfmt with quoted values. `None` if the line has another format.
+pub(crate) fn zerolog_to_logfmt(text: &str) -> Option<String> {
     const LEVELS: [(&str, &str); 7] = [
         ("TRC ", "trace"),
         ("DBG ", "debug"),
@@ -12,15 +14,18 @@ pub(crate) fn logfmt(text: &str) -> Option<String> {
         ("PNC ", "panic"),
     ];
 
-    let (mark, level) = LEVELS.iter().find(|(mark, _)| text.starts_with(mark))?;
-    let (caller, fields) = text[mark.len()..].split_once(" > ")?;
+    let (prefix, level) = LEVELS.iter().find(|(prefix, _)| text.starts_with(prefix))?;
+    let (caller, fields) = text[prefix.len()..].split_once(" > ")?;
     if !caller.contains(".go:") || caller.contains(' ') {
         return None;
     }
     let mut line = format!("level={level} caller={caller}");
     let mut rest = fields.trim_start_matches(['|', ' ']);
     while let Some((key, value)) = rest.split_once('=') {
-        let next = value.match_indices(' ').map(|(at, _)| at).find(|at| begins_a_field(&value[at + 1..]));
+        let next = value
+            .match_indices(' ')
+            .map(|(offset, _)| offset)
+            .find(|offset| starts_with_field(&value[offset + 1..]));
         let end = next.unwrap_or(value.len());
         line.push_str(&format!(" {key}=\"{}\"", value[..end].replace('\\', "\\\\").replace('"', "\\\"")));
         rest = value[end..].trim_start();
@@ -28,18 +33,19 @@ pub(crate) fn logfmt(text: &str) -> Option<String> {
     Some(line)
 }
 
-fn begins_a_field(text: &str) -> bool {
+fn starts_with_field(text: &str) -> bool {
     let is_name = |key: &str| !key.is_empty() && key.bytes().all(|b| b.is_ascii_lowercase() || b == b'_');
     text.split_once('=').is_some_and(|(key, _)| is_name(key))
 }
 
-/// The same line as JSON, if the collector of OpenTelemetry wrote it: maybe a time, level, place, message, and fields as JSON.
-pub(crate) fn collector(text: &str) -> Option<String> {
+/// Converts a line of the OpenTelemetry Collector to JSON. Such a line has an optional time, a level, a
+/// caller, a message, and fields as JSON.
+pub(crate) fn otel_to_json(text: &str) -> Option<String> {
     let has_time = text.starts_with(|c: char| c.is_ascii_digit());
-    let (time, rest) = if has_time { first_word(text)? } else { ("", text) };
-    let (level, rest) = first_word(rest)?;
+    let (time, rest) = if has_time { split_first_word(text)? } else { ("", text) };
+    let (level, rest) = split_first_word(rest)?;
     let is_level = matches!(level, "debug" | "info" | "warn" | "error" | "dpanic" | "panic" | "fatal");
-    let (caller, rest) = first_word(rest).filter(|_| is_level)?;
+    let (caller, rest) = split_first_word(rest).filter(|_| is_level)?;
     if !caller.contains(".go:") {
         return None;
     }
@@ -55,13 +61,14 @@ pub(crate) fn collector(text: &str) -> Option<String> {
     ))
 }
 
-fn first_word(text: &str) -> Option<(&str, &str)> {
+fn split_first_word(text: &str) -> Option<(&str, &str)> {
     let (word, rest) = text.split_once(['\t', ' '])?;
     Some((word, rest.trim_start()))
 }
 
-/// The pod and the line as logfmt, if a table of Grafana was copied that shows `pod - level: message`.
-pub(crate) fn table(text: &str) -> Option<(&str, String)> {
+/// Parses a row of the form `pod - level: message`, copied from a Grafana table. Returns the pod, and the
+/// line as logfmt.
+pub(crate) fn parse_grafana_row(text: &str) -> Option<(&str, String)> {
     let (pod, rest) = text.split_once(' ')?;
     let (level, msg) = rest.strip_prefix("- ")?.split_once(": ")?;
     let is_level = matches!(level, "debug" | "info" | "warn" | "error");
@@ -78,27 +85,27 @@ mod tests {
     fn values_end_where_the_next_field_begins() {
         let line = "ERR ratestore.go:109 > | err=empty ring msg=getting ingester clients \"x\" ts=1";
         assert_eq!(
-            logfmt(line).as_deref(),
+            zerolog_to_logfmt(line).as_deref(),
             Some(
                 "level=error caller=ratestore.go:109 err=\"empty ring\" msg=\"getting ingester clients \\\"x\\\"\" ts=\"1\""
             )
         );
         let line = "2024-12-25T03:58:10.168Z\terror\texporterhelper/queue_sender.go:97\tExporting failed.\t{\"error\": \"x\"}";
-        let json = collector(line).unwrap();
+        let json = otel_to_json(line).unwrap();
         assert_eq!(serde_json::from_str::<serde_json::Value>(&json).unwrap()["msg"], "Exporting failed.");
         assert!(
-            serde_json::from_str::<serde_json::Value>(&collector("1 info a.go:1 Ready").unwrap()).is_ok()
+            serde_json::from_str::<serde_json::Value>(&otel_to_json("1 info a.go:1 Ready").unwrap()).is_ok()
         );
-        assert!(collector("error  internal/queue_sender.go:57  Exporting failed.  {\"a\": 1}").is_some());
-        assert_eq!(collector("2024 info this is a word"), None);
-        assert_eq!(collector("error in a.go:1 of"), None);
+        assert!(otel_to_json("error  internal/queue_sender.go:57  Exporting failed.  {\"a\": 1}").is_some());
+        assert_eq!(otel_to_json("2024 info this is a word"), None);
+        assert_eq!(otel_to_json("error in a.go:1 of"), None);
         assert_eq!(
-            table("loki-backend-1 - error: say \"x\""),
+            parse_grafana_row("loki-backend-1 - error: say \"x\""),
             Some(("loki-backend-1", "level=error msg=\"say \\\"x\\\"\"".to_owned()))
         );
-        assert_eq!(table("I said - error: this is not one"), None);
+        assert_eq!(parse_grafana_row("I said - error: this is not one"), None);
         for other in ["WRN is a word > here", "INFO a.go:1 > a=b", "level=warn msg=x"] {
-            assert_eq!(logfmt(other), None, "{other}");
+            assert_eq!(zerolog_to_logfmt(other), None, "{other}");
         }
     }
 }

@@ -1,32 +1,32 @@
-//! Reads tables of log lines as exported by Grafana Explore: a header with the columns, then one line per row.
+//! Reads CSV exports of Grafana Explore: a header row, then one log line per row.
 
 use std::borrow::Cow;
 
 use xxhash_rust::xxh64::xxh64;
 
-use super::envelope::{self, Unwrapped};
+use super::envelope::{self, UnwrappedLine};
 use crate::doctor::logs::analysis::routine;
-use crate::doctor::logs::timestamp::Stamp;
+use crate::doctor::logs::timestamp::LogTime;
 
-/// The relevant columns.
+/// The indexes of the relevant columns.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Columns {
+pub(crate) struct CsvColumns {
     line: usize,
     time: Option<usize>,
     pod: Option<usize>,
 }
 
-/// Maximum number of cells read per row.
-const MOST_CELLS: usize = 64;
+/// Further cells in a row are ignored.
+const MAX_CELLS: usize = 64;
 
-impl Columns {
-    /// The columns, if `header` is the header of such a table.
-    pub(crate) fn of_header(header: &str) -> Option<Self> {
+impl CsvColumns {
+    /// Finds the columns. `None` unless `header` is the header row of such an export.
+    pub(crate) fn from_header(header: &str) -> Option<Self> {
         let header = header.trim_start_matches('\u{feff}');
         if !header.contains(',') || header.contains(['=', '{']) {
             return None;
         }
-        let cells = split(header);
+        let cells = split_cells(header);
         let find = |names: &[&str]| {
             names.iter().find_map(|name| cells.iter().position(|cell| cell.trim().eq_ignore_ascii_case(name)))
         };
@@ -35,22 +35,22 @@ impl Columns {
         Some(Self { line, time, pod: find(&["pod", "instance", "container", "host"]) })
     }
 
-    /// A number that is the same for all rows of a pod, if they name it.
-    pub(crate) fn sender(self, row: &str) -> u64 {
-        let cells = split(row);
+    /// Returns a hash that is the same for all rows of one pod, if the rows name the pod.
+    pub(crate) fn sender_hash(self, row: &str) -> u64 {
+        let cells = split_cells(row);
         let cell = |column: usize| cells.get(column).map_or("", AsRef::as_ref);
         match self.pod.map(cell).filter(|pod| !pod.is_empty()) {
             Some(pod) => xxh64(pod.as_bytes(), 0),
-            None => routine::sender(cell(self.line).as_bytes()),
+            None => routine::sender_hash(cell(self.line).as_bytes()),
         }
     }
 
-    /// The line of a row, unwrapped.
-    pub(crate) fn unwrap(self, row: &str) -> Unwrapped {
-        let cells = split(row);
+    /// Extracts a row's log line, with its pod and time.
+    pub(crate) fn unwrap_row(self, row: &str) -> UnwrappedLine {
+        let cells = split_cells(row);
         let cell = |column: usize| cells.get(column).map_or("", AsRef::as_ref);
-        let mut unwrapped = envelope::unwrap(cell(self.line));
-        unwrapped.time = unwrapped.time.or_else(|| Stamp::parse(cell(self.time?).trim()));
+        let mut unwrapped = envelope::unwrap_line(cell(self.line));
+        unwrapped.time = unwrapped.time.or_else(|| LogTime::parse(cell(self.time?).trim()));
         if let Some(pod) = self.pod.map(cell).filter(|pod| !pod.is_empty()) {
             unwrapped.pod = Some(pod.to_owned());
         }
@@ -58,15 +58,15 @@ impl Columns {
     }
 }
 
-/// The cells of a row. Quoted cells may contain commas, and doubled quotes.
-fn split(row: &str) -> Vec<Cow<'_, str>> {
+/// Splits a row into cells. Quoted cells may contain commas and doubled quotes.
+fn split_cells(row: &str) -> Vec<Cow<'_, str>> {
     let (mut cells, mut rest) = (Vec::new(), row);
-    while cells.len() < MOST_CELLS {
+    while cells.len() < MAX_CELLS {
         if let Some(quoted) = rest.strip_prefix('"') {
             let mut end = 0;
             let bytes = quoted.as_bytes();
-            while let Some(step) = memchr::memchr(b'"', &bytes[end..]) {
-                end += step;
+            while let Some(distance) = memchr::memchr(b'"', &bytes[end..]) {
+                end += distance;
                 if bytes.get(end + 1) != Some(&b'"') {
                     break;
                 }
@@ -98,21 +98,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_of_an_export_are_lines() {
-        let columns = Columns::of_header("\u{feff}\"Date\",\"labels\",\"Line\",\"tsNs\"").unwrap();
+    fn a_row_yields_its_log_line() {
+        let columns = CsvColumns::from_header("\u{feff}\"Date\",\"labels\",\"Line\",\"tsNs\"").unwrap();
         let row = "\"2024-08-19 14:56\",\"{\"\"pod\"\":\"\"a\"\"}\",\"level=warn msg=\"\"x, y\"\"\",\"1724072176000000000\"";
-        let unwrapped = columns.unwrap(row);
+        let unwrapped = columns.unwrap_row(row);
         assert_eq!(unwrapped.body.fields().msg, "x, y");
-        assert_eq!(unwrapped.time.map(Stamp::clock).as_deref(), Some("12:56:16"));
+        assert_eq!(unwrapped.time.map(LogTime::time_of_day).as_deref(), Some("12:56:16"));
     }
 
     #[test]
-    fn log_lines_are_no_headers_and_broken_rows_no_trouble() {
-        assert_eq!(Columns::of_header("level=info, line=3"), None);
-        assert_eq!(Columns::of_header("a,b,c"), None);
-        let columns = Columns::of_header("time,line").unwrap();
+    fn log_lines_are_not_headers_and_broken_rows_do_not_panic() {
+        assert_eq!(CsvColumns::from_header("level=info, line=3"), None);
+        assert_eq!(CsvColumns::from_header("a,b,c"), None);
+        let columns = CsvColumns::from_header("time,line").unwrap();
         for row in ["", "\"", "\"\"\"", ",", "x,\"y\" z, w", "\"a\"\""] {
-            columns.unwrap(row);
+            columns.unwrap_row(row);
         }
     }
 }

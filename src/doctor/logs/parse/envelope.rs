@@ -1,5 +1,6 @@
-//! Removes what other tools add to a line: prefixes of kubectl and stern, wrappers of Docker, containerd and
-//! journald, Grafana's exports, colours. They provide the pod and time if the line itself has none.
+//! Removes what other tools add to a line: the prefixes of kubectl and stern, the wrappers of Docker,
+//! containerd and journald, Grafana's export formats, and colours. These wrappers provide the pod and time if
+//! the line itself has none.
 
 use std::borrow::Cow;
 
@@ -8,90 +9,90 @@ use serde_json::{Map, Value};
 use super::console;
 use super::fields::Fields;
 use crate::base::redact::redact;
-use crate::cluster::platform::{Place, Tool, unmark_commands};
-use crate::doctor::logs::timestamp::Stamp;
+use crate::cluster::platform::{Platform, PlatformCli, unmark_commands};
+use crate::doctor::logs::timestamp::LogTime;
 
 /// A line without the wrapper of Docker, containerd, journald or the like.
 #[derive(Debug, Default)]
-pub(crate) struct Unwrapped {
+pub(crate) struct UnwrappedLine {
     /// The pod, container or host in the wrapper.
     pub(crate) pod: Option<String>,
     /// The time in the wrapper.
-    pub(crate) time: Option<Stamp>,
-    /// Where that runs, as far as the wrapper tells.
-    pub(crate) place: Place,
-    pub(crate) body: Body,
+    pub(crate) time: Option<LogTime>,
+    /// The platform and namespace, as far as the wrapper reveals them.
+    pub(crate) platform: Platform,
+    pub(crate) body: LineBody,
 }
 
 /// The content of a line.
 #[derive(Debug)]
-pub(crate) enum Body {
+pub(crate) enum LineBody {
     /// Text for [`Fields::parse`].
     Text(String),
     /// A JSON log line.
     Json(Map<String, Value>),
 }
 
-impl Default for Body {
+impl Default for LineBody {
     fn default() -> Self {
         Self::Text(String::new())
     }
 }
 
-impl Body {
-    /// The parts of the line.
+impl LineBody {
     pub(crate) fn fields(&self) -> Fields<'_> {
         match self {
             Self::Text(text) => Fields::parse(text),
-            Self::Json(object) => Fields::of_json(object),
+            Self::Json(object) => Fields::from_json(object),
         }
     }
 }
 
-/// How syslog begins a line.
+/// A syslog line begins with one of these.
 const MONTHS: &str = "JanFebMarAprMayJunJulAugSepOctNovDec";
 
-/// How the first field of a line begins, or the line if it is JSON.
-const SIGNS: [&str; 9] = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "msg=", "{\"", "logger="];
+/// Prefixes that mark the start of a logfmt or JSON line.
+const LINE_STARTS: [&str; 9] = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "msg=", "{\"", "logger="];
 
-/// Maximum nesting of wrappers. Real ones have three levels (stern, Docker's JSON, a timestamp).
-const MOST_LAYERS: usize = 5;
+/// Real lines have up to three wrappers (stern, Docker's JSON, a timestamp).
+const MAX_WRAPPER_DEPTH: usize = 5;
 
-/// Maximum position at which the line itself may start.
-pub(crate) const LONGEST_PREFIX: usize = 300;
+/// The actual log line must start within this many bytes.
+pub(crate) const MAX_PREFIX_BYTES: usize = 300;
 
 /// Removes the wrappers of a line, and credentials in its URLs.
-pub(crate) fn unwrap(line: &str) -> Unwrapped {
-    let mut unwrapped = Unwrapped::default();
-    let mut text = unmark_commands(&redact(&straight(&bare(&plain(line))))).into_owned();
-    for _ in 0..MOST_LAYERS {
-        if let Some(line) = console::logfmt(&text) {
+pub(crate) fn unwrap_line(line: &str) -> UnwrappedLine {
+    let mut unwrapped = UnwrappedLine::default();
+    let mut text =
+        unmark_commands(&redact(&straighten_quotes(&strip_markup(&strip_ansi(line))))).into_owned();
+    for _ in 0..MAX_WRAPPER_DEPTH {
+        if let Some(line) = console::zerolog_to_logfmt(&text) {
             text = line;
             break;
         }
-        if let Some((pod, line)) = console::table(&text) {
+        if let Some((pod, line)) = console::parse_grafana_row(&text) {
             unwrapped.pod = Some(pod.to_owned());
             text = line;
             break;
         }
-        text = console::collector(&text).unwrap_or(text);
+        text = console::otel_to_json(&text).unwrap_or(text);
         if text.starts_with('{')
             && let Ok(Value::Object(object)) = serde_json::from_str::<Value>(&text)
         {
-            match open_json(object, &mut unwrapped) {
-                Ok(inner) => text = plain(&inner).trim().to_owned(),
+            match unwrap_json(object, &mut unwrapped) {
+                Ok(inner) => text = strip_ansi(&inner).trim().to_owned(),
                 Err(object) => {
-                    unwrapped.body = Body::Json(object);
+                    unwrapped.body = LineBody::Json(object);
                     return unwrapped;
                 }
             }
             continue;
         }
-        if SIGNS.iter().any(|sign| text.starts_with(sign)) {
+        if LINE_STARTS.iter().any(|marker| text.starts_with(marker)) {
             break;
         }
-        let length = match prefix(&text) {
-            0 => plain_prefix(&text, unwrapped.time.is_some()),
+        let length = match prefix_len(&text) {
+            0 => unstructured_prefix_len(&text, unwrapped.time.is_some()),
             length => length,
         };
         match length {
@@ -102,28 +103,29 @@ pub(crate) fn unwrap(line: &str) -> Unwrapped {
             }
         }
     }
-    unwrapped.body = Body::Text(text);
+    unwrapped.body = LineBody::Text(text);
     unwrapped
 }
 
-/// The line inside a JSON wrapper, or the object itself if it is not a wrapper.
-fn open_json(
+/// Returns the line inside a JSON wrapper, or gives the object back as the error if it is not a wrapper.
+fn unwrap_json(
     mut object: Map<String, Value>,
-    unwrapped: &mut Unwrapped,
+    unwrapped: &mut UnwrappedLine,
 ) -> Result<String, Map<String, Value>> {
-    let names = ["line", "log", "MESSAGE", "body", "message", "Line"];
+    let line_keys = ["line", "log", "MESSAGE", "body", "message", "Line"];
     let is_line_itself = object.contains_key("msg");
-    let key = names.into_iter().find(|name| object.get(*name).is_some_and(Value::is_string));
+    let key = line_keys.into_iter().find(|name| object.get(*name).is_some_and(Value::is_string));
     let Some(key) = key.filter(|_| !is_line_itself) else { return Err(object) };
-    let times = ["timestamp", "time", "ts", "tsNs", "@timestamp", "__REALTIME_TIMESTAMP", "date", "Date"];
-    let time = times.iter().find_map(|name| match object.get(*name)? {
-        Value::String(text) => Stamp::parse(text),
-        Value::Number(number) => Stamp::parse(&number.to_string()),
+    let time_keys = ["timestamp", "time", "ts", "tsNs", "@timestamp", "__REALTIME_TIMESTAMP", "date", "Date"];
+    let time = time_keys.iter().find_map(|name| match object.get(*name)? {
+        Value::String(text) => LogTime::parse(text),
+        Value::Number(number) => LogTime::parse(&number.to_string()),
         _ => None,
     });
     let maps = label_maps(&object);
-    let pod = label(&maps, &LABELS);
-    unwrapped.place.namespace = label(&maps, &NAMESPACES).or(unwrapped.place.namespace.take());
+    let pod = first_label(&maps, &POD_LABELS);
+    unwrapped.platform.namespace =
+        first_label(&maps, &NAMESPACE_LABELS).or(unwrapped.platform.namespace.take());
     // Some loggers use `message` instead of `msg`. If there is a level next to it, this is the line itself.
     if key == "message" && object.contains_key("level") {
         unwrapped.time = time.or(unwrapped.time);
@@ -138,8 +140,8 @@ fn open_json(
     }
 }
 
-/// Labels that may have the name of the pod, from the most specific to the least.
-pub(crate) const LABELS: [&str; 11] = [
+/// Labels that may hold the name of the pod, from the most specific to the least.
+pub(crate) const POD_LABELS: [&str; 11] = [
     "pod",
     "pod_name",
     "podName",
@@ -153,72 +155,75 @@ pub(crate) const LABELS: [&str; 11] = [
     "host",
 ];
 
-/// The same for its namespace.
-const NAMESPACES: [&str; 4] = ["namespace", "namespace_name", "k8s_namespace_name", "k8s.namespace.name"];
+/// Labels that may hold the pod's namespace.
+const NAMESPACE_LABELS: [&str; 4] =
+    ["namespace", "namespace_name", "k8s_namespace_name", "k8s.namespace.name"];
 
-/// Where a wrapper may have its labels.
+/// Returns the objects in which a wrapper may keep its labels.
 fn label_maps(object: &Map<String, Value>) -> Vec<&Map<String, Value>> {
     let nested = ["kubernetes", "fields", "labels", "stream", "attributes", "resource"];
     let maps = nested.iter().filter_map(|name| object.get(*name)?.as_object());
     maps.chain([object]).collect()
 }
 
-/// The first of these labels that a wrapper has.
-fn label(maps: &[&Map<String, Value>], labels: &[&str]) -> Option<String> {
+/// Returns the value of the first of `labels` that the wrapper has.
+fn first_label(maps: &[&Map<String, Value>], labels: &[&str]) -> Option<String> {
     labels.iter().find_map(|name| {
-        let named = maps.iter().find_map(|map| map.get(*name)?.as_str());
-        named.filter(|text| !text.is_empty() && text.len() <= 253).map(str::to_owned)
+        let value = maps.iter().find_map(|map| map.get(*name)?.as_str());
+        value.filter(|text| !text.is_empty() && text.len() <= 253).map(str::to_owned)
     })
 }
 
 /// Whether `text` looks like the start of a log line, not like the rest of a wrapped one.
-pub(crate) fn begins_a_line(text: &str) -> bool {
-    let text = plain(text);
+pub(crate) fn is_line_start(text: &str) -> bool {
+    let text = strip_ansi(text);
     let text = text.trim_start().trim_start_matches("> ");
     let word = text.split([' ', '\t']).next().unwrap_or_default();
-    let signs = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "{", "["];
+    let markers = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "{", "["];
     let is_month = word.len() == 3 && MONTHS.contains(word);
-    signs.iter().any(|sign| text.starts_with(sign))
+    markers.iter().any(|marker| text.starts_with(marker))
         || is_month
-        || Stamp::parse(word).is_some()
+        || LogTime::parse(word).is_some()
         || has_prefix(text)
 }
 
-/// Whether there is a prefix before the time or the JSON. Other parts of a line could also start a wrapped piece.
+/// Whether the text has a prefix followed by `ts=` or JSON. Other fields don't count, because they may also
+/// be in the continuation of a wrapped line.
 fn has_prefix(text: &str) -> bool {
-    let head = &text[..text.floor_char_boundary(LONGEST_PREFIX)];
-    [" ts=", "\tts=", " {\"", "\t{\""].iter().any(|sign| head.contains(sign))
+    let head = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
+    [" ts=", "\tts=", " {\"", "\t{\""].iter().any(|marker| head.contains(marker))
 }
 
-/// Length in bytes of a prefix added by other tools; 0 if there is none.
-fn prefix(text: &str) -> usize {
-    let start = structure(text);
+/// Returns the length in bytes of a prefix that other tools added; 0 if there is none.
+fn prefix_len(text: &str) -> usize {
+    let start = structured_start(text);
     if start > 0 {
         return start;
     }
-    let trimmed = |length: usize| if text.len() > length { length } else { 0 };
-    // Without structure only clear cases count: `[pod/name/container]`, a timestamp, a stream of containerd.
+    let if_text_follows = |length: usize| if text.len() > length { length } else { 0 };
+    // In an unstructured line, only unambiguous prefixes count: `[pod/name/container]`, a timestamp, or
+    // containerd's stream name.
     if text.starts_with("[pod/") {
-        return text.find(']').map_or(0, |end| trimmed(end + 1));
+        return text.find(']').map_or(0, |end| if_text_follows(end + 1));
     }
-    let word = text.find([' ', '\t']).unwrap_or(text.len());
-    if Stamp::parse(&text[..word]).is_some() && text.starts_with(|c: char| c.is_ascii_digit()) {
-        return trimmed(word + 1);
+    let word_end = text.find([' ', '\t']).unwrap_or(text.len());
+    if LogTime::parse(&text[..word_end]).is_some() && text.starts_with(|c: char| c.is_ascii_digit()) {
+        return if_text_follows(word_end + 1);
     }
-    if ["stdout F ", "stderr F ", "stdout P ", "stderr P "].iter().any(|mark| text.starts_with(mark)) {
-        return trimmed(9);
+    if ["stdout F ", "stderr F ", "stdout P ", "stderr P "].iter().any(|marker| text.starts_with(marker)) {
+        return if_text_follows(9);
     }
     0
 }
 
-/// Length of a prefix before a line without structure, such as a panic; 0 if there is none.
-fn plain_prefix(text: &str, after_time: bool) -> usize {
-    /// How lines without structure begin that matter.
+/// Returns the length of a prefix before an unstructured line, such as a panic; 0 if there is none.
+fn unstructured_prefix_len(text: &str, after_time: bool) -> usize {
+    /// The beginnings of the unstructured lines that matter.
     const BEGINNINGS: [&str; 5] =
         ["panic: ", "fatal error: ", "goroutine ", "failed parsing config", "[ERR] memberlist"];
 
     let is_name = |word: &str| word.chars().all(|c| c.is_ascii_alphanumeric() || "-_./@".contains(c));
-    let head = &text[..text.floor_char_boundary(LONGEST_PREFIX)];
+    let head = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
     // `loki-1  | ` (Docker Compose), `loki_loki.1.x8f2@node1    | ` (Swarm).
     if let Some((service, _)) = head.split_once("| ")
         && !service.trim().is_empty()
@@ -243,16 +248,17 @@ fn plain_prefix(text: &str, after_time: bool) -> usize {
         return before.len() + 3;
     }
     // `loki-0 loki ` (stern).
-    let at = BEGINNINGS.iter().filter_map(|beginning| head.find(beginning)).min().unwrap_or(0);
-    let is_prefix = head[..at].ends_with(' ')
-        && head[..at].split_whitespace().count() <= 3
-        && head[..at].split_whitespace().all(is_name)
-        && head[..at].contains(|c: char| c == '-' || c.is_ascii_digit());
-    if is_prefix { at } else { 0 }
+    let start = BEGINNINGS.iter().filter_map(|beginning| head.find(beginning)).min().unwrap_or(0);
+    let is_prefix = head[..start].ends_with(' ')
+        && head[..start].split_whitespace().count() <= 3
+        && head[..start].split_whitespace().all(is_name)
+        && head[..start].contains(|c: char| c == '-' || c.is_ascii_digit());
+    if is_prefix { start } else { 0 }
 }
 
-/// A line without what chats, tickets and terminals put around it: `> `, fences, frames, marks of code.
-fn bare(text: &str) -> Cow<'_, str> {
+/// Removes the markup that chats, tickets and terminals put around a line: `> `, code fences, box-drawing
+/// borders and backticks.
+fn strip_markup(text: &str) -> Cow<'_, str> {
     let mut text = text.trim();
     while let Some(quoted) = text.strip_prefix("> ") {
         text = quoted.trim_start();
@@ -261,39 +267,39 @@ fn bare(text: &str) -> Cow<'_, str> {
     if text.starts_with("```") {
         return if text.contains(' ') { text } else { "" }.into();
     }
-    // An item of a list may have a message and its error as two pieces of code.
+    // A list item may have a message and its error in two separate code spans.
     let item = text.strip_prefix("- ").or_else(|| text.strip_prefix("* ")).unwrap_or(text);
     if !item.starts_with('`') {
         return text.into();
     }
     let pieces = Vec::from_iter(item.split('`').skip(1).step_by(2).filter(|piece| !piece.is_empty()));
     match pieces[..] {
-        [one] => one.into(),
+        [piece] => piece.into(),
         _ => pieces.join(": ").into(),
     }
 }
 
-/// A line with straight quotes around its values. Forums make them curly.
-fn straight(text: &str) -> Cow<'_, str> {
-    const OPEN: &str = "=\u{201c}";
-    const CURLY: [char; 2] = ['\u{201c}', '\u{201d}'];
+/// Straightens the quotes around values, which forums make curly.
+fn straighten_quotes(text: &str) -> Cow<'_, str> {
+    const CURLY_VALUE_START: &str = "=\u{201c}";
+    const CURLY_QUOTES: [char; 2] = ['\u{201c}', '\u{201d}'];
 
-    if !text.contains(OPEN) {
+    if !text.contains(CURLY_VALUE_START) {
         return text.into();
     }
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
-    while let Some((before, value)) = rest.split_once(OPEN) {
+    while let Some((before, value)) = rest.split_once(CURLY_VALUE_START) {
         out.push_str(before);
         out.push_str("=\"");
-        // The quote that ends a value has the end of the line or the next field after it.
-        let ends = |(at, quote): &(usize, &str)| {
-            let after = &value[at + quote.len()..];
+        // A closing quote is followed by the end of the line or by the next field.
+        let is_closing = |(offset, quote): &(usize, &str)| {
+            let after = &value[offset + quote.len()..];
             let field = after.strip_prefix(' ').map(|next| next.split([' ', '=']).next().unwrap_or_default());
             after.trim().is_empty() || field.is_some_and(|field| after[1 + field.len()..].starts_with('='))
         };
-        let end = value.match_indices(CURLY).find(ends).map_or((value.len(), ""), |end| end);
+        let end = value.match_indices(CURLY_QUOTES).find(is_closing).map_or((value.len(), ""), |end| end);
         let inside = value[..end.0].replace("\\\u{201c}", "\u{201c}").replace("\\\u{201d}", "\u{201d}");
-        out.push_str(&inside.replace(CURLY, "\\\""));
+        out.push_str(&inside.replace(CURLY_QUOTES, "\\\""));
         out.push('"');
         rest = &value[end.0 + end.1.len()..];
     }
@@ -301,28 +307,28 @@ fn straight(text: &str) -> Cow<'_, str> {
     out.into()
 }
 
-/// Position of the first logfmt field or JSON object near the start of `text`, at the start of a word; 0 if there is
-/// none.
-fn structure(text: &str) -> usize {
-    let head = &text[..text.floor_char_boundary(LONGEST_PREFIX)];
+/// Returns the offset of the first logfmt field or JSON object that begins a word near the start of `text`; 0
+/// if there is none.
+fn structured_start(text: &str) -> usize {
+    let head = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
     // A quoted value cannot contain the start of the line.
     let quoted = head.find("=\"").unwrap_or(head.len());
-    let words = head.match_indices([' ', '\t', ':', '|', ']']).map(|(at, _)| at + 1);
-    let begins = |at: &usize| SIGNS.iter().any(|sign| head[*at..].starts_with(sign));
-    words.take_while(|at| *at <= quoted).find(begins).unwrap_or(0)
+    let word_starts = head.match_indices([' ', '\t', ':', '|', ']']).map(|(offset, _)| offset + 1);
+    let starts_line = |offset: &usize| LINE_STARTS.iter().any(|marker| head[*offset..].starts_with(marker));
+    word_starts.take_while(|offset| *offset <= quoted).find(starts_line).unwrap_or(0)
 }
 
 /// Reads time and pod from a prefix.
-fn read_prefix(prefix: &str, unwrapped: &mut Unwrapped) {
+fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
     if let Some(inside) = prefix.trim_start().strip_prefix("[pod/").and_then(|rest| rest.split(']').next()) {
         unwrapped.pod = inside.split('/').next().map(str::to_owned);
         let rest = prefix.split_once(']').map_or("", |(_, rest)| rest);
-        unwrapped.time = rest.split_whitespace().find_map(Stamp::parse).or(unwrapped.time);
+        unwrapped.time = rest.split_whitespace().find_map(LogTime::parse).or(unwrapped.time);
         return;
     }
     let mut words = Vec::new();
     for word in prefix.split([' ', '\t', '|', '›', '│', '>']).filter(|word| !word.is_empty()) {
-        if let Some(time) = Stamp::parse(word) {
+        if let Some(time) = LogTime::parse(word) {
             unwrapped.time = Some(time);
         } else if !is_noise(word) {
             words.push(word.trim_end_matches(':'));
@@ -331,26 +337,26 @@ fn read_prefix(prefix: &str, unwrapped: &mut Unwrapped) {
     // `pod container` (stern), `namespace pod container`, `host program[pid]:` (journald), `service` (Docker Compose).
     let pod = match words[..] {
         [] => None,
-        [one] | [one, _] => Some(one),
+        [first] | [first, _] => Some(first),
         [_, second, _] => Some(second),
-        // That is a sentence.
+        // Four or more words are prose, not a prefix.
         _ => None,
     };
-    let named = pod.filter(|word| {
+    let valid_name = pod.filter(|word| {
         word.len() <= 253 && word.chars().all(|c| c.is_ascii_alphanumeric() || "-_./".contains(c))
     });
-    if let Some(name) = named {
+    if let Some(name) = valid_name {
         unwrapped.pod = Some(name.to_owned());
         match words[..] {
-            [namespace, _, _] => unwrapped.place.namespace = Some(namespace.to_owned()),
-            // Only Docker Compose and Swarm have that sign.
-            _ if prefix.trim_end().ends_with('|') => unwrapped.place.tool = Some(Tool::Docker),
+            [namespace, _, _] => unwrapped.platform.namespace = Some(namespace.to_owned()),
+            // Only Docker Compose and Swarm end their prefix with `|`.
+            _ if prefix.trim_end().ends_with('|') => unwrapped.platform.tool = Some(PlatformCli::Docker),
             _ => {}
         }
     }
 }
 
-/// Words in prefixes that are not names: streams, syslog dates, marks.
+/// Whether a word in a prefix can't be a name: a stream, part of a syslog date, or punctuation.
 fn is_noise(word: &str) -> bool {
     matches!(word, "stdout" | "stderr" | "F" | "P" | "+" | "-" | "•" | "Error:" | "ERROR:" | "error:")
         || word.chars().all(|c| c.is_ascii_digit() || ":.,+-/TZ".contains(c))
@@ -358,17 +364,17 @@ fn is_noise(word: &str) -> bool {
         || !word.contains(|c: char| c.is_ascii_alphabetic())
 }
 
-/// `text` without colours and other terminal sequences.
-pub(crate) fn plain(text: &str) -> Cow<'_, str> {
+/// Removes colours and other terminal escape sequences.
+pub(crate) fn strip_ansi(text: &str) -> Cow<'_, str> {
     if !text.contains('\u{1b}') {
         return text.into();
     }
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
-    while let Some(at) = rest.find('\u{1b}') {
-        out.push_str(&rest[..at]);
-        let after = &rest[at + 1..];
+    while let Some(offset) = rest.find('\u{1b}') {
+        out.push_str(&rest[..offset]);
+        let after = &rest[offset + 1..];
         rest = match after.chars().next() {
-            // A control sequence ends with its first letter or sign from `@` on.
+            // A control sequence ends with its first character in the range from `@` to `~`.
             Some('[') => {
                 let end = after[1..].find(|c: char| ('@'..='~').contains(&c));
                 end.map_or("", |end| &after[1 + end + 1..])
@@ -393,9 +399,9 @@ mod tests {
     const LINE: &str = "level=warn ts=2024-08-19T12:56:15.6Z caller=a.go:1 msg=\"x y\"";
 
     fn pod_and_time(line: &str) -> (Option<String>, Option<String>) {
-        let unwrapped = unwrap(line);
+        let unwrapped = unwrap_line(line);
         assert_eq!(unwrapped.body.fields().msg, "x y", "{line}");
-        (unwrapped.pod, unwrapped.time.map(Stamp::clock))
+        (unwrapped.pod, unwrapped.time.map(LogTime::time_of_day))
     }
 
     #[test]
@@ -440,11 +446,11 @@ mod tests {
     }
 
     #[test]
-    fn bare_text_loses_only_what_is_unmistakable() {
-        let body = |line: &str| unwrap(line).body.fields().msg.into_owned();
+    fn unstructured_text_loses_only_unambiguous_prefixes() {
+        let body = |line: &str| unwrap_line(line).body.fields().msg.into_owned();
         assert_eq!(body("[pod/loki-0/loki] 2024-08-19T12:56:16Z [ERR] memberlist: x"), "[ERR] memberlist: x");
         assert_eq!(body("at least 2 live replicas required"), "at least 2 live replicas required");
-        for before in [
+        for prefix in [
             "2024-08-19T12:56:16Z stderr F ",
             "loki-0 loki ",
             "loki-1  | ",
@@ -453,35 +459,35 @@ mod tests {
             "2024-08-19T12:56:16.000Z [loki] ",
             "> ",
         ] {
-            assert_eq!(body(&format!("{before}panic: x")), "panic: x", "{before}");
+            assert_eq!(body(&format!("{prefix}panic: x")), "panic: x", "{prefix}");
         }
         assert_eq!(body("recovered from panic: x"), "recovered from panic: x");
         assert_eq!(body("```logs"), "");
     }
 
     #[test]
-    fn curly_quotes_are_quotes() {
-        let unwrapped = unwrap(
+    fn curly_quotes_are_read_as_quotes() {
+        let unwrapped = unwrap_line(
             "level=error msg=\u{201c}x y\u{201d} err=\u{201c}Get \u{201c}http://a/b\u{201d}: no\u{201d}",
         );
         let fields = unwrapped.body.fields();
         assert_eq!((fields.msg.as_ref(), fields.get("err")), ("x y", Some("Get \"http://a/b\": no")));
         for line in ["a=\u{201c}", "=\u{201c}x\u{201d}=\u{201c}"] {
-            unwrap(line);
+            unwrap_line(line);
         }
     }
 
     #[test]
-    fn hostile_wrappers_end() {
+    fn deep_or_broken_wrappers_terminate() {
         let mut line = LINE.to_owned();
         for _ in 0..20 {
             line = format!("{{\"log\":{}}}", serde_json::to_string(&line).unwrap());
         }
-        unwrap(&line);
+        unwrap_line(&line);
         for line in
             ["\u{1b}[", "\u{1b}", "\u{1b}]x", "[pod/", "[pod/]", "{\"log\":1}", "é level=", "stderr F "]
         {
-            unwrap(line);
+            unwrap_line(line);
         }
     }
 }

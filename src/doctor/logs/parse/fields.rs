@@ -5,38 +5,36 @@ use std::borrow::Cow;
 use serde_json::Value;
 
 use crate::base::logfmt::Level;
-use crate::doctor::logs::timestamp::Stamp;
+use crate::doctor::logs::timestamp::LogTime;
 
-/// A field: name and value.
+/// (name, value).
 type Pair<'l> = (Cow<'l, str>, Cow<'l, str>);
 
-/// A parsed line.
+/// A parsed log line.
 #[derive(Debug, Default)]
 pub(crate) struct Fields<'l> {
-    /// Its log level; `Info` for all below a warning.
+    /// `Info` stands for every level below a warning.
     pub(crate) level: Level,
     /// The timestamp in the line itself, not that of its wrapper.
-    pub(crate) time: Option<Stamp>,
+    pub(crate) time: Option<LogTime>,
     /// The message; the whole line if it has no structure.
     pub(crate) msg: Cow<'l, str>,
-    /// Whether the line has fields.
-    pub(crate) structured: bool,
-    /// The fields, including the message.
+    /// Whether the line is logfmt or JSON.
+    pub(crate) is_structured: bool,
+    /// All fields, including the message.
     pub(crate) pairs: Vec<Pair<'l>>,
     /// Whether the line ends inside a quoted value or before its message. A terminal may have wrapped it.
-    pub(crate) open: bool,
+    pub(crate) is_incomplete: bool,
     /// The catalogue entry of whose message the line is a fragment, if the line is the whole input.
     pub(crate) fragment_of: Option<usize>,
 }
 
-/// Maximum number of fields. The rest is ignored.
-const MOST_PAIRS: usize = 64;
+/// Further fields are ignored.
+const MAX_FIELDS: usize = 64;
 
-/// Names of the field with the time.
-const TIMES: [&str; 5] = ["ts", "time", "timestamp", "@timestamp", "t"];
+const TIME_KEYS: [&str; 5] = ["ts", "time", "timestamp", "@timestamp", "t"];
 
-/// Names of fields with errors.
-const ERRORS: [&str; 5] = ["err", "error", "reason", "errors", "cause"];
+const ERROR_KEYS: [&str; 5] = ["err", "error", "reason", "errors", "cause"];
 
 impl<'l> Fields<'l> {
     /// Parses a line that [`super::envelope`] has unwrapped.
@@ -45,14 +43,15 @@ impl<'l> Fields<'l> {
         if line.starts_with('{')
             && let Ok(Value::Object(object)) = serde_json::from_str(line)
         {
-            return Self::of_json(&object);
+            return Self::from_json(&object);
         }
-        let (pairs, open) = logfmt(line);
-        let known = |key: &str| matches!(key, "level" | "lvl" | "msg" | "ts" | "caller" | "err" | "error");
-        if pairs.iter().any(|(key, _)| known(key)) {
-            let says = |(key, _): &Pair<'_>| *key == "msg" || ERRORS.contains(&key.as_ref());
-            let open = open || !pairs.iter().any(says);
-            let mut fields = Self { open, ..Self::of_pairs(pairs) };
+        let (pairs, is_incomplete) = parse_logfmt(line);
+        let is_log_key =
+            |key: &str| matches!(key, "level" | "lvl" | "msg" | "ts" | "caller" | "err" | "error");
+        if pairs.iter().any(|(key, _)| is_log_key(key)) {
+            let has_content = |(key, _): &Pair<'_>| *key == "msg" || ERROR_KEYS.contains(&key.as_ref());
+            let is_incomplete = is_incomplete || !pairs.iter().any(has_content);
+            let mut fields = Self { is_incomplete, ..Self::from_pairs(pairs) };
             // If only the end of a line was copied, the start of the message is missing: `failed to flush" err=x`.
             if fields.msg.is_empty()
                 && let Some((before, _)) = line.split_once("\" ")
@@ -62,73 +61,76 @@ impl<'l> Fields<'l> {
             }
             return fields;
         }
-        Self { level: level_in(line), msg: line.into(), ..Self::default() }
+        Self { level: unstructured_level(line), msg: line.into(), ..Self::default() }
     }
 
-    /// The fields of a JSON object, without nested ones.
-    pub(crate) fn of_json(object: &serde_json::Map<String, Value>) -> Self {
+    /// Takes the fields of a JSON object, ignoring nested ones.
+    pub(crate) fn from_json(object: &serde_json::Map<String, Value>) -> Self {
         let text = |value: &Value| match value {
             Value::String(text) => Some(Cow::Owned(text.clone())),
             Value::Number(number) => Some(Cow::Owned(number.to_string())),
-            Value::Bool(truth) => Some(Cow::Owned(truth.to_string())),
+            Value::Bool(flag) => Some(Cow::Owned(flag.to_string())),
             _ => None,
         };
         let pairs = object.iter().filter_map(|(key, value)| Some((Cow::Owned(key.clone()), text(value)?)));
-        Self::of_pairs(pairs.take(MOST_PAIRS).collect())
+        Self::from_pairs(pairs.take(MAX_FIELDS).collect())
     }
 
-    fn of_pairs(pairs: Vec<Pair<'l>>) -> Self {
-        let first = |names: &[&str]| {
+    fn from_pairs(pairs: Vec<Pair<'l>>) -> Self {
+        let first_value = |names: &[&str]| {
             names
                 .iter()
                 .find_map(|name| pairs.iter().find(|(key, _)| key == name))
                 .map(|(_, value)| value.clone())
         };
-        let msg = first(&["msg", "message", "log", "line", "text"]).unwrap_or_default();
-        let level = first(&["level", "lvl", "severity", "detected_level"]).map(|word| level_of(&word));
+        let msg = first_value(&["msg", "message", "log", "line", "text"]).unwrap_or_default();
+        let level =
+            first_value(&["level", "lvl", "severity", "detected_level"]).map(|word| parse_level(&word));
         let level = level.unwrap_or_default();
-        let time = first(&TIMES).and_then(|text| Stamp::parse(&text));
-        Self { level, time, msg, structured: true, pairs, open: false, fragment_of: None }
+        let time = first_value(&TIME_KEYS).and_then(|text| LogTime::parse(&text));
+        Self { level, time, msg, is_structured: true, pairs, is_incomplete: false, fragment_of: None }
     }
 
-    /// Whether a field of this name has the time.
-    pub(crate) fn is_time(name: &str) -> bool {
-        TIMES.contains(&name)
+    pub(crate) fn is_time_key(name: &str) -> bool {
+        TIME_KEYS.contains(&name)
     }
 
-    /// The value of a field.
     pub(crate) fn get(&self, name: &str) -> Option<&str> {
         self.pairs.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_ref())
     }
 
-    /// The fields with errors.
+    /// Returns the values of all error fields.
     pub(crate) fn errors(&self) -> impl Iterator<Item = &str> {
-        let errors = self.pairs.iter().filter(|(key, _)| ERRORS.contains(&key.as_ref()));
+        let errors = self.pairs.iter().filter(|(key, _)| ERROR_KEYS.contains(&key.as_ref()));
         errors.map(|(_, value)| value.as_ref())
     }
 }
 
-/// The `cluster_label` that a line tells; empty if there is none.
+/// Returns the value of a line's `cluster_label` field, which is empty for a cluster without a label.
 pub(crate) fn cluster_label(line: &str) -> Option<String> {
     Fields::parse(line).get("cluster_label").map(str::to_owned)
 }
 
-/// The level from a value of `level`.
-fn level_of(word: &str) -> Level {
-    let is = |start: &str| word.get(..start.len()).is_some_and(|l| l.eq_ignore_ascii_case(start));
+/// Parses the value of a `level` field.
+fn parse_level(word: &str) -> Level {
+    let starts_with =
+        |prefix: &str| word.get(..prefix.len()).is_some_and(|head| head.eq_ignore_ascii_case(prefix));
     match () {
-        () if is("warn") => Level::Warn,
-        () if ["err", "fatal", "crit", "panic", "emerg", "alert", "dpanic"].iter().any(|name| is(name)) => {
+        () if starts_with("warn") => Level::Warn,
+        () if ["err", "fatal", "crit", "panic", "emerg", "alert", "dpanic"]
+            .iter()
+            .any(|name| starts_with(name)) =>
+        {
             Level::Error
         }
         () => Level::Info,
     }
 }
 
-/// The level of a line without fields: `[ERR] memberlist: …`, `panic: …`.
-fn level_in(line: &str) -> Level {
+/// Detects the level of an unstructured line: `[ERR] memberlist: …`, `panic: …`.
+fn unstructured_level(line: &str) -> Level {
     let start = line.get(..line.floor_char_boundary(80)).unwrap_or_default().to_ascii_lowercase();
-    if ["[err", "[fatal", "[crit", "panic: ", "fatal error: "].iter().any(|mark| start.contains(mark)) {
+    if ["[err", "[fatal", "[crit", "panic: ", "fatal error: "].iter().any(|marker| start.contains(marker)) {
         Level::Error
     } else if start.contains("[warn") {
         Level::Warn
@@ -137,10 +139,10 @@ fn level_in(line: &str) -> Level {
     }
 }
 
-/// The fields of a logfmt line, and whether it ends inside a quoted value.
-fn logfmt(line: &str) -> (Vec<Pair<'_>>, bool) {
+/// Returns the fields of a logfmt line, and whether it ends inside a quoted value.
+fn parse_logfmt(line: &str) -> (Vec<Pair<'_>>, bool) {
     let (mut pairs, mut rest) = (Vec::new(), line);
-    while pairs.len() < MOST_PAIRS {
+    while pairs.len() < MAX_FIELDS {
         rest = rest.trim_start();
         let Some(end) = rest.find(|c: char| c == '=' || c.is_whitespace()) else { break };
         let key = &rest[..end];
@@ -164,12 +166,13 @@ fn logfmt(line: &str) -> (Vec<Pair<'_>>, bool) {
     (pairs, false)
 }
 
-/// The text up to the closing quote, the number of bytes including the quote, and whether there was one.
+/// Returns the text up to the closing quote, the number of bytes including the quote, and whether there was a
+/// closing quote.
 fn unquote(quoted: &str) -> (Cow<'_, str>, usize, bool) {
     let bytes = quoted.as_bytes();
     let mut end = 0;
-    while let Some(step) = memchr::memchr2(b'"', b'\\', &bytes[end..]) {
-        end += step;
+    while let Some(distance) = memchr::memchr2(b'"', b'\\', &bytes[end..]) {
+        end += distance;
         if bytes[end] == b'"' {
             return (unescape(&quoted[..end]), end + 1, true);
         }
@@ -178,16 +181,17 @@ fn unquote(quoted: &str) -> (Cow<'_, str>, usize, bool) {
     (unescape(quoted), quoted.len(), false)
 }
 
-/// Unescapes a quoted value. Escapes that Go does not have stay as they are.
+/// Unescapes a quoted value. Any other escaped character stands for itself, and an invalid `\u` escape stays
+/// as it is.
 fn unescape(text: &str) -> Cow<'_, str> {
     if !text.contains('\\') {
         return text.into();
     }
     let (mut out, mut rest) = (String::with_capacity(text.len()), text);
-    while let Some(at) = rest.find('\\') {
-        out.push_str(&rest[..at]);
-        let after = &rest[at + 1..];
-        let taken = match after.chars().next() {
+    while let Some(backslash) = rest.find('\\') {
+        out.push_str(&rest[..backslash]);
+        let after = &rest[backslash + 1..];
+        let decoded = match after.chars().next() {
             Some('n') => ('\n', 1),
             Some('t') => ('\t', 1),
             Some('r') => ('\r', 1),
@@ -198,8 +202,8 @@ fn unescape(text: &str) -> Cow<'_, str> {
             Some(c) => (c, c.len_utf8()),
             None => ('\\', 0),
         };
-        out.push(taken.0);
-        rest = &after[taken.1..];
+        out.push(decoded.0);
+        rest = &after[decoded.1..];
     }
     out.push_str(rest);
     out.into()
@@ -219,30 +223,30 @@ mod tests {
             let fields = Fields::parse(line);
             assert_eq!((fields.level, fields.msg.as_ref()), (Level::Warn, "x \"y\""), "{line}");
             assert_eq!(Vec::from_iter(fields.errors()), ["z"]);
-            assert_eq!(fields.time, Stamp::parse("2026-11-22T10:15:37Z"));
-            assert!(!fields.open);
+            assert_eq!(fields.time, LogTime::parse("2026-11-22T10:15:37Z"));
+            assert!(!fields.is_incomplete);
         }
     }
 
     #[test]
-    fn a_line_that_a_terminal_cut_is_open() {
-        assert!(Fields::parse("level=warn msg=\"half a mess").open);
-        assert!(Fields::parse("level=warn ts=2026-11-22T10:15:37Z caller=a.go:1").open);
-        assert!(!Fields::parse("level=warn msg=x err=\"whole\"").open);
-        assert!(!Fields::parse("level=error err=\"whole\"").open);
+    fn a_line_that_a_terminal_wrapped_is_incomplete() {
+        assert!(Fields::parse("level=warn msg=\"half a mess").is_incomplete);
+        assert!(Fields::parse("level=warn ts=2026-11-22T10:15:37Z caller=a.go:1").is_incomplete);
+        assert!(!Fields::parse("level=warn msg=x err=\"whole\"").is_incomplete);
+        assert!(!Fields::parse("level=error err=\"whole\"").is_incomplete);
     }
 
     #[test]
-    fn plain_words_are_one_message() {
+    fn plain_text_is_one_message() {
         let fields = Fields::parse("2024/01/01 [ERR] memberlist: Conflicting address");
-        assert_eq!((fields.level, fields.structured), (Level::Error, false));
+        assert_eq!((fields.level, fields.is_structured), (Level::Error, false));
         assert_eq!(Fields::parse("a = b \\").msg, "a = b \\");
     }
 
     #[test]
-    fn hostile_lines_are_words_and_no_trouble() {
+    fn malformed_lines_do_not_panic() {
         let deep = "{\"a\":".repeat(5000);
-        assert!(!Fields::parse(&deep).structured);
+        assert!(!Fields::parse(&deep).is_structured);
         for line in ["msg=\"\\", "msg=\"\\u12", "=", "\"", "level=\u{0}", "msg=\"\\é\""] {
             Fields::parse(line);
         }

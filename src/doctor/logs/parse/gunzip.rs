@@ -9,7 +9,8 @@ pub(crate) const MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// Decompresses a gzip file that arrives in chunks, with any number of members.
 pub(crate) struct Gunzip {
-    /// Nothing once the file has ended or makes no sense any more. What follows is ignored, as gzip does.
+    /// `None` once the file has ended or turned out to be corrupt. Any further input is ignored, as gzip
+    /// does.
     decoder: Option<MultiGzDecoder<Vec<u8>>>,
 }
 
@@ -26,15 +27,15 @@ impl Gunzip {
             && !input.is_empty()
         {
             // One step, not `write_all`, which would collect all that the input expands to.
-            let taken = decoder.write(input);
+            let result = decoder.write(input);
             let flushed = decoder.flush();
             let output = decoder.get_mut();
             if !output.is_empty() {
                 sink(output);
                 output.clear();
             }
-            match taken {
-                Ok(taken @ 1..) if flushed.is_ok() => input = &input[taken..],
+            match result {
+                Ok(consumed @ 1..) if flushed.is_ok() => input = &input[consumed..],
                 _ => self.decoder = None,
             }
         }
@@ -47,15 +48,15 @@ mod tests {
 
     use super::*;
 
-    fn member(text: &[u8], header: GzBuilder) -> Vec<u8> {
+    fn gzip_member(text: &[u8], header: GzBuilder) -> Vec<u8> {
         let mut encoder = header.write(Vec::new(), Compression::default());
         encoder.write_all(text).unwrap();
         encoder.finish().unwrap()
     }
 
-    fn gunzip(bytes: &[u8], chunk: usize) -> (Vec<u8>, usize) {
+    fn gunzip(bytes: &[u8], chunk_size: usize) -> (Vec<u8>, usize) {
         let (mut gunzip, mut out, mut longest) = (Gunzip::default(), Vec::new(), 0);
-        for piece in bytes.chunks(chunk) {
+        for piece in bytes.chunks(chunk_size) {
             gunzip.feed(piece, &mut |bytes| {
                 out.extend_from_slice(bytes);
                 longest = longest.max(bytes.len());
@@ -65,10 +66,15 @@ mod tests {
     }
 
     #[test]
-    fn members_follow_each_other_whatever_the_chunks() {
+    fn members_are_concatenated_for_any_chunk_size() {
         let text = "level=info msg=x\n".repeat(20_000).into_bytes();
-        let named = GzBuilder::new().extra([1, 2, 3]).filename("loki.log");
-        let file = [member(&text, GzBuilder::new()), member(b"second\n", named), b"\0\0".to_vec()].concat();
+        let header_with_name = GzBuilder::new().extra([1, 2, 3]).filename("loki.log");
+        let file = [
+            gzip_member(&text, GzBuilder::new()),
+            gzip_member(b"second\n", header_with_name),
+            b"\0\0".to_vec(),
+        ]
+        .concat();
         let expected = [&text[..], b"second\n"].concat();
         for chunk in [1, 7, 4096, file.len()] {
             let (out, longest) = gunzip(&file, chunk);
@@ -79,7 +85,7 @@ mod tests {
 
     #[test]
     fn a_broken_member_ends_what_can_be_read() {
-        let mut file = member(&b"line\n".repeat(1000), GzBuilder::new());
+        let mut file = gzip_member(&b"line\n".repeat(1000), GzBuilder::new());
         file.truncate(file.len() / 2);
         file.extend([0xff; 100]);
         assert!(gunzip(&file, 16).0.len() <= 5000);

@@ -1,23 +1,23 @@
-//! Events of Kubernetes, as `kubectl get events` lists them and `kubectl describe pod` ends with them.
+//! Parses Kubernetes events, as printed by `kubectl get events` and at the end of `kubectl describe pod`.
 
-use crate::cluster::platform::{is_namespace, is_pod};
+use crate::cluster::platform::{is_namespace, is_pod_name};
 
 /// The pod that an event is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Event<'l> {
+pub(crate) struct PodEvent<'l> {
     pub(crate) pod: &'l str,
     pub(crate) namespace: Option<&'l str>,
 }
 
-/// Reads a line without fields.
-pub(crate) fn read(line: &str) -> Option<Event<'_>> {
+/// Parses an unstructured line as an event.
+pub(crate) fn parse(line: &str) -> Option<PodEvent<'_>> {
     // `Back-off restarting failed container loki in pod loki-0_logs(3d1f)`
     if let Some((_, rest)) = line.split_once(" in pod ")
         && let Some((pod, namespace)) = rest.split('(').next().and_then(|name| name.rsplit_once('_'))
-        && is_pod(pod)
+        && is_pod_name(pod)
         && is_namespace(namespace)
     {
-        return Some(Event { pod, namespace: Some(namespace) });
+        return Some(PodEvent { pod, namespace: Some(namespace) });
     }
     // `logs   2m   Warning   Unhealthy   pod/loki-0   Readiness probe failed`
     let mut words = line.split_whitespace().take(8);
@@ -25,7 +25,7 @@ pub(crate) fn read(line: &str) -> Option<Event<'_>> {
     let name = [first, second].into_iter().chain(words).find_map(|word| word.strip_prefix("pod/"));
     let is_age = |word: &str| word.starts_with(|c: char| c.is_ascii_digit());
     let namespace = Some(first).filter(|name| is_age(second) && !is_age(name) && is_namespace(name));
-    Some(Event { pod: name.filter(|name| is_pod(name))?, namespace })
+    Some(PodEvent { pod: name.filter(|name| is_pod_name(name))?, namespace })
 }
 
 #[cfg(test)]
@@ -47,10 +47,10 @@ mod tests {
                 Some("obs"),
             ),
         ] {
-            assert_eq!(read(line), Some(Event { pod, namespace }), "{line}");
+            assert_eq!(parse(line), Some(PodEvent { pod, namespace }), "{line}");
         }
         for line in ["", "pod", "level=info msg=x", "failed in pod somewhere", "x y pod/$(z)"] {
-            assert_eq!(read(line), None, "{line}");
+            assert_eq!(parse(line), None, "{line}");
         }
     }
 }

@@ -1,43 +1,42 @@
-//! Splits a stream into lines and passes them on, with what is known of them. Only keeps the start of an incomplete line.
+//! Splits a stream into lines and passes them to a sink. Only the start of an incomplete line is buffered.
 //!
-//! The whole chunk is searched at once, and only lines in which [`Matcher`] finds something, or which the receiver asked
-//! for, are to be read. The result does not depend on how the stream is split into chunks.
+//! Each chunk is searched as a whole. Only lines in which [`Matcher`] finds something, or which the sink
+//! asked for, need to be parsed. The result does not depend on how the stream is split into chunks.
 
 use memchr::{memchr, memchr_iter, memrchr};
 
 use crate::doctor::logs::catalogue::matcher::Matcher;
 
-/// Maximum number of bytes read per line. The rest is skipped.
-pub(crate) const LONGEST_LINE: usize = 64 << 10;
+/// The rest of a longer line is skipped.
+pub(crate) const MAX_LINE_BYTES: usize = 64 << 10;
 
-/// Why a line is to be read.
+/// Why a line needs to be parsed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reason {
-    /// It contains part of a known message, or is at warn or above.
+pub(crate) enum ParseReason {
+    /// The line contains part of a known message, or is at warn or above.
     Candidate,
-    /// The previous line requested it.
-    Next,
+    /// The sink asked for the line after the previous one.
+    Requested,
 }
 
-/// Splits chunks into lines.
 #[derive(Debug, Default)]
-pub(crate) struct Lines {
+pub(crate) struct LineSplitter {
     /// The start of an incomplete line.
     pending: Vec<u8>,
-    /// The length of that line so far.
+    /// The full length of the incomplete line so far, which may exceed that of `pending`.
     pending_length: usize,
     /// Number of lines, including an incomplete one at the end of a file.
     pub(crate) count: u64,
-    /// Whether the last line that was read requested the next one.
+    /// Whether the sink asked for the next line.
     wants_next: bool,
 }
 
-/// Receives lines without their ends, and their numbers from 1.
-pub(crate) trait Sink {
-    /// A line to be read. Returns whether the next one is needed too.
-    fn line(&mut self, bytes: &[u8], number: u64, reason: Reason) -> bool;
+/// Receives lines without their line endings, with 1-based line numbers.
+pub(crate) trait LineSink {
+    /// Handles a line that needs to be parsed. Returns whether the next line is also needed.
+    fn line(&mut self, bytes: &[u8], number: u64, reason: ParseReason) -> bool;
 
-    /// A line without a known message, of which only the time may matter.
+    /// Handles a line without a known message, of which only the timestamp may matter.
     fn routine(&mut self, bytes: &[u8], number: u64);
 
     /// The only line of a short file, which may be a fragment of a known message. Returns whether it was read as one.
@@ -46,76 +45,80 @@ pub(crate) trait Sink {
     }
 }
 
-impl Lines {
+impl LineSplitter {
     /// Reads the next bytes of the file.
-    pub(crate) fn feed(&mut self, matcher: &Matcher, mut bytes: &[u8], sink: &mut impl Sink) {
+    pub(crate) fn feed(&mut self, matcher: &Matcher, mut bytes: &[u8], sink: &mut impl LineSink) {
         if self.pending_length > 0 {
             let end = memchr(b'\n', bytes);
             let piece = &bytes[..end.unwrap_or(bytes.len())];
-            let room = LONGEST_LINE.saturating_sub(self.pending.len());
-            self.pending.extend_from_slice(&piece[..piece.len().min(room)]);
+            let capacity = MAX_LINE_BYTES.saturating_sub(self.pending.len());
+            self.pending.extend_from_slice(&piece[..piece.len().min(capacity)]);
             self.pending_length = self.pending_length.saturating_add(piece.len());
             let Some(end) = end else { return };
             bytes = &bytes[end + 1..];
-            self.end(matcher, sink);
+            self.flush(matcher, sink);
         }
-        let whole = memrchr(b'\n', bytes).map_or(0, |end| end + 1);
-        self.whole_lines(matcher, &bytes[..whole], sink);
-        let rest = &bytes[whole..];
+        let complete_len = memrchr(b'\n', bytes).map_or(0, |end| end + 1);
+        self.emit_complete_lines(matcher, &bytes[..complete_len], sink);
+        let rest = &bytes[complete_len..];
         self.pending_length = rest.len();
-        self.pending.extend_from_slice(&rest[..rest.len().min(LONGEST_LINE)]);
+        self.pending.extend_from_slice(&rest[..rest.len().min(MAX_LINE_BYTES)]);
     }
 
-    /// Ends an incomplete line, which may be the last one of the file.
-    pub(crate) fn end(&mut self, matcher: &Matcher, sink: &mut impl Sink) {
+    /// Emits the incomplete line, which may be the last one of the file.
+    pub(crate) fn flush(&mut self, matcher: &Matcher, sink: &mut impl LineSink) {
         if self.pending_length == 0 {
             return;
         }
         let line = std::mem::take(&mut self.pending);
         self.pending_length = 0;
-        let found = matcher.next(&line, 0).is_some();
-        self.hand_on(&line, found, sink);
+        let is_match = matcher.find_from(&line, 0).is_some();
+        self.emit(&line, is_match, sink);
         self.pending = line;
         self.pending.clear();
     }
 
-    /// Counts a line and passes it on.
-    fn hand_on(&mut self, line: &[u8], found: bool, sink: &mut impl Sink) {
+    fn emit(&mut self, line: &[u8], is_match: bool, sink: &mut impl LineSink) {
         self.count += 1;
-        let line = &line[..line.len().min(LONGEST_LINE)];
+        let line = &line[..line.len().min(MAX_LINE_BYTES)];
         let line = line.strip_suffix(b"\r").unwrap_or(line);
-        match (found, self.wants_next) {
-            (true, _) => self.wants_next = sink.line(line, self.count, Reason::Candidate),
-            (false, true) => self.wants_next = sink.line(line, self.count, Reason::Next),
+        match (is_match, self.wants_next) {
+            (true, _) => self.wants_next = sink.line(line, self.count, ParseReason::Candidate),
+            (false, true) => self.wants_next = sink.line(line, self.count, ParseReason::Requested),
             (false, false) => sink.routine(line, self.count),
         }
     }
 
-    /// Passes on the lines that end in `bytes`.
-    fn whole_lines(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl Sink) {
-        let mut at = 0;
-        while at < bytes.len() {
+    /// Emits the lines in `bytes`, which must end with a newline.
+    fn emit_complete_lines(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
+        let mut cursor = 0;
+        while cursor < bytes.len() {
             if self.wants_next {
-                let end = line_end(bytes, at);
-                let line = &bytes[at..end];
-                self.hand_on(line, matcher.next(&line[..line.len().min(LONGEST_LINE)], 0).is_some(), sink);
-                at = end + 1;
+                let end = line_end(bytes, cursor);
+                let line = &bytes[cursor..end];
+                self.emit(
+                    line,
+                    matcher.find_from(&line[..line.len().min(MAX_LINE_BYTES)], 0).is_some(),
+                    sink,
+                );
+                cursor = end + 1;
                 continue;
             }
-            let found = matcher.next(bytes, at);
-            let start = found
-                .map_or(bytes.len(), |(_, end)| memrchr(b'\n', &bytes[at..end]).map_or(at, |n| at + n + 1));
-            let from = at;
+            let found = matcher.find_from(bytes, cursor);
+            let start = found.map_or(bytes.len(), |(_, end)| {
+                memrchr(b'\n', &bytes[cursor..end]).map_or(cursor, |n| cursor + n + 1)
+            });
+            let from = cursor;
             for end in memchr_iter(b'\n', &bytes[from..start]) {
-                self.hand_on(&bytes[at..from + end], false, sink);
-                at = from + end + 1;
+                self.emit(&bytes[cursor..from + end], false, sink);
+                cursor = from + end + 1;
             }
             if let Some((_, found_end)) = found {
-                let end = line_end(bytes, at);
-                // Matches after the part that is read do not count.
-                let counts = found_end - at <= LONGEST_LINE;
-                self.hand_on(&bytes[at..end], counts, sink);
-                at = end + 1;
+                let end = line_end(bytes, cursor);
+                // A match beyond `MAX_LINE_BYTES` doesn't count.
+                let is_match = found_end - cursor <= MAX_LINE_BYTES;
+                self.emit(&bytes[cursor..end], is_match, sink);
+                cursor = end + 1;
             }
         }
     }
@@ -131,10 +134,10 @@ mod tests {
     use crate::doctor::logs::catalogue::pattern::Pattern;
 
     #[derive(Default)]
-    struct Taken(Vec<(u64, Option<Reason>, usize)>);
+    struct RecordingSink(Vec<(u64, Option<ParseReason>, usize)>);
 
-    impl Sink for Taken {
-        fn line(&mut self, bytes: &[u8], number: u64, reason: Reason) -> bool {
+    impl LineSink for RecordingSink {
+        fn line(&mut self, bytes: &[u8], number: u64, reason: ParseReason) -> bool {
             self.0.push((number, Some(reason), bytes.len()));
             bytes.ends_with(b"more")
         }
@@ -144,33 +147,33 @@ mod tests {
         }
     }
 
-    fn take(text: &[u8], chunk: usize) -> Vec<(u64, Option<Reason>, usize)> {
+    fn split_lines(text: &[u8], chunk_size: usize) -> Vec<(u64, Option<ParseReason>, usize)> {
         let pattern = Pattern::parse("suspect timeout").unwrap();
         let matcher = Matcher::new(std::iter::once(&pattern));
-        let (mut lines, mut taken) = (Lines::default(), Taken::default());
-        text.chunks(chunk).for_each(|piece| lines.feed(&matcher, piece, &mut taken));
-        lines.end(&matcher, &mut taken);
-        assert_eq!(lines.count, taken.0.len() as u64);
-        taken.0
+        let (mut lines, mut sink) = (LineSplitter::default(), RecordingSink::default());
+        text.chunks(chunk_size).for_each(|piece| lines.feed(&matcher, piece, &mut sink));
+        lines.flush(&matcher, &mut sink);
+        assert_eq!(lines.count, sink.0.len() as u64);
+        sink.0
     }
 
     #[test]
-    fn every_line_is_handed_on_once_and_only_interesting_ones_to_be_read_whatever_the_chunks() {
+    fn every_line_is_emitted_once_for_any_chunk_size() {
         let mut text = "quiet\n".repeat(200);
         text.push_str("x SUSPECT timeout more\r\nquiet\nlevel=error\n");
-        text.push_str(&"y".repeat(LONGEST_LINE));
+        text.push_str(&"y".repeat(MAX_LINE_BYTES));
         text.push_str(" suspect timeout\nlast suspect timeout\nend\n\nopen");
-        let expected = take(text.as_bytes(), text.len());
-        let read = expected.iter().filter_map(|(number, reason, _)| Some((*number, (*reason)?)));
+        let expected = split_lines(text.as_bytes(), text.len());
+        let parsed = expected.iter().filter_map(|(number, reason, _)| Some((*number, (*reason)?)));
         let numbers = [
-            (201, Reason::Candidate),
-            (202, Reason::Next),
-            (203, Reason::Candidate),
-            (205, Reason::Candidate),
+            (201, ParseReason::Candidate),
+            (202, ParseReason::Requested),
+            (203, ParseReason::Candidate),
+            (205, ParseReason::Candidate),
         ];
-        assert_eq!(Vec::from_iter(read), numbers);
+        assert_eq!(Vec::from_iter(parsed), numbers);
         for chunk in [1, 2, 3, 64, 1000, 70_000] {
-            assert_eq!(take(text.as_bytes(), chunk), expected, "chunks of {chunk}");
+            assert_eq!(split_lines(text.as_bytes(), chunk), expected, "chunks of {chunk}");
         }
     }
 }

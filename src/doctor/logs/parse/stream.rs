@@ -1,85 +1,85 @@
-//! Turns the bytes of a file into lines: handles gzip, byte order marks, UTF-16 and arrays of JSON objects, detected
-//! by the first bytes.
+//! Turns the bytes of a file into lines. Detects gzip, byte order marks, UTF-16 and arrays of JSON objects
+//! from the first bytes.
 
 use super::gunzip::{self, Gunzip};
-use super::lines::{LONGEST_LINE, Lines, Reason, Sink};
-use crate::base::encoding::{Encoding, Wide};
+use super::lines::{LineSink, LineSplitter, MAX_LINE_BYTES, ParseReason};
+use crate::base::encoding::{Encoding, Utf16Decoder};
 use crate::doctor::logs::catalogue::matcher::Matcher;
 
-/// Number of bytes needed to detect the encoding.
-const OPENING: usize = 256;
+/// This many bytes are buffered to detect the encoding.
+const SNIFF_BYTES: usize = 256;
 
 /// A file being read.
 #[derive(Default)]
-pub(crate) struct Stream {
-    packing: Packing,
-    text: Text,
+pub(crate) struct FileStream {
+    compression: Compression,
+    text: TextDecoder,
 }
 
 #[derive(Default)]
-enum Packing {
+enum Compression {
     #[default]
-    Unsure,
+    Undetected,
     /// Only the first byte of the magic number has arrived.
-    Half,
+    PartialMagic,
     Plain,
     Gzip(Box<Gunzip>),
 }
 
-/// The encoding after decompression.
+/// Decodes the bytes after decompression.
 #[derive(Default)]
-struct Text {
-    opening: Vec<u8>,
-    kind: Option<Kind>,
-    lines: Lines,
-    /// Bytes after decompression.
+struct TextDecoder {
+    head: Vec<u8>,
+    format: Option<TextFormat>,
+    lines: LineSplitter,
+    /// The number of bytes after decompression.
     bytes: u64,
 }
 
-enum Kind {
+enum TextFormat {
     Lines,
-    Wide(Wide),
-    Array(Array),
+    Utf16(Utf16Decoder),
+    JsonArray(JsonArraySplitter),
 }
 
-impl Stream {
-    /// Reads the next bytes.
-    pub(crate) fn feed(&mut self, matcher: &Matcher, mut bytes: &[u8], sink: &mut impl Sink) {
+impl FileStream {
+    pub(crate) fn feed(&mut self, matcher: &Matcher, mut bytes: &[u8], sink: &mut impl LineSink) {
         if bytes.is_empty() {
             return;
         }
-        if matches!(self.packing, Packing::Unsure | Packing::Half) {
-            let had_first = matches!(self.packing, Packing::Half);
+        if matches!(self.compression, Compression::Undetected | Compression::PartialMagic) {
+            let had_first = matches!(self.compression, Compression::PartialMagic);
             let start = if had_first { 1 } else { 0 };
-            let fits = bytes.iter().zip(&gunzip::MAGIC[start..]).take_while(|(a, b)| a == b).count();
-            let known = start + fits;
-            if known == 1 && fits == bytes.len() {
-                self.packing = Packing::Half;
+            let matching = bytes.iter().zip(&gunzip::MAGIC[start..]).take_while(|(a, b)| a == b).count();
+            let magic_len = start + matching;
+            if magic_len == 1 && matching == bytes.len() {
+                self.compression = Compression::PartialMagic;
                 return;
             }
-            self.packing = if known == 2 { Packing::Gzip(Box::default()) } else { Packing::Plain };
+            self.compression =
+                if magic_len == 2 { Compression::Gzip(Box::default()) } else { Compression::Plain };
             if had_first {
-                self.unpacked(matcher, &gunzip::MAGIC[..1], sink);
+                self.decompress(matcher, &gunzip::MAGIC[..1], sink);
             }
-            if known == 2 && !had_first {
-                self.unpacked(matcher, &gunzip::MAGIC, sink);
+            if magic_len == 2 && !had_first {
+                self.decompress(matcher, &gunzip::MAGIC, sink);
                 bytes = &bytes[2..];
             }
         }
-        self.unpacked(matcher, bytes, sink);
+        self.decompress(matcher, bytes, sink);
     }
 
-    fn unpacked(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl Sink) {
+    fn decompress(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
         let text = &mut self.text;
-        match &mut self.packing {
-            Packing::Gzip(gunzip) => gunzip.feed(bytes, &mut |bytes| text.feed(matcher, bytes, sink)),
+        match &mut self.compression {
+            Compression::Gzip(gunzip) => gunzip.feed(bytes, &mut |bytes| text.feed(matcher, bytes, sink)),
             _ => text.feed(matcher, bytes, sink),
         }
     }
 
     /// Ends the file. Returns its number of lines and bytes.
-    pub(crate) fn end(mut self, matcher: &Matcher, sink: &mut impl Sink) -> (u64, u64) {
-        if matches!(self.packing, Packing::Half) {
+    pub(crate) fn end(mut self, matcher: &Matcher, sink: &mut impl LineSink) -> (u64, u64) {
+        if matches!(self.compression, Compression::PartialMagic) {
             self.text.feed(matcher, &gunzip::MAGIC[..1], sink);
         }
         self.text.end(matcher, sink)
@@ -90,86 +90,88 @@ impl Stream {
     }
 }
 
-impl Text {
-    fn feed(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl Sink) {
+impl TextDecoder {
+    fn feed(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
         self.bytes += bytes.len() as u64;
-        if self.kind.is_none() {
-            let room = OPENING - self.opening.len();
-            self.opening.extend_from_slice(&bytes[..bytes.len().min(room)]);
-            if self.opening.len() == OPENING {
-                self.open(matcher, sink);
-                self.pass(matcher, &bytes[room..], sink);
+        if self.format.is_none() {
+            let needed = SNIFF_BYTES - self.head.len();
+            self.head.extend_from_slice(&bytes[..bytes.len().min(needed)]);
+            if self.head.len() == SNIFF_BYTES {
+                self.detect_format(matcher, sink);
+                self.decode(matcher, &bytes[needed..], sink);
             }
             return;
         }
-        self.pass(matcher, bytes, sink);
+        self.decode(matcher, bytes, sink);
     }
 
-    /// Detects the encoding from the first bytes, then passes them on.
-    fn open(&mut self, matcher: &Matcher, sink: &mut impl Sink) {
-        let opening = std::mem::take(&mut self.opening);
-        let (encoding, skipped) = Encoding::of(&opening);
-        let kind = match encoding {
-            Encoding::Utf16 { big_endian } => Kind::Wide(Wide::new(big_endian)),
-            Encoding::Utf8 => kind_of(&opening[skipped..]),
+    /// Detects the format from the buffered first bytes, then decodes them.
+    fn detect_format(&mut self, matcher: &Matcher, sink: &mut impl LineSink) {
+        let head = std::mem::take(&mut self.head);
+        let (encoding, bom_len) = Encoding::detect(&head);
+        let format = match encoding {
+            Encoding::Utf16 { big_endian } => TextFormat::Utf16(Utf16Decoder::new(big_endian)),
+            Encoding::Utf8 => utf8_format(&head[bom_len..]),
         };
-        self.kind = Some(kind);
-        self.pass(matcher, &opening[skipped..], sink);
+        self.format = Some(format);
+        self.decode(matcher, &head[bom_len..], sink);
     }
 
-    fn pass(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl Sink) {
+    fn decode(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
         let lines = &mut self.lines;
-        match &mut self.kind {
-            Some(Kind::Wide(wide)) => wide.feed(bytes, &mut |text| lines.feed(matcher, text, sink)),
-            Some(Kind::Array(array)) => array.feed(matcher, bytes, lines, sink),
-            Some(Kind::Lines) | None => lines.feed(matcher, bytes, sink),
+        match &mut self.format {
+            Some(TextFormat::Utf16(decoder)) => {
+                decoder.feed(bytes, &mut |text| lines.feed(matcher, text, sink))
+            }
+            Some(TextFormat::JsonArray(array)) => array.feed(matcher, bytes, lines, sink),
+            Some(TextFormat::Lines) | None => lines.feed(matcher, bytes, sink),
         }
     }
 
-    fn end(mut self, matcher: &Matcher, sink: &mut impl Sink) -> (u64, u64) {
-        if self.kind.is_none() {
-            let text = String::from_utf8_lossy(&self.opening);
+    fn end(mut self, matcher: &Matcher, sink: &mut impl LineSink) -> (u64, u64) {
+        if self.format.is_none() {
+            let text = String::from_utf8_lossy(&self.head);
             if text.trim().lines().count() == 1 && sink.fragment(text.trim()) {
                 return (1, self.bytes);
             }
-            self.open(matcher, sink);
+            self.detect_format(matcher, sink);
         }
-        self.lines.end(matcher, sink);
+        self.lines.flush(matcher, sink);
         (self.lines.count, self.bytes)
     }
 }
 
-/// An array of objects, or lines.
-fn kind_of(opening: &[u8]) -> Kind {
-    let mut signs = opening.iter().filter(|byte| !byte.is_ascii_whitespace());
-    match (signs.next(), signs.next()) {
-        (Some(b'['), Some(b'{')) => Kind::Array(Array::default()),
-        _ => Kind::Lines,
+/// Distinguishes a JSON array of objects from plain lines.
+fn utf8_format(head: &[u8]) -> TextFormat {
+    let mut significant = head.iter().filter(|byte| !byte.is_ascii_whitespace());
+    match (significant.next(), significant.next()) {
+        (Some(b'['), Some(b'{')) => TextFormat::JsonArray(JsonArraySplitter::default()),
+        _ => TextFormat::Lines,
     }
 }
 
-/// Passes on the objects of a JSON array as lines. Finds them by their braces.
+/// Passes on the objects of a JSON array as lines. Objects are found by counting braces.
 #[derive(Default)]
-struct Array {
+struct JsonArraySplitter {
     depth: u32,
-    in_text: bool,
+    in_string: bool,
     escaped: bool,
     object: Vec<u8>,
 }
 
-impl Array {
-    fn feed(&mut self, matcher: &Matcher, bytes: &[u8], lines: &mut Lines, sink: &mut impl Sink) {
+impl JsonArraySplitter {
+    fn feed(&mut self, matcher: &Matcher, bytes: &[u8], lines: &mut LineSplitter, sink: &mut impl LineSink) {
         for &byte in bytes {
-            if self.depth > 0 && self.object.len() < 4 * LONGEST_LINE {
+            if self.depth > 0 && self.object.len() < 4 * MAX_LINE_BYTES {
                 self.object.push(byte);
             }
-            if self.in_text {
-                self.in_text = byte != b'"' || self.escaped;
+            if self.in_string {
+                self.in_string = byte != b'"' || self.escaped;
                 self.escaped = byte == b'\\' && !self.escaped;
                 continue;
             }
             match byte {
-                b'"' => self.in_text = self.depth > 0,
+                b'"' => self.in_string = self.depth > 0,
                 b'{' => {
                     if self.depth == 0 {
                         self.object.clear();
@@ -181,8 +183,8 @@ impl Array {
                     self.depth -= 1;
                     if self.depth == 0 {
                         lines.count += 1;
-                        match matcher.next(&self.object, 0) {
-                            Some(_) => _ = sink.line(&self.object, lines.count, Reason::Candidate),
+                        match matcher.find_from(&self.object, 0) {
+                            Some(_) => _ = sink.line(&self.object, lines.count, ParseReason::Candidate),
                             None => sink.routine(&self.object, lines.count),
                         }
                     }

@@ -1,72 +1,77 @@
-//! What fails according to the newest lines: requests of users, and connections that get refused or no answer. No page of a
-//! process shows that.
+//! Finds what is failing according to the newest lines: user requests, and connections that are refused or
+//! time out. No status endpoint of a process shows these failures.
 
 use std::collections::BTreeMap;
 
-use crate::doctor::logs::analysis::Analysis;
-use crate::doctor::logs::analysis::groups::Group;
-use crate::doctor::logs::analysis::line_facts::PAUSE;
-use crate::doctor::logs::catalogue::{Effect, Role};
-use crate::doctor::logs::model::{Evidence, Failing, Failure};
-use crate::doctor::logs::timestamp::Stamp;
+use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::analysis::groups::LineGroup;
+use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
+use crate::doctor::logs::catalogue::{EntryRole, FailureEffect};
+use crate::doctor::logs::model::{EvidenceLine, LoggedFailure, RecentFailure};
+use crate::doctor::logs::timestamp::LogTime;
 
-/// Maximum number of failures; the newest are kept.
-const MOST: usize = 64;
+/// The newest failures are kept.
+const MAX_FAILURES: usize = 64;
 
-/// Errors in a client's log that are the server's fault.
-const FAULTS: [&str; 2] = ["HTTP status 5", "HTTP Status Code 5"];
+/// Substrings of a client's log that indicate a server error.
+const SERVER_ERROR_MARKERS: [&str; 2] = ["HTTP status 5", "HTTP Status Code 5"];
 
-/// The first and the last line, if they have a time.
-type Span = (Option<Stamp>, Option<Stamp>);
+/// The times of the first and the last line, if they have one.
+type TimeRange = (Option<LogTime>, Option<LogTime>);
 
-pub(crate) fn find(analysis: &Analysis<'_>) -> Vec<Failing> {
-    let mut spans = BTreeMap::<Failure, Vec<Span>>::new();
-    let mut note = |what: Option<Failure>, span| {
-        what.into_iter().for_each(|what| spans.entry(what).or_default().push(span));
+pub(crate) fn find(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
+    let mut spans = BTreeMap::<LoggedFailure, Vec<TimeRange>>::new();
+    let mut record = |failure: Option<LoggedFailure>, span| {
+        failure.into_iter().for_each(|failure| spans.entry(failure).or_default().push(span));
     };
-    for (effect, span) in &analysis.signs.requests {
-        let is_push = *effect == Effect::PushesFail;
-        note(Some(if is_push { Failure::Pushes } else { Failure::Queries }), *span);
+    for (effect, span) in &analysis.signs.failed_requests {
+        let is_push = *effect == FailureEffect::PushesFail;
+        record(Some(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }), *span);
     }
-    for ((_, host), listed) in analysis.signs.listed.iter().filter(|(_, listed)| listed.by_ingesters) {
-        note(Some(Failure::Unhealthy(host.clone())), (listed.first, listed.last));
+    for ((_, host), listed) in analysis.signs.unhealthy.iter().filter(|(_, listed)| listed.in_ingester_ring) {
+        record(Some(LoggedFailure::Unhealthy(host.clone())), (listed.first, listed.last));
     }
     for group in &analysis.groups.all {
         let (entry, span) = (group.key.entry as usize, (group.first, group.last));
         let id = analysis.catalogue.entries[entry].id.as_str();
         let has_role = |role| analysis.catalogue.has_role(id, role);
-        let is_refused = |line: &Evidence| FAULTS.iter().any(|fault| line.text.contains(fault));
-        let is_failed_push = has_role(Role::Client) && group.evidence.iter().any(is_refused);
-        note(is_failed_push.then_some(Failure::Pushes), span);
-        let is_no_answer =
-            analysis.catalogue.effect(entry) == Some(Effect::NoAnswer) || has_role(Role::RefusedConnection);
+        let is_server_error =
+            |line: &EvidenceLine| SERVER_ERROR_MARKERS.iter().any(|marker| line.text.contains(marker));
+        let is_failed_push = has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error);
+        record(is_failed_push.then_some(LoggedFailure::Pushes), span);
+        let is_no_answer = analysis.catalogue.effect(entry) == Some(FailureEffect::NoAnswer)
+            || has_role(EntryRole::RefusedConnection);
         if is_no_answer && !analysis.is_stopping(group) {
-            note(connection(analysis, group), span);
+            record(connection_failure(analysis, group), span);
         }
     }
-    let mut failing = Vec::from_iter(spans.into_iter().map(|(what, spans)| {
-        let (first, last) = latest(spans);
-        Failing { what, first, last }
+    let mut failures = Vec::from_iter(spans.into_iter().map(|(failure, spans)| {
+        let (first, last) = latest_period(spans);
+        RecentFailure { what: failure, first, last }
     }));
-    failing.sort_by_key(|one| std::cmp::Reverse(one.last));
-    failing.truncate(MOST);
-    failing
+    failures.sort_by_key(|failure| std::cmp::Reverse(failure.last));
+    failures.truncate(MAX_FAILURES);
+    failures
 }
 
-/// The address where nothing takes connections. What breaks off later has other reasons.
-fn connection(analysis: &Analysis<'_>, group: &Group) -> Option<Failure> {
+/// Returns the failure for an address that doesn't accept connections. Connections that break later have
+/// other causes, so they are ignored.
+fn connection_failure(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<LoggedFailure> {
     let line = group.evidence.last().map_or("", |line| line.text.as_str());
-    let has = |words: &[&str]| words.iter().any(|word| line.contains(word));
+    let contains_any = |markers: &[&str]| markers.iter().any(|marker| line.contains(marker));
     let dialled = line.split_once("dial tcp ").and_then(|(_, rest)| rest.split(": ").next());
     let Some(address) = dialled.filter(|address| has_port(address)) else {
-        // A health check that gets no answer names only the address.
-        let named = analysis.groups.peer_name(group.key.peer);
-        let is_check = has(&["failing healthcheck"]) && has(&["DeadlineExceeded"]) && has_port(named);
-        return is_check.then(|| Failure::Unanswered(named.to_owned()));
+        // A health check that times out names only the address.
+        let peer = analysis.groups.peer_name(group.key.peer);
+        let is_check_timeout =
+            contains_any(&["failing healthcheck"]) && contains_any(&["DeadlineExceeded"]) && has_port(peer);
+        return is_check_timeout.then(|| LoggedFailure::Unanswered(peer.to_owned()));
     };
     match () {
-        () if has(&["connection refused"]) => Some(Failure::Refused(address.to_owned())),
-        () if has(&["i/o timeout", "no route to host"]) => Some(Failure::Unanswered(address.to_owned())),
+        () if contains_any(&["connection refused"]) => Some(LoggedFailure::Refused(address.to_owned())),
+        () if contains_any(&["i/o timeout", "no route to host"]) => {
+            Some(LoggedFailure::Unanswered(address.to_owned()))
+        }
         () => None,
     }
 }
@@ -76,31 +81,33 @@ fn has_port(address: &str) -> bool {
     parts.is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
 }
 
-/// The latest of the times in which something failed. If a line has no time, that may be now.
-fn latest(mut spans: Vec<Span>) -> Span {
+/// Returns the most recent continuous period of failures. If a line has no timestamp, the failure may be
+/// current, so no times are returned.
+fn latest_period(mut spans: Vec<TimeRange>) -> TimeRange {
     if spans.iter().any(|(_, last)| last.is_none()) {
         return (None, None);
     }
     spans.sort_by_key(|(_, last)| std::cmp::Reverse(*last));
-    let join = |(first, last): Span, (begins, ends): Span| match ends >= first.map(|first| first.plus(-PAUSE))
+    let extend = |(first, last): TimeRange, (other_first, other_last): TimeRange| match other_last
+        >= first.map(|first| first.plus_secs(-WINDOW_GAP_SECS))
     {
-        true => (first.min(begins), last),
+        true => (first.min(other_first), last),
         false => (first, last),
     };
-    spans.into_iter().reduce(join).unwrap_or_default()
+    spans.into_iter().reduce(extend).unwrap_or_default()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::logs::Decoder;
+    use crate::doctor::logs::LogDecoder;
 
-    fn told(lines: &[&str]) -> Vec<(Failure, i64)> {
-        let mut log = Decoder::new();
+    fn failures_in(lines: &[&str]) -> Vec<(LoggedFailure, i64)> {
+        let mut log = LogDecoder::new();
         let line = |(second, line): (usize, &&str)| format!("ts=2026-11-22T10:00:{second:02}Z {line}\n");
-        lines.iter().enumerate().for_each(|line_at| log.feed(line(line_at).as_bytes()));
-        let since = |one: &Failing| one.last.unwrap().seconds_since(one.first.unwrap());
-        log.finish().failing.into_iter().map(|one| (one.what.clone(), since(&one))).collect()
+        lines.iter().enumerate().for_each(|numbered| log.feed(line(numbered).as_bytes()));
+        let duration = |failure: &RecentFailure| failure.last.unwrap().seconds_since(failure.first.unwrap());
+        log.finish().failing.into_iter().map(|failure| (failure.what.clone(), duration(&failure))).collect()
     }
 
     #[test]
@@ -108,31 +115,37 @@ mod tests {
         let refused = "level=warn caller=logging.go:144 msg=\"POST /loki/api/v1/push (500) 1ms Response: rpc error: code = \
                        Unavailable desc = connection error: desc = \\\"transport: Error while dialing: dial tcp \
                        10.0.0.2:9095: connect: connection refused\\\"\\n\"";
-        let found = told(&[refused, "level=info msg=x", refused]);
-        assert_eq!(found, [(Failure::Pushes, 2), (Failure::Refused("10.0.0.2:9095".into()), 2)]);
+        let failures = failures_in(&[refused, "level=info msg=x", refused]);
+        assert_eq!(
+            failures,
+            [(LoggedFailure::Pushes, 2), (LoggedFailure::Refused("10.0.0.2:9095".into()), 2)]
+        );
     }
 
     #[test]
-    fn a_port_that_says_nothing_is_told_from_one_that_refuses() {
+    fn a_timeout_is_distinguished_from_a_refusal() {
         let silent = "level=warn caller=pool.go:282 component=distributor msg=\"removing ingester failing healthcheck\" \
                       addr=10.0.0.3:9095 reason=\"rpc error: code = DeadlineExceeded desc = context deadline exceeded\"";
-        assert_eq!(told(&[silent]), [(Failure::Unanswered("10.0.0.3:9095".into()), 0)]);
+        assert_eq!(failures_in(&[silent]), [(LoggedFailure::Unanswered("10.0.0.3:9095".into()), 0)]);
     }
 
     #[test]
-    fn a_client_tells_of_pushes_that_failed_and_not_of_lines_that_are_refused() {
-        let told = |status: &str| {
+    fn client_errors_count_as_failed_pushes_only_for_5xx() {
+        let failure_count = |status: &str| {
             let line = "level=warn component=client host=loki msg=\"error sending batch, will retry\" error=\"server returned HTTP status";
-            told(&[&format!("{line} {status}: x\"")]).len()
+            failures_in(&[&format!("{line} {status}: x\"")]).len()
         };
-        assert_eq!([told("500 Internal Server Error (500)"), told("429 Too Many Requests (429)")], [1, 0]);
+        assert_eq!(
+            [failure_count("500 Internal Server Error (500)"), failure_count("429 Too Many Requests (429)")],
+            [1, 0]
+        );
     }
 
     #[test]
-    fn who_is_called_unhealthy_is_told_by_its_address() {
-        let few = "level=warn caller=logging.go:144 msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas \
+    fn unhealthy_instances_are_reported_by_address() {
+        let line = "level=warn caller=logging.go:144 msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas \
                    required, could only find 1 - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095\\n\"";
-        let unhealthy = ["10.0.0.2", "10.0.0.3"].map(|host| (Failure::Unhealthy(host.into()), 0));
-        assert_eq!(told(&[few])[1..], unhealthy);
+        let unhealthy = ["10.0.0.2", "10.0.0.3"].map(|host| (LoggedFailure::Unhealthy(host.into()), 0));
+        assert_eq!(failures_in(&[line])[1..], unhealthy);
     }
 }

@@ -1,112 +1,115 @@
-//! Turns judged groups into incidents, most urgent first, with consequences listed under their causes.
+//! Turns rated groups into incidents, most urgent first, with consequences listed under their causes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::ranking::{self, Decided};
+use super::ranking::{self, RatedIncident};
 use super::{commands, failures, wording};
-use crate::doctor::logs::analysis::Analysis;
+use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::merge::merge;
-use crate::doctor::logs::analysis::rating::{Decision, judge};
-use crate::doctor::logs::catalogue::{Mark, Rating, program};
+use crate::doctor::logs::analysis::rating::{GroupRating, rate_group};
+use crate::doctor::logs::catalogue::{LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
-use crate::doctor::logs::model::{Evidence, Incident, Moment, MomentKind, Peer, Reading, Related, Verdict};
-use crate::doctor::logs::timestamp::{Stamp, earliest};
+use crate::doctor::logs::model::{
+    EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines, Verdict,
+};
+use crate::doctor::logs::timestamp::{LogTime, earliest};
 
-/// Maximum number of peers, lines and events in a result.
-const MOST_PEERS: usize = 20;
-const MOST_EVIDENCE: usize = 4;
-const MOST_MOMENTS: usize = 400;
-const MOST_PODS: usize = 50;
+/// Limits on the size of a report.
+const MAX_PEERS: usize = 20;
+const MAX_EVIDENCE_LINES: usize = 4;
+const MAX_TIMELINE_EVENTS: usize = 400;
+const MAX_PODS: usize = 50;
 
-/// How many seconds a consequence may come before its cause is first logged, and after it is last logged.
-const BEFORE_ITS_CAUSE: i64 = 600;
-const AFTER_ITS_CAUSE: i64 = 600;
+/// A consequence may come this long before its cause is first logged, or after it is last logged.
+const BEFORE_CAUSE_SECS: i64 = 600;
+const AFTER_CAUSE_SECS: i64 = 600;
 
-/// Maximum number of processes searched for a cause about the same peer, and of steps from a consequence to its root
-/// cause.
-const MOST_ASKED: usize = 64;
-const LONGEST_CHAIN: usize = 16;
+/// Limits the processes that are searched for a cause about the same peer, and the steps from a consequence
+/// to its root cause.
+const MAX_CAUSE_CANDIDATES: usize = 64;
+const MAX_CAUSE_CHAIN: usize = 16;
 
-/// A result, and for each group its number, its entry and the verdict on it.
-pub(crate) struct Summarized {
-    pub(crate) reading: Reading,
+/// A report, and (group ID, entry, verdict) for each group.
+pub(crate) struct LogSummary {
+    pub(crate) report: LogReport,
     pub(crate) verdicts: Vec<(u32, u32, Verdict)>,
 }
 
-/// An incident that is still being put together.
-struct Draft {
+/// An incident that is still being assembled.
+struct IncidentDraft {
     entry: usize,
     rating: Rating,
     pods: BTreeSet<String>,
     peers: BTreeMap<String, u64>,
     reasons: BTreeMap<u32, u64>,
     symptoms: BTreeMap<usize, u64>,
-    /// Number of lines that each rule decided.
+    /// The number of lines that each rule rated.
     rules: BTreeMap<Option<usize>, u64>,
     cause: Option<usize>,
     incident: Incident,
 }
 
 /// Turns an analysis into a verdict and incidents with their causes.
-pub(crate) fn summarize(mut analysis: Analysis<'_>) -> Summarized {
+pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     merge(&mut analysis);
-    analysis.totals.place.port = program::port(analysis.processes.iter().filter_map(|one| one.program));
-    let judged = Vec::from_iter(analysis.groups.all.iter().map(|group| judge(&analysis, group)));
-    let (mut drafts, draft_of) = drafts(&analysis, &judged);
+    analysis.totals.place.port =
+        program::shared_http_port(analysis.processes.iter().filter_map(|process| process.program));
+    let ratings = Vec::from_iter(analysis.groups.all.iter().map(|group| rate_group(&analysis, group)));
+    let (mut drafts, draft_by_group) = build_drafts(&analysis, &ratings);
     find_causes(&analysis, &mut drafts);
-    let verdicts = judged.iter().zip(&draft_of).map(|(judged, draft)| {
+    let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft)| {
         // A consequence is as urgent as its cause.
         let cause =
-            draft.and_then(|draft| drafts[draft].cause).filter(|_| judged.rating == Rating::Secondary);
-        cause.map_or(judged.verdict(), |cause| drafts[cause].incident.verdict)
+            draft.and_then(|draft| drafts[draft].cause).filter(|_| group_rating.rating == Rating::Secondary);
+        cause.map_or(group_rating.verdict(), |cause| drafts[cause].incident.verdict)
     });
     let verdicts = Vec::from_iter(verdicts);
-    let folded = Vec::from_iter(
+    let consequences = Vec::from_iter(
         drafts.iter().filter_map(|draft| Some((draft.cause?, draft.entry, draft.incident.count))),
     );
-    for (cause, entry, count) in folded {
+    for (cause, entry, count) in consequences {
         *drafts[cause].symptoms.entry(entry).or_default() += count;
     }
-    let roots = merged(drafts.into_iter().filter(|draft| draft.cause.is_none()));
-    let mut timeline = moments(&analysis, &roots);
+    let roots = merge_drafts(drafts.into_iter().filter(|draft| draft.cause.is_none()));
+    let mut timeline = timeline_events(&analysis, &roots);
     timeline.sort();
     timeline.dedup();
-    let moments = shorten(&mut timeline);
-    let known = roots.into_iter().map(|draft| finished(&analysis, draft)).collect();
-    let (mut incidents, calmed) = ranking::rank(&analysis, known);
-    // A routine line has nothing of its own to look at.
+    let dropped_events = trim_timeline(&mut timeline);
+    let rated = roots.into_iter().map(|draft| finish_draft(&analysis, draft)).collect();
+    let (mut incidents, symptom_verdicts) = ranking::rank(&analysis, rated);
+    // A routine line has no check of its own.
     if let Some(first) = incidents.first_mut().filter(|first| first.routine) {
         first.check = "Does /ring on each pod list all your ingesters as ACTIVE?".to_owned();
         first.asks_rings = true;
     }
-    incidents.iter_mut().for_each(|incident| commands::fit(&analysis, incident));
+    incidents.iter_mut().for_each(|incident| commands::localize_commands(&analysis, incident));
     let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Verdict, _)| {
         let entry = analysis.catalogue.canonical(group.key.entry as usize);
-        let verdict = calmed.get(&entry).map_or(verdict, |cause| verdict.min(*cause));
-        (group.number, group.key.entry, verdict)
+        let verdict = symptom_verdicts.get(&entry).map_or(verdict, |cause| verdict.min(*cause));
+        (group.id, group.key.entry, verdict)
     });
     let verdicts = verdicts.collect();
     let failing = failures::find(&analysis);
     let mut totals = analysis.totals;
     totals.unknown = analysis.unknown.total;
-    totals.left_out.moments = moments;
-    (totals.left_out.older, totals.left_out.until) = analysis.groups.forgotten;
+    totals.left_out.moments = dropped_events;
+    (totals.left_out.older, totals.left_out.until) = analysis.groups.evicted;
     totals.pods = analysis.pods.into_keys().collect();
     let (unknown, unknown_others) = analysis.unknown.finish();
     let verdict = match incidents.iter().map(|incident| incident.verdict).max() {
-        // A log with harmless lines only is not necessarily harmless itself.
+        // A log with only harmless lines doesn't prove that the cluster is healthy.
         Some(Verdict::Harmless) => Verdict::NothingFound,
-        most => most.unwrap_or_default(),
+        worst => worst.unwrap_or_default(),
     };
     // An unknown error isn't necessarily harmless.
     let has_errors = unknown.iter().any(|line| line.level == "error");
     let verdict = if has_errors { verdict.max(Verdict::Look) } else { verdict };
     let (headline, why) = wording::headline(verdict, &incidents, &unknown, totals.unknown);
     let avoid = incidents.first().filter(|_| verdict == Verdict::Act).and_then(|first| first.avoid.clone());
-    let reading = Reading {
+    let report = LogReport {
         verdict,
         headline: headline.text,
-        gist: headline.gist,
+        gist: headline.summary_len,
         brief: headline.brief,
         quote: headline.quote,
         why,
@@ -118,27 +121,31 @@ pub(crate) fn summarize(mut analysis: Analysis<'_>) -> Summarized {
         failing,
         totals,
     };
-    Summarized { reading, verdicts }
+    LogSummary { report, verdicts }
 }
 
-/// Joins groups with the same process, entry and verdict. Returns the draft of each group as well.
-fn drafts(analysis: &Analysis<'_>, judged: &[Decision]) -> (Vec<Draft>, Vec<Option<usize>>) {
-    let (mut drafts, mut numbers) = (Vec::<Draft>::new(), BTreeMap::new());
-    let mut draft_of = Vec::new();
-    for (group, judged) in analysis.groups.all.iter().zip(judged) {
+/// Combines groups with the same pod, entry and verdict into drafts. Also returns the index of each group's
+/// draft.
+fn build_drafts(
+    analysis: &LogAnalysis<'_>,
+    ratings: &[GroupRating],
+) -> (Vec<IncidentDraft>, Vec<Option<usize>>) {
+    let (mut drafts, mut index_by_key) = (Vec::<IncidentDraft>::new(), BTreeMap::new());
+    let mut draft_by_group = Vec::new();
+    for (group, group_rating) in analysis.groups.all.iter().zip(ratings) {
         if group.key.is_inner {
-            draft_of.push(None);
+            draft_by_group.push(None);
             continue;
         }
         let entry = analysis.catalogue.canonical(group.key.entry as usize);
-        let pod = analysis.processes[group.key.process as usize].shown_name();
-        let key = (entry, judged.verdict(), judged.rating == Rating::Secondary, pod);
-        let number = *numbers.entry(key).or_insert_with(|| {
-            drafts.push(Draft::new(analysis, entry, *judged));
+        let pod = analysis.processes[group.key.process as usize].display_name();
+        let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
+        let index = *index_by_key.entry(key).or_insert_with(|| {
+            drafts.push(IncidentDraft::new(analysis, entry, *group_rating));
             drafts.len() - 1
         });
-        draft_of.push(Some(number));
-        let draft = &mut drafts[number];
+        draft_by_group.push(Some(index));
+        let draft = &mut drafts[index];
         draft.pods.insert(pod.to_owned());
         let peer = analysis.groups.peer_name(group.key.peer);
         if !peer.is_empty() {
@@ -149,37 +156,37 @@ fn drafts(analysis: &Analysis<'_>, judged: &[Decision]) -> (Vec<Draft>, Vec<Opti
         for (entry, count) in &group.inner {
             *draft.reasons.entry(*entry).or_default() += count;
         }
-        *draft.rules.entry(judged.rule).or_default() += group.count;
+        *draft.rules.entry(group_rating.rule).or_default() += group.count;
         draft.count(group.count, group.first, group.last, &group.evidence);
     }
-    (drafts, draft_of)
+    (drafts, draft_by_group)
 }
 
-impl Draft {
-    fn new(analysis: &Analysis<'_>, entry: usize, judged: Decision) -> Self {
-        let known = &analysis.catalogue.entries[entry];
-        let verdict = judged.verdict();
-        let is_news = known.level.starts_with("info") || known.level.starts_with("debug");
-        let waits = verdict == Verdict::Wait && !known.until.is_empty();
+impl IncidentDraft {
+    fn new(analysis: &LogAnalysis<'_>, entry: usize, group_rating: GroupRating) -> Self {
+        let definition = &analysis.catalogue.entries[entry];
+        let verdict = group_rating.verdict();
+        let is_info = definition.level.starts_with("info") || definition.level.starts_with("debug");
+        let waits = verdict == Verdict::Wait && !definition.until.is_empty();
         let incident = Incident {
-            id: known.id.clone(),
+            id: definition.id.clone(),
             verdict,
-            title: known.title.clone(),
-            check: known.check.clone(),
-            asks_rings: known.asks_rings,
-            fix: known.fix.clone(),
-            avoid: known.avoid.clone(),
-            routine: verdict == Verdict::Harmless && is_news,
-            links: known.links.clone(),
-            scenario: known.scenario.clone(),
-            versions: known.versions.clone(),
-            until: waits.then(|| known.until.clone()),
-            waits_for_rings: waits && known.waits_for_rings,
+            title: definition.title.clone(),
+            check: definition.check.clone(),
+            asks_rings: definition.asks_rings,
+            fix: definition.fix.clone(),
+            avoid: definition.avoid.clone(),
+            routine: verdict == Verdict::Harmless && is_info,
+            links: definition.links.clone(),
+            scenario: definition.scenario.clone(),
+            versions: definition.versions.clone(),
+            until: waits.then(|| definition.until.clone()),
+            waits_for_rings: waits && definition.waits_for_rings,
             ..Incident::default()
         };
         Self {
             entry,
-            rating: judged.rating,
+            rating: group_rating.rating,
             pods: BTreeSet::new(),
             peers: BTreeMap::new(),
             reasons: BTreeMap::new(),
@@ -190,33 +197,39 @@ impl Draft {
         }
     }
 
-    fn count(&mut self, count: u64, first: Option<Stamp>, last: Option<Stamp>, evidence: &[Evidence]) {
+    fn count(
+        &mut self,
+        count: u64,
+        first: Option<LogTime>,
+        last: Option<LogTime>,
+        evidence: &[EvidenceLine],
+    ) {
         let incident = &mut self.incident;
         incident.count += count;
         incident.first = earliest(incident.first, first);
         incident.last = incident.last.max(last);
-        let room = MOST_EVIDENCE - incident.evidence.len();
-        incident.evidence.extend(evidence.iter().take(room).cloned());
+        let capacity = MAX_EVIDENCE_LINES - incident.evidence.len();
+        incident.evidence.extend(evidence.iter().take(capacity).cloned());
     }
 
     /// Merges another draft with the same entry and verdict.
-    fn take(&mut self, other: Self) {
+    fn absorb(&mut self, other: Self) {
         let Incident { count, first, last, evidence, .. } = other.incident;
         self.count(count, first, last, &evidence);
         self.pods.extend(other.pods);
-        let add = |(known, count): (&mut u64, u64)| *known += count;
+        let add = |(total, count): (&mut u64, u64)| *total += count;
         other.peers.into_iter().for_each(|(name, n)| add((self.peers.entry(name).or_default(), n)));
         other.reasons.into_iter().for_each(|(entry, n)| add((self.reasons.entry(entry).or_default(), n)));
         other.symptoms.into_iter().for_each(|(entry, n)| add((self.symptoms.entry(entry).or_default(), n)));
         other.rules.into_iter().for_each(|(rule, n)| add((self.rules.entry(rule).or_default(), n)));
     }
 
-    fn may_follow_from(&self, cause: &Self) -> bool {
+    fn may_be_caused_by(&self, cause: &Self) -> bool {
         let urgent_enough =
             cause.incident.verdict >= self.incident.verdict || self.rating == Rating::Secondary;
         let near = match (self.incident.first, cause.incident.first, cause.incident.last) {
-            (Some(here), Some(first), Some(last)) => {
-                here >= first.plus(-BEFORE_ITS_CAUSE) && here <= last.plus(AFTER_ITS_CAUSE)
+            (Some(start), Some(first), Some(last)) => {
+                start >= first.plus_secs(-BEFORE_CAUSE_SECS) && start <= last.plus_secs(AFTER_CAUSE_SECS)
             }
             _ => true,
         };
@@ -231,47 +244,47 @@ impl Draft {
 }
 
 /// Links consequences to their causes, and those to theirs.
-fn find_causes(analysis: &Analysis<'_>, drafts: &mut [Draft]) {
-    let (mut of_pod, mut of_entry) = (BTreeMap::<_, Vec<usize>>::new(), BTreeMap::<_, Vec<usize>>::new());
-    for (number, draft) in drafts.iter().enumerate() {
-        of_pod.entry((draft.entry, draft.pods.first())).or_default().push(number);
-        of_entry.entry(draft.entry).or_default().push(number);
+fn find_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
+    let (mut by_entry_and_pod, mut by_entry) =
+        (BTreeMap::<_, Vec<usize>>::new(), BTreeMap::<_, Vec<usize>>::new());
+    for (index, draft) in drafts.iter().enumerate() {
+        by_entry_and_pod.entry((draft.entry, draft.pods.first())).or_default().push(index);
+        by_entry.entry(draft.entry).or_default().push(index);
     }
-    let nearest_cause = |number: usize, draft: &Draft| {
+    let nearest_cause = |index: usize, draft: &IncidentDraft| {
         let ids = &analysis.catalogue.entries[draft.entry].follows_from;
         ids.iter().filter_map(|id| analysis.catalogue.index(id)).find_map(|entry| {
-            let here = of_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
-            let elsewhere = of_entry.get(&entry).into_iter().flatten().take(MOST_ASKED);
-            let others = here.chain(elsewhere.filter(|_| !draft.peers.is_empty())).copied();
-            let causes = others.filter(|other| *other != number && draft.may_follow_from(&drafts[*other]));
-            // If there are several, the most urgent one.
+            let same_pod = by_entry_and_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
+            let elsewhere = by_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
+            let others = same_pod.chain(elsewhere.filter(|_| !draft.peers.is_empty())).copied();
+            let causes = others.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
+            // If there are several, the most urgent one wins.
             causes.max_by_key(|other| drafts[*other].incident.verdict)
         })
     };
-    let causes =
-        Vec::from_iter(drafts.iter().enumerate().map(|(number, draft)| nearest_cause(number, draft)));
-    for number in 0..drafts.len() {
-        let (mut root, mut steps) = (causes[number], 0);
+    let causes = Vec::from_iter(drafts.iter().enumerate().map(|(index, draft)| nearest_cause(index, draft)));
+    for index in 0..drafts.len() {
+        let (mut root, mut steps) = (causes[index], 0);
         while let Some(next) = root.and_then(|root| causes[root])
-            && steps < LONGEST_CHAIN
+            && steps < MAX_CAUSE_CHAIN
         {
             root = Some(next);
             steps += 1;
         }
-        // Ignores causes that cause each other.
-        drafts[number].cause = root.filter(|root| *root != number && steps < LONGEST_CHAIN);
+        // Cycles of causes are ignored.
+        drafts[index].cause = root.filter(|root| *root != index && steps < MAX_CAUSE_CHAIN);
     }
 }
 
-/// Joins drafts with the same entry and verdict from all processes.
-fn merged(drafts: impl Iterator<Item = Draft>) -> Vec<Draft> {
-    let (mut merged, mut numbers) = (Vec::<Draft>::new(), BTreeMap::<_, usize>::new());
+/// Merges drafts with the same entry and verdict from all processes.
+fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraft> {
+    let (mut merged, mut index_by_key) = (Vec::<IncidentDraft>::new(), BTreeMap::<_, usize>::new());
     for draft in drafts {
         let key = (draft.entry, draft.incident.verdict, draft.rating == Rating::Secondary);
-        match numbers.get(&key) {
-            Some(number) => Draft::take(&mut merged[*number], draft),
+        match index_by_key.get(&key) {
+            Some(index) => IncidentDraft::absorb(&mut merged[*index], draft),
             None => {
-                numbers.insert(key, merged.len());
+                index_by_key.insert(key, merged.len());
                 merged.push(draft);
             }
         }
@@ -279,33 +292,33 @@ fn merged(drafts: impl Iterator<Item = Draft>) -> Vec<Draft> {
     merged
 }
 
-fn finished(analysis: &Analysis<'_>, draft: Draft) -> Decided {
+fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncident {
     let entries = &analysis.catalogue.entries;
-    let known = &entries[draft.entry];
-    let related = |(entry, count): (usize, u64)| Related {
+    let definition = &entries[draft.entry];
+    let related = |(entry, count): (usize, u64)| RelatedLines {
         id: entries[entry].id.clone(),
         title: entries[entry].title.clone(),
         count,
     };
-    let by_count = |mut all: Vec<Related>| {
+    let by_count = |mut all: Vec<RelatedLines>| {
         all.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.id.cmp(&b.id)));
         all
     };
     let mut incident = draft.incident;
     let (pods, mut peers) =
-        (draft.pods, Vec::from_iter(draft.peers.into_iter().map(|(name, count)| Peer { name, count })));
+        (draft.pods, Vec::from_iter(draft.peers.into_iter().map(|(name, count)| PeerCount { name, count })));
     peers.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.name.cmp(&b.name)));
     incident.pods = pods.into_iter().collect();
-    incident.happened = wording::happened(&incident, &peers);
-    incident.pods.truncate(MOST_PODS);
-    peers.truncate(MOST_PEERS);
+    incident.happened = wording::describe_occurrence(&incident, &peers);
+    incident.pods.truncate(MAX_PODS);
+    peers.truncate(MAX_PEERS);
     incident.peers = peers;
     incident.reasons =
         by_count(draft.reasons.into_iter().map(|(entry, count)| related((entry as usize, count))).collect());
     incident.symptoms = by_count(draft.symptoms.into_iter().map(related).collect());
-    let decided = draft.rules.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
-    let rule = decided.and_then(|number| analysis.catalogue.rules(draft.entry).nth(number));
-    incident.why = rule.map_or_else(|| known.why.clone(), |rule| rule.why.clone());
+    let main_rule = draft.rules.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
+    let rule = main_rule.and_then(|index| analysis.catalogue.rules(draft.entry).nth(index));
+    incident.why = rule.map_or_else(|| definition.why.clone(), |rule| rule.why.clone());
     if let Some(rule) = rule {
         if rule.check.is_some() {
             incident.asks_rings = rule.asks_rings;
@@ -313,13 +326,13 @@ fn finished(analysis: &Analysis<'_>, draft: Draft) -> Decided {
         if rule.fix.is_some() {
             incident.avoid = None;
         }
-        for (text, instead) in [
+        for (text, replacement) in [
             (&mut incident.title, &rule.title),
             (&mut incident.check, &rule.check),
             (&mut incident.fix, &rule.fix),
         ] {
-            if let Some(instead) = instead {
-                text.clone_from(instead);
+            if let Some(replacement) = replacement {
+                text.clone_from(replacement);
             }
         }
     }
@@ -327,60 +340,60 @@ fn finished(analysis: &Analysis<'_>, draft: Draft) -> Decided {
         incident.until =
             Some("2 minutes have passed. Then read the log again, with its new lines".to_owned());
     }
-    Decided { incident, rule }
+    RatedIncident { incident, rule }
 }
 
-/// Drops events if there are too many, all of them old: first those that are routine. Returns how many.
-fn shorten(timeline: &mut Vec<Moment>) -> u64 {
-    use MomentKind::{Joined, Start, Stopped, Stopping, Up};
-    let (all, mut place) = (timeline.len(), 0);
-    let too_many = all.saturating_sub(MOST_MOMENTS);
-    let mut spare = too_many;
-    timeline.retain(|moment| {
-        place += 1;
-        let is_routine = matches!(moment.kind, Start | Joined | Up | Stopping | Stopped);
-        let stays = spare == 0 || place > all / 2 || !is_routine;
-        spare -= usize::from(!stays);
-        stays
+/// Drops old events if there are too many, routine ones first. Returns how many were dropped.
+fn trim_timeline(timeline: &mut Vec<LogEvent>) -> u64 {
+    use LogEventKind::{Joined, Start, Stopped, Stopping, Up};
+    let (total, mut position) = (timeline.len(), 0);
+    let excess = total.saturating_sub(MAX_TIMELINE_EVENTS);
+    let mut to_drop = excess;
+    timeline.retain(|event| {
+        position += 1;
+        let is_routine = matches!(event.kind, Start | Joined | Up | Stopping | Stopped);
+        let keep = to_drop == 0 || position > total / 2 || !is_routine;
+        to_drop -= usize::from(!keep);
+        keep
     });
-    timeline.drain(..spare);
-    too_many as u64
+    timeline.drain(..to_drop);
+    excess as u64
 }
 
-fn moments(analysis: &Analysis<'_>, drafts: &[Draft]) -> Vec<Moment> {
-    let mut moments = Vec::new();
-    let mut note = |at: Option<Stamp>, kind, pod: &str, text: String, id: Option<&str>| {
+fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<LogEvent> {
+    let mut events = Vec::new();
+    let mut add_event = |at: Option<LogTime>, kind, pod: &str, text: String, id: Option<&str>| {
         if let Some(at) = at {
-            moments.push(Moment { at, kind, pod: pod.to_owned(), text, id: id.map(str::to_owned) });
+            events.push(LogEvent { at, kind, pod: pod.to_owned(), text, id: id.map(str::to_owned) });
         }
     };
     for process in &analysis.processes {
-        let pod = process.shown_name();
+        let pod = process.display_name();
         for run in &process.runs {
-            for (at, kind, what) in [
-                (run.start, MomentKind::Start, "starts"),
-                (run.joined, MomentKind::Joined, "has joined the cluster"),
-                (run.up, MomentKind::Up, "is up: all modules are running"),
-                (run.stopping, MomentKind::Stopping, "starts to shut down"),
-                (run.stopped, MomentKind::Stopped, "has stopped cleanly"),
-                (run.crashed, MomentKind::Crashed, "gives up and exits"),
+            for (at, kind, description) in [
+                (run.start, LogEventKind::Start, "starts"),
+                (run.joined, LogEventKind::Joined, "has joined the cluster"),
+                (run.up, LogEventKind::Up, "is up: all modules are running"),
+                (run.stopping, LogEventKind::Stopping, "starts to shut down"),
+                (run.stopped, LogEventKind::Stopped, "has stopped cleanly"),
+                (run.crashed, LogEventKind::Crashed, "gives up and exits"),
             ] {
-                note(at, kind, pod, format!("{pod} {what}"), None);
+                add_event(at, kind, pod, format!("{pod} {description}"), None);
             }
         }
     }
-    for (pod, end) in cause::vanishings(analysis) {
+    for (pod, end) in cause::unclean_restarts(analysis) {
         let text = format!("{pod} disappeared without a clean shutdown");
-        note(Some(end), MomentKind::Vanished, &pod, text, None);
+        add_event(Some(end), LogEventKind::Vanished, &pod, text, None);
     }
     for group in analysis.groups.all.iter().filter(|group| !group.key.is_inner) {
         let entry = &analysis.catalogue.entries[group.key.entry as usize];
-        if entry.mark == Some(Mark::PeerFailed) {
-            let pod = analysis.processes[group.key.process as usize].shown_name();
+        if entry.mark == Some(LifecycleMark::PeerFailed) {
+            let pod = analysis.processes[group.key.process as usize].display_name();
             let peer = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
-            note(
+            add_event(
                 group.first,
-                MomentKind::PeerFailed,
+                LogEventKind::PeerFailed,
                 pod,
                 format!("{pod} declares {peer} dead"),
                 Some(&entry.id),
@@ -389,13 +402,13 @@ fn moments(analysis: &Analysis<'_>, drafts: &[Draft]) -> Vec<Moment> {
     }
     for draft in drafts.iter().filter(|draft| draft.cause.is_none() && !draft.incident.routine) {
         let pod = draft.pods.first().map_or("", String::as_str);
-        note(
+        add_event(
             draft.incident.first,
-            MomentKind::Incident,
+            LogEventKind::Incident,
             pod,
             draft.incident.title.clone(),
             Some(&draft.incident.id),
         );
     }
-    moments
+    events
 }

@@ -5,61 +5,62 @@
 use std::collections::BTreeMap;
 
 use crate::base::time::Instant;
-use crate::doctor::logs::{Moment, MomentKind, Stamp};
+use crate::doctor::logs::{LogEvent, LogEventKind, LogTime};
 use crate::draw::snapshot::{History, Lane, Milestone, Node, Phase, Snapshot};
 
-/// More pods than this would be too thin to draw.
-pub const MOST_LANES: usize = 60;
+/// With more pods, the lanes would be too thin to draw.
+pub const MAX_LANES: usize = 60;
 
-/// The picture starts at the first event. `None` with fewer than two events or too many pods.
-pub fn lanes(moments: &[Moment]) -> Option<(Snapshot, History)> {
-    let start = moments.iter().map(|moment| moment.at).min()?;
-    let mut places = BTreeMap::<&str, u32>::new();
-    for moment in moments.iter().filter(|moment| !moment.pod.is_empty()) {
-        let next = places.len() as u32;
-        places.entry(&moment.pod).or_insert(next);
+/// Builds a timeline that starts at the first event. `None` if there are fewer than two events or too many
+/// pods.
+pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
+    let start = events.iter().map(|event| event.at).min()?;
+    let mut lane_indices = BTreeMap::<&str, u32>::new();
+    for event in events.iter().filter(|event| !event.pod.is_empty()) {
+        let next = lane_indices.len() as u32;
+        lane_indices.entry(&event.pod).or_insert(next);
     }
-    if moments.len() < 2 || places.is_empty() || places.len() > MOST_LANES {
+    if events.len() < 2 || lane_indices.is_empty() || lane_indices.len() > MAX_LANES {
         return None;
     }
-    let mut history = History { lanes: vec![Lane::default(); places.len()], ..History::default() };
-    for moment in moments {
-        let at = since(start, moment.at);
-        let node = places.get(moment.pod.as_str()).copied();
+    let mut history = History { lanes: vec![Lane::default(); lane_indices.len()], ..History::default() };
+    for event in events {
+        let at = elapsed(start, event.at);
+        let node = lane_indices.get(event.pod.as_str()).copied();
         if let Some(lane) = node.and_then(|node| history.lanes.get_mut(node as usize)) {
-            match moment.kind {
-                MomentKind::Stopped | MomentKind::Crashed | MomentKind::Vanished => {
+            match event.kind {
+                LogEventKind::Stopped | LogEventKind::Crashed | LogEventKind::Vanished => {
                     // A process that stops was running before, even if the log starts later.
                     if lane.phases().is_empty() {
                         lane.enter(Instant::START, Phase::Up);
                     }
                     lane.enter(at, Phase::Down);
                 }
-                MomentKind::Stopping if lane.phases().is_empty() => lane.enter(Instant::START, Phase::Up),
+                LogEventKind::Stopping if lane.phases().is_empty() => lane.enter(Instant::START, Phase::Up),
                 _ => lane.enter(at, Phase::Up),
             }
         }
         let is_fault = !matches!(
-            moment.kind,
-            MomentKind::Start
-                | MomentKind::Joined
-                | MomentKind::Up
-                | MomentKind::Stopping
-                | MomentKind::Stopped
+            event.kind,
+            LogEventKind::Start
+                | LogEventKind::Joined
+                | LogEventKind::Up
+                | LogEventKind::Stopping
+                | LogEventKind::Stopped
         );
-        let text = moment.text.as_str().into();
+        let text = event.text.as_str().into();
         history.milestones.push(Milestone { at, node, is_fault, text, ..Milestone::default() });
         history.explored = history.explored.max(at);
     }
     let mut snapshot = Snapshot { now: history.explored, ..Snapshot::default() };
     snapshot.zones.push("".into());
-    let mut names = Vec::from_iter(places);
-    names.sort_by_key(|(_, place)| *place);
-    snapshot.nodes = names.into_iter().map(|(name, _)| Node::heard_of(&name.into())).collect();
+    let mut names = Vec::from_iter(lane_indices);
+    names.sort_by_key(|(_, index)| *index);
+    snapshot.nodes = names.into_iter().map(|(name, _)| Node::from_name(&name.into())).collect();
     Some((snapshot, history))
 }
 
-fn since(start: Stamp, at: Stamp) -> Instant {
+fn elapsed(start: LogTime, at: LogTime) -> Instant {
     Instant::from_nanos(u64::try_from(at.0.saturating_sub(start.0)).unwrap_or_default())
 }
 
@@ -67,9 +68,9 @@ fn since(start: Stamp, at: Stamp) -> Instant {
 mod tests {
     use super::*;
 
-    fn moment(seconds: i64, kind: MomentKind, pod: &str) -> Moment {
-        Moment {
-            at: Stamp(0).plus(seconds),
+    fn event(seconds: i64, kind: LogEventKind, pod: &str) -> LogEvent {
+        LogEvent {
+            at: LogTime(0).plus_secs(seconds),
             kind,
             pod: pod.into(),
             text: format!("{pod} {kind:?}"),
@@ -78,37 +79,37 @@ mod tests {
     }
 
     #[test]
-    fn a_process_is_up_from_its_start_to_its_end_and_again() {
-        let moments = [
-            moment(100, MomentKind::Start, "loki-0"),
-            moment(101, MomentKind::Incident, "loki-1"),
-            moment(130, MomentKind::Crashed, "loki-0"),
-            moment(140, MomentKind::Start, "loki-0"),
+    fn lane_follows_starts_and_crashes() {
+        let events = [
+            event(100, LogEventKind::Start, "loki-0"),
+            event(101, LogEventKind::Incident, "loki-1"),
+            event(130, LogEventKind::Crashed, "loki-0"),
+            event(140, LogEventKind::Start, "loki-0"),
         ];
-        let (snapshot, history) = lanes(&moments).unwrap();
+        let (snapshot, history) = build_lanes(&events).unwrap();
         assert_eq!(Vec::from_iter(snapshot.nodes.iter().map(|node| &*node.name)), ["loki-0", "loki-1"]);
         let at = |seconds: u64| Instant::from_nanos(seconds * 1_000_000_000);
         let phases = [(at(0), Phase::Up), (at(30), Phase::Down), (at(40), Phase::Up)];
         assert_eq!(history.lanes[0].phases(), phases);
         assert_eq!(history.lanes[1].phases(), [(at(1), Phase::Up)]);
         assert_eq!(
-            Vec::from_iter(history.milestones.iter().map(|one| one.is_fault)),
+            Vec::from_iter(history.milestones.iter().map(|milestone| milestone.is_fault)),
             [false, true, true, false]
         );
         assert_eq!(history.explored, at(40));
     }
 
     #[test]
-    fn who_only_stops_was_there_before() {
-        let moments = [moment(1, MomentKind::Up, "a"), moment(9, MomentKind::Stopped, "b")];
-        let (_, history) = lanes(&moments).unwrap();
-        assert_eq!(history.lanes[1].at(Instant::START), Phase::Up);
+    fn pod_that_only_stops_was_up_from_the_start() {
+        let events = [event(1, LogEventKind::Up, "a"), event(9, LogEventKind::Stopped, "b")];
+        let (_, history) = build_lanes(&events).unwrap();
+        assert_eq!(history.lanes[1].phase_at(Instant::START), Phase::Up);
     }
 
     #[test]
-    fn too_little_and_too_much_have_no_picture() {
-        assert!(lanes(&[moment(1, MomentKind::Up, "a")]).is_none());
-        let many = Vec::from_iter((0..100).map(|n| moment(n, MomentKind::Up, &format!("loki-{n}"))));
-        assert!(lanes(&many).is_none());
+    fn no_timeline_for_too_few_events_or_too_many_pods() {
+        assert!(build_lanes(&[event(1, LogEventKind::Up, "a")]).is_none());
+        let many = Vec::from_iter((0..100).map(|n| event(n, LogEventKind::Up, &format!("loki-{n}"))));
+        assert!(build_lanes(&many).is_none());
     }
 }

@@ -1,64 +1,65 @@
-//! The result as Markdown for a ticket. Text from logs is escaped: no links, tags or mentions.
+//! Renders a log report as Markdown for a ticket. Text from logs is escaped, so it can't produce links, tags
+//! or mentions.
 
 use std::fmt::Write as _;
 
-use crate::base::markdown::{code, words};
-use crate::base::text::capital;
-use crate::doctor::logs::model::{Incident, Reading, Related, Verdict};
+use crate::base::markdown::{escape, inline_code};
+use crate::base::text::capitalize;
+use crate::doctor::logs::model::{Incident, LogReport, RelatedLines, Verdict};
 
-/// Routine incidents are only named, and of the timeline only the latest events are shown.
-const MOST_MOMENTS: usize = 40;
+/// Only the latest events of the timeline are shown.
+const MAX_TIMELINE_EVENTS: usize = 40;
 
-pub fn markdown(reading: &Reading) -> String {
+pub fn markdown(report: &LogReport) -> String {
     let mut out = String::new();
     let _ = writeln!(
         out,
         "## {}: {}\n\n{}",
-        capital(reading.verdict.name()),
-        words(&reading.headline),
-        words(&reading.why)
+        capitalize(report.verdict.name()),
+        escape(&report.headline),
+        escape(&report.why)
     );
     let (routine, incidents): (Vec<_>, Vec<_>) =
-        reading.incidents.iter().partition(|incident| incident.routine);
+        report.incidents.iter().partition(|incident| incident.routine);
     for incident in incidents {
-        one(&mut out, incident);
+        write_incident(&mut out, incident);
     }
     if !routine.is_empty() {
         let names = routine
             .iter()
-            .map(|incident| format!("{} ({} {}×)", words(&incident.title), incident.id, incident.count));
+            .map(|incident| format!("{} ({} {}×)", escape(&incident.title), incident.id, incident.count));
         let _ = writeln!(out, "\n### Routine\n\n{}", names.collect::<Vec<_>>().join("; "));
     }
-    if !reading.timeline.is_empty() {
+    if !report.timeline.is_empty() {
         let _ = writeln!(out, "\n### Timeline (UTC)\n");
-        let earlier = reading.timeline.len().saturating_sub(MOST_MOMENTS);
+        let earlier = report.timeline.len().saturating_sub(MAX_TIMELINE_EVENTS);
         if earlier > 0 {
             let _ = writeln!(out, "- … {earlier} earlier");
         }
-        for moment in &reading.timeline[earlier..] {
-            let _ = writeln!(out, "- {} {}", moment.at.to_text(), words(&moment.text));
+        for event in &report.timeline[earlier..] {
+            let _ = writeln!(out, "- {} {}", event.at.to_rfc3339(), escape(&event.text));
         }
     }
-    if !reading.unknown.is_empty() {
+    if !report.unknown.is_empty() {
         let _ = writeln!(out, "\n### Not in the catalogue\n");
-        for line in &reading.unknown {
-            let _ = writeln!(out, "- {}× {}: {}", line.count, line.level, code(&line.text));
+        for line in &report.unknown {
+            let _ = writeln!(out, "- {}× {}: {}", line.count, line.level, inline_code(&line.text));
         }
-        if reading.unknown_others > 0 {
-            let _ = writeln!(out, "- … and {} more lines", reading.unknown_others);
+        if report.unknown_others > 0 {
+            let _ = writeln!(out, "- … and {} more lines", report.unknown_others);
         }
     }
-    let totals = &reading.totals;
+    let totals = &report.totals;
     let _ = write!(
         out,
         "\n{} lines, {} recognised, {} errors, {} warnings",
         totals.lines, totals.matched, totals.errors, totals.warnings
     );
     if let (Some(first), Some(last)) = (totals.first, totals.last) {
-        let _ = write!(out, ", {} to {}", first.to_text(), last.to_text());
+        let _ = write!(out, ", {} to {}", first.to_rfc3339(), last.to_rfc3339());
     }
     if !totals.pods.is_empty() {
-        let _ = write!(out, ", from {}", words(&super::wording::list(&totals.pods)));
+        let _ = write!(out, ", from {}", escape(&super::wording::list_names(&totals.pods)));
     }
     out.push('.');
     totals.left_out.notes().iter().for_each(|note| _ = write!(out, " {note}"));
@@ -66,39 +67,48 @@ pub fn markdown(reading: &Reading) -> String {
     out
 }
 
-fn one(out: &mut String, incident: &Incident) {
+fn write_incident(out: &mut String, incident: &Incident) {
     let _ = writeln!(
         out,
         "\n### {}: {} ({})\n",
-        capital(incident.verdict.name()),
-        words(&incident.title),
+        capitalize(incident.verdict.name()),
+        escape(&incident.title),
         incident.id
     );
-    let _ = writeln!(out, "{} {}\n", words(&incident.happened), words(&incident.why));
+    let _ = writeln!(out, "{} {}\n", escape(&incident.happened), escape(&incident.why));
     if let Some(until) = &incident.until {
-        let _ = writeln!(out, "- **Wait until:** {}", words(until));
+        let _ = writeln!(out, "- **Wait until:** {}", escape(until));
     }
     for (name, text) in [("Check", &incident.check), ("Do", &incident.advice())] {
         if incident.verdict > Verdict::Harmless && !text.is_empty() {
-            let _ = writeln!(out, "- **{name}:** {}", words(text));
+            let _ = writeln!(out, "- **{name}:** {}", escape(text));
         }
     }
     for (name, related) in [("Reason given", &incident.reasons), ("Caused by this", &incident.symptoms)] {
         if !related.is_empty() {
-            let _ =
-                writeln!(out, "- **{name}:** {}", related.iter().map(said).collect::<Vec<_>>().join("; "));
+            let _ = writeln!(
+                out,
+                "- **{name}:** {}",
+                related.iter().map(format_related).collect::<Vec<_>>().join("; ")
+            );
         }
     }
     if !incident.links.is_empty() && incident.verdict > Verdict::Harmless {
         let _ = writeln!(out, "- **Threads:** {}", incident.links.join(" "));
     }
     for evidence in &incident.evidence {
-        let _ = writeln!(out, "- {}:{} {}", code(&evidence.file), evidence.line, code(&evidence.text));
+        let _ = writeln!(
+            out,
+            "- {}:{} {}",
+            inline_code(&evidence.file),
+            evidence.line,
+            inline_code(&evidence.text)
+        );
     }
 }
 
-fn said(related: &Related) -> String {
-    format!("{} ({} {}×)", words(&related.title), related.id, related.count)
+fn format_related(related: &RelatedLines) -> String {
+    format!("{} ({} {}×)", escape(&related.title), related.id, related.count)
 }
 
 #[cfg(test)]
@@ -106,10 +116,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_log_says_does_nothing_in_a_ticket() {
-        assert_eq!(code("a `b` ``c`` <script>"), "``` a `b` ``c`` <script> ```");
-        assert_eq!(code("x\ny"), "` x y `");
-        assert_eq!(words("<img> [a](b) @team"), "\\<img\\> \\[a\\](b) @\u{200b}team");
-        assert!(!words("see http://evil").contains("http://"));
+    fn log_text_is_escaped_for_tickets() {
+        assert_eq!(inline_code("a `b` ``c`` <script>"), "``` a `b` ``c`` <script> ```");
+        assert_eq!(inline_code("x\ny"), "` x y `");
+        assert_eq!(escape("<img> [a](b) @team"), "\\<img\\> \\[a\\](b) @\u{200b}team");
+        assert!(!escape("see http://evil").contains("http://"));
     }
 }

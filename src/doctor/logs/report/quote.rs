@@ -1,129 +1,134 @@
-//! Shortens what a log says, and keeps what its reader needs: whose it is, what was denied, which limit, which address, and the
-//! innermost error, which Go puts last.
+//! Shortens quotes from logs while keeping the important parts: the tenant, the denied permission, the limit,
+//! the address, and the innermost error, which Go puts last.
 
 use memchr::memmem;
 
 use crate::doctor::logs::parse::fields::Fields;
 
-/// What always stays: this text, and what follows it up to one of these signs.
-const NEEDED: [(&str, &[char]); 14] = [
-    ("user: ", WORD),
-    ("for user ", WORD),
-    ("tenant: ", WORD),
-    ("tenant ", WORD),
-    ("tenant=", WORD),
-    ("org_id=", WORD),
-    ("limit: ", PART),
-    ("limit of ", PART),
-    ("not authorized to perform: ", WORD),
-    ("does not have ", WORD),
-    ("Permission '", WORD),
-    ("operation error ", PART),
-    ("dial tcp ", PART),
-    ("lookup ", PART),
+/// Each marker is always kept, together with what follows it up to one of its delimiters.
+const KEY_MARKERS: [(&str, &[char]); 14] = [
+    ("user: ", WORD_END),
+    ("for user ", WORD_END),
+    ("tenant: ", WORD_END),
+    ("tenant ", WORD_END),
+    ("tenant=", WORD_END),
+    ("org_id=", WORD_END),
+    ("limit: ", CLAUSE_END),
+    ("limit of ", CLAUSE_END),
+    ("not authorized to perform: ", WORD_END),
+    ("does not have ", WORD_END),
+    ("Permission '", WORD_END),
+    ("operation error ", CLAUSE_END),
+    ("dial tcp ", CLAUSE_END),
+    ("lookup ", CLAUSE_END),
 ];
-const WORD: &[char] = &[' ', ',', ';', ')', '"', '\n'];
-const PART: &[char] = &[',', ';', ')', '"', '\n'];
+const WORD_END: &[char] = &[' ', ',', ';', ')', '"', '\n'];
+const CLAUSE_END: &[char] = &[',', ';', ')', '"', '\n'];
 
-/// The beginning of a text does not end with these signs if something is left out after it.
-const LOOSE: [char; 5] = [' ', ',', ';', ':', '('];
+/// These characters are trimmed before an ellipsis.
+const TRAILING_PUNCTUATION: [char; 5] = [' ', ',', ';', ':', '('];
 
-/// How many bytes are searched for what has to stay, and how long a part of it may be.
-const SEARCHED: usize = 8 << 10;
-const LONGEST: usize = 100;
+/// Only this much of a text is searched for key parts.
+const MAX_SEARCH_BYTES: usize = 8 << 10;
+const MAX_PART_BYTES: usize = 100;
 
-/// How a gRPC client begins an error, before the one that it got.
-const WRAPPER: &str = "rpc error: code = ";
-const WRAPPED: &str = " desc = ";
+/// A gRPC client wraps an error as `rpc error: code = … desc = …`.
+const GRPC_ERROR_PREFIX: &str = "rpc error: code = ";
+const GRPC_DESC_SEPARATOR: &str = " desc = ";
 
-/// The first `most` characters, with an ellipsis if shortened. Control characters become spaces.
-pub(crate) fn cut(text: &str, most: usize) -> String {
-    if text.len() <= most && text.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
+/// Returns the first `max_chars` characters, with an ellipsis if the text is longer. Control characters
+/// become spaces.
+pub(crate) fn truncate(text: &str, max_chars: usize) -> String {
+    if text.len() <= max_chars && text.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
         return text.to_owned();
     }
     let mut chars = text.chars().map(|c| if c.is_control() { ' ' } else { c });
-    let mut out: String = chars.by_ref().take(most).collect();
+    let mut out: String = chars.by_ref().take(max_chars).collect();
     if chars.next().is_some() {
         out.push('…');
     }
     out
 }
 
-/// The first `most` characters of a text, and what its reader needs of the rest, after an ellipsis.
-pub(crate) fn shorten(text: &str, most: usize) -> String {
+/// Returns the first `max_chars` characters of a text, followed by an ellipsis and the key parts of the rest.
+pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
     let text = text.trim();
-    let inner = text.strip_prefix(WRAPPER).and_then(|rest| rest.split_once(WRAPPED));
-    let text = inner.filter(|_| text.len() > most).map_or(text, |(_, inner)| inner);
-    // Most lines are short, and each one in a group is shortened: the last one stays as evidence.
-    if text.len() <= most {
-        return cut(text, most);
+    let inner = text.strip_prefix(GRPC_ERROR_PREFIX).and_then(|rest| rest.split_once(GRPC_DESC_SEPARATOR));
+    let text = inner.filter(|_| text.len() > max_chars).map_or(text, |(_, inner)| inner);
+    // This fast path matters: every line of a group is shortened, because the last one is kept as evidence.
+    if text.len() <= max_chars {
+        return truncate(text, max_chars);
     }
-    let end = text.floor_char_boundary(most);
-    let mut needed = needed(&text[..text.floor_char_boundary(SEARCHED)]);
-    let mut room = most;
-    needed.retain(|(from, to)| {
-        let stays = *to > end && to - from <= room;
-        room -= if stays { to - from } else { 0 };
-        stays
+    let end = text.floor_char_boundary(max_chars);
+    let mut key_parts = find_key_parts(&text[..text.floor_char_boundary(MAX_SEARCH_BYTES)]);
+    let mut budget = max_chars;
+    key_parts.retain(|(from, to)| {
+        let fits = *to > end && to - from <= budget;
+        budget -= if fits { to - from } else { 0 };
+        fits
     });
-    let Some((first, _)) = needed.first() else { return cut(text, most) };
+    let Some((first, _)) = key_parts.first() else { return truncate(text, max_chars) };
     let start = &text[..end.min(*first)];
-    let start = start.rsplit_once(' ').map_or(start, |(words, _)| words).trim_end_matches(LOOSE);
-    let rest = needed.iter().map(|(from, to)| &text[*from..*to]);
+    let start =
+        start.rsplit_once(' ').map_or(start, |(words, _)| words).trim_end_matches(TRAILING_PUNCTUATION);
+    let rest = key_parts.iter().map(|(from, to)| &text[*from..*to]);
     let parts = std::iter::once(start).chain(rest).filter(|part| !part.is_empty());
-    let all = Vec::from_iter(parts).join(" \u{2026} ");
-    cut(&all, all.len())
+    let joined = Vec::from_iter(parts).join(" \u{2026} ");
+    truncate(&joined, joined.len())
 }
 
-/// Where the needed parts of a text are, in order and apart from each other.
-fn needed(text: &str) -> Vec<(usize, usize)> {
-    let after = |from: usize, signs: &[char]| {
-        let end = text[from..].find(signs).map_or(text.len(), |length| from + length);
-        text.floor_char_boundary(end.min(from + LONGEST))
+/// Returns the byte ranges of a text's key parts, sorted and without overlaps.
+fn find_key_parts(text: &str) -> Vec<(usize, usize)> {
+    let part_end = |from: usize, delimiters: &[char]| {
+        let end = text[from..].find(delimiters).map_or(text.len(), |length| from + length);
+        text.floor_char_boundary(end.min(from + MAX_PART_BYTES))
     };
-    let marked = NEEDED.iter().flat_map(|(mark, signs)| {
-        let marks = memmem::find_iter(text.as_bytes(), mark.as_bytes());
-        marks.map(move |at| (at, after(at + mark.len(), signs)))
+    let marked = KEY_MARKERS.iter().flat_map(|(marker, delimiters)| {
+        let offsets = memmem::find_iter(text.as_bytes(), marker.as_bytes());
+        offsets.map(move |offset| (offset, part_end(offset + marker.len(), delimiters)))
     });
-    let last = text.rfind(": ").map(|at| (at + 2, text.len())).filter(|(from, to)| to - from <= LONGEST);
-    let mut found = Vec::from_iter(marked.chain(last));
-    found.sort_unstable();
-    let mut apart = Vec::<(usize, usize)>::new();
-    for (from, to) in found {
-        if let Some((start, end)) = apart.last_mut().filter(|(_, end)| from <= *end) {
-            *end = if to - *start <= 2 * LONGEST { to.max(*end) } else { *end };
+    let innermost = text
+        .rfind(": ")
+        .map(|offset| (offset + 2, text.len()))
+        .filter(|(from, to)| to - from <= MAX_PART_BYTES);
+    let mut ranges = Vec::from_iter(marked.chain(innermost));
+    ranges.sort_unstable();
+    let mut merged = Vec::<(usize, usize)>::new();
+    for (from, to) in ranges {
+        if let Some((start, end)) = merged.last_mut().filter(|(_, end)| from <= *end) {
+            *end = if to - *start <= 2 * MAX_PART_BYTES { to.max(*end) } else { *end };
             continue;
         }
-        // The same may be said several times.
-        let is_known = apart.iter().any(|(start, end)| text[*start..*end].contains(&text[from..to]));
-        apart.extend((!is_known).then_some((from, to)));
+        // The same detail may appear several times.
+        let is_duplicate = merged.iter().any(|(start, end)| text[*start..*end].contains(&text[from..to]));
+        merged.extend((!is_duplicate).then_some((from, to)));
     }
-    apart
+    merged
 }
 
-/// A sentence without a quote after its colon, if that is too long for a headline.
-pub(crate) fn without(quote: &str, text: &str) -> Option<String> {
-    const SHORT: usize = 60;
-    quote.chars().nth(SHORT)?;
+/// Removes `quote` and the colon before it from `text`, if the quote is too long for a headline.
+pub(crate) fn without_long_quote(quote: &str, text: &str) -> Option<String> {
+    const MAX_HEADLINE_QUOTE_CHARS: usize = 60;
+    quote.chars().nth(MAX_HEADLINE_QUOTE_CHARS)?;
     let marked = text.split_once(&format!(": \u{201c}{quote}\u{201d}"));
     let (before, after) = marked.or_else(|| text.split_once(&format!(": {quote}")))?;
     Some(format!("{before}{after}"))
 }
 
-/// Whether a message says that something is more than it may be.
+/// Whether a message says that a limit was exceeded.
 pub(crate) fn is_about_limit(text: &str) -> bool {
     text.contains("limit") || text.contains("exceed")
 }
 
-/// A message about a limit with the tenant of its line, unless it names that itself.
+/// Appends the line's tenant to a message about a limit, unless the message already names it.
 pub(crate) fn with_tenant(text: String, line: &Fields<'_>) -> String {
-    /// The tenant of a Loki that has no others.
-    const ONLY: &str = "fake";
+    /// The tenant ID that Loki uses when multi-tenancy is off.
+    const DEFAULT_TENANT: &str = "fake";
 
-    let named = ["org_id", "tenant", "user"].iter().filter_map(|name| line.get(name));
-    let tenant = named.into_iter().find(|tenant| !tenant.is_empty()).filter(|_| is_about_limit(&text));
-    match tenant.filter(|tenant| *tenant != ONLY && !text.contains(tenant)) {
-        Some(tenant) => format!("{text}, tenant {}", cut(tenant, LONGEST)),
+    let candidates = ["org_id", "tenant", "user"].iter().filter_map(|name| line.get(name));
+    let tenant = candidates.into_iter().find(|tenant| !tenant.is_empty()).filter(|_| is_about_limit(&text));
+    match tenant.filter(|tenant| *tenant != DEFAULT_TENANT && !text.contains(tenant)) {
+        Some(tenant) => format!("{text}, tenant {}", truncate(tenant, MAX_PART_BYTES)),
         None => text,
     }
 }
@@ -133,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_reader_needs_stays_wherever_it_stands() {
+    fn key_parts_are_kept_wherever_they_are() {
         let filler = "reduce the number of active streams or contact your administrator to see if it can be increased, ";
         for (before, kept, after) in [
             ("Maximum active stream limit exceeded, ", "user: 'team-a'", ""),
@@ -151,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_short_text_stays_and_a_long_one_without_such_parts_is_cut() {
+    fn a_text_without_key_parts_is_only_truncated() {
         assert_eq!(shorten(" a\tb ", 10), "a b");
         assert_eq!(shorten(&"ab ".repeat(10), 5), "ab ab\u{2026}");
         for text in ["\u{e9}".repeat(900), format!("{}: ", "\u{e9} ".repeat(900)), "user: ".repeat(900)] {
@@ -160,17 +165,17 @@ mod tests {
     }
 
     #[test]
-    fn a_headline_does_without_a_long_quote_alone() {
+    fn only_long_quotes_are_removed_from_a_headline() {
         let long = "limit exceeded, ".repeat(8);
         for (text, brief) in [
             (format!("Refused: {long} (loki-0)."), Some("Refused (loki-0).")),
             (format!("One line is strange: \u{201c}{long}\u{201d}."), Some("One line is strange.")),
             ("Nothing of it.".to_owned(), None),
         ] {
-            assert_eq!(without(&long, &text).as_deref(), brief, "{text}");
+            assert_eq!(without_long_quote(&long, &text).as_deref(), brief, "{text}");
         }
-        assert_eq!(without("too many", "Refused: too many."), None);
-        assert_eq!(without("", "Refused: too many."), None);
+        assert_eq!(without_long_quote("too many", "Refused: too many."), None);
+        assert_eq!(without_long_quote("", "Refused: too many."), None);
     }
 
     #[test]

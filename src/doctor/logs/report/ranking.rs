@@ -1,185 +1,198 @@
-//! Puts causes and known messages in order, most urgent first, and symptoms under the cause that they follow from.
+//! Sorts causes and known messages by urgency, and files each symptom under the cause that it follows from.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::quote::{is_about_limit, shorten, with_tenant};
 use super::rejections;
-use crate::base::text::{capital, short_list};
-use crate::doctor::logs::analysis::groups::{Group, NO_PEER};
-use crate::doctor::logs::analysis::{Analysis, addresses};
-use crate::doctor::logs::catalogue::{Effect, Entry, Mark, Role, Rule, program};
+use crate::base::text::{capitalize, format_short_list};
+use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
+use crate::doctor::logs::analysis::{LogAnalysis, addresses};
+use crate::doctor::logs::catalogue::{
+    CatalogueEntry, EntryRole, FailureEffect, LifecycleMark, RatingRule, program,
+};
 use crate::doctor::logs::cause;
-use crate::doctor::logs::cause::{Cause, Harm};
-use crate::doctor::logs::model::{Clue, Incident, Related, Verdict};
+use crate::doctor::logs::cause::{Cause, UserImpact};
+use crate::doctor::logs::model::{ConfigClue, Incident, RelatedLines, Verdict};
 use crate::doctor::logs::parse::fields::Fields;
 use crate::doctor::logs::parse::kubernetes_events;
 
-/// Messages with a lower weight are matters of their own, and nothing follows from them.
-const MATTERS: u8 = 50;
+/// Messages with a lower weight stand alone, and are never the cause of others.
+const MIN_CAUSE_WEIGHT: u8 = 50;
 
-/// A symptom may be logged this many seconds before its cause.
-const EARLIER: i64 = 60;
+/// A symptom may be logged this long before its cause.
+const CAUSE_LAG_SECS: i64 = 60;
 
-/// Maximum length of a quote in a title, in characters.
-const LONGEST_QUOTE: usize = 200;
+/// Applies to quotes in titles.
+const MAX_QUOTE_CHARS: usize = 200;
 
-/// The origin of events in the catalogue.
-const KUBERNETES: &str = "Kubernetes";
+/// The value of `from` in catalogue entries for Kubernetes events.
+const KUBERNETES_SOURCE: &str = "Kubernetes";
 
-/// If more are silent, the fault is elsewhere.
-const MOST_SILENT: usize = 4;
+/// If more members than this are unresponsive, the fault is elsewhere, so they aren't named.
+const MAX_NAMED_MEMBERS: usize = 4;
 
-/// Among many silent members, those don't count that are missed this many times less often than another.
-const RARE: u64 = 10;
+/// If many members are unresponsive, those that are reported this many times less often than the worst one
+/// are ignored.
+const NOISE_RATIO: u64 = 10;
 
-/// An incident, and the rule that decided on most of its lines.
-pub(crate) struct Decided {
+/// An incident, and the rule that rated most of its lines.
+pub(crate) struct RatedIncident {
     pub(crate) incident: Incident,
-    pub(crate) rule: Option<&'static Rule>,
+    pub(crate) rule: Option<&'static RatingRule>,
 }
 
-/// An incident with its place in the order.
-struct Ranked {
+/// An incident with the data that is needed to rank it.
+struct RankedIncident {
     incident: Incident,
-    /// Its entry; none for a cause that was put together.
+    /// The index of the catalogue entry; `None` for an inferred cause.
     entry: Option<usize>,
     weight: u8,
-    /// What is known of that cause.
-    cause: Option<&'static cause::Known>,
+    /// The template of an inferred cause.
+    template: Option<&'static cause::CauseTemplate>,
 }
 
-/// All incidents in order, and the verdict of the cause for entries that follow from one.
+/// Returns all incidents in order and, for each entry that is a symptom, the verdict of its cause.
 pub(crate) fn rank(
-    analysis: &Analysis<'_>,
-    known: Vec<Decided>,
+    analysis: &LogAnalysis<'_>,
+    rated: Vec<RatedIncident>,
 ) -> (Vec<Incident>, BTreeMap<usize, Verdict>) {
     let entries = &analysis.catalogue.entries;
-    let known = known.into_iter().map(|Decided { mut incident, rule }| {
+    let recognised = rated.into_iter().map(|RatedIncident { mut incident, rule }| {
         let entry = analysis.catalogue.index(&incident.id);
         if let Some(entry) = entry {
-            specify(analysis, &mut incident, &entries[entry], rule);
-            count(&mut incident, &entries[entry]);
-            fill(&mut incident);
+            add_details(analysis, &mut incident, &entries[entry], rule);
+            pluralize_title(&mut incident, &entries[entry]);
+            insert_address(&mut incident);
         }
-        let weight = entry.map_or(MATTERS, |entry| entries[entry].weight);
-        Ranked { incident, entry, weight, cause: None }
+        let weight = entry.map_or(MIN_CAUSE_WEIGHT, |entry| entries[entry].weight);
+        RankedIncident { incident, entry, weight, template: None }
     });
-    let mut known = Vec::from_iter(known);
-    let says_more = |cause: &Cause| {
-        known.iter().any(|one| {
-            let is_symptom = one.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
-            let same_pod = one.incident.pods.iter().any(|pod| cause.incident.pods.contains(pod));
-            let is_sure = one.incident.verdict == Verdict::Act && one.weight >= cause.known.weight;
-            is_sure && !is_symptom && (same_pod || one.incident.pods == analysis.totals.files)
+    let mut recognised = Vec::from_iter(recognised);
+    let has_better_message = |cause: &Cause| {
+        recognised.iter().any(|item| {
+            let is_symptom = item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
+            let same_pod = item.incident.pods.iter().any(|pod| cause.incident.pods.contains(pod));
+            let outweighs = item.incident.verdict == Verdict::Act && item.weight >= cause.template.weight;
+            outweighs && !is_symptom && (same_pod || item.incident.pods == analysis.totals.files)
         })
     };
-    let causes = cause::find(analysis).into_iter().filter(|cause| !cause.known.is_guess || !says_more(cause));
+    let causes = cause::find(analysis)
+        .into_iter()
+        .filter(|cause| !cause.template.is_guess || !has_better_message(cause));
     let causes = causes.map(|cause| {
-        let Cause { incident, known, .. } = cause;
-        Ranked { incident, entry: None, weight: known.weight, cause: Some(known) }
+        let Cause { incident, template: known, .. } = cause;
+        RankedIncident { incident, entry: None, weight: known.weight, template: Some(known) }
     });
-    let is_symptom = |one: &Ranked| one.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
-    let order = |one: &Ranked| {
-        let incident = &one.incident;
-        let order = (Reverse(incident.verdict), incident.routine, one.weight < MATTERS, is_symptom(one));
-        (order, Reverse(one.weight), incident.first.is_none(), incident.first, one.entry)
+    let is_symptom =
+        |item: &RankedIncident| item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
+    let sort_key = |item: &RankedIncident| {
+        let incident = &item.incident;
+        let urgency =
+            (Reverse(incident.verdict), incident.routine, item.weight < MIN_CAUSE_WEIGHT, is_symptom(item));
+        (urgency, Reverse(item.weight), incident.first.is_none(), incident.first, item.entry)
     };
     let mut causes = Vec::from_iter(causes);
-    causes.sort_by_key(order);
-    known.sort_by_key(order);
-    let mut calmed = BTreeMap::new();
-    let mut placed = Vec::<Ranked>::new();
-    // What was put together from many lines explains them, even if it is over and they sound worse.
-    for one in causes.into_iter().chain(known) {
-        let cause = placed.iter_mut().find(|cause| explains(cause, &one, is_symptom(&one)));
+    causes.sort_by_key(sort_key);
+    recognised.sort_by_key(sort_key);
+    let mut symptom_verdicts = BTreeMap::new();
+    let mut top_level = Vec::<RankedIncident>::new();
+    // An inferred cause explains its lines, even if it is over and their own verdicts are worse.
+    for item in causes.into_iter().chain(recognised) {
+        let cause = top_level.iter_mut().find(|cause| explains(cause, &item, is_symptom(&item)));
         match cause {
             Some(cause) => {
-                calmed.extend(one.entry.map(|entry| (entry, cause.incident.verdict)));
-                take(&mut cause.incident, one.incident);
+                symptom_verdicts.extend(item.entry.map(|entry| (entry, cause.incident.verdict)));
+                absorb_symptom(&mut cause.incident, item.incident);
             }
-            None => placed.push(one),
+            None => top_level.push(item),
         }
     }
-    placed.sort_by_key(order);
-    let mut incidents = Vec::from_iter(placed.into_iter().map(|one| one.incident));
+    top_level.sort_by_key(sort_key);
+    let mut incidents = Vec::from_iter(top_level.into_iter().map(|item| item.incident));
     if let Some(first) = incidents.first_mut().filter(|first| !first.told && !first.routine) {
         let is_request = |id: &str| {
             let effect = analysis.catalogue.index(id).and_then(|entry| analysis.catalogue.effect(entry));
-            matches!(effect, Some(Effect::PushesFail | Effect::QueriesFail))
+            matches!(effect, Some(FailureEffect::PushesFail | FailureEffect::QueriesFail))
         };
         if !is_request(&first.id) {
             let explained = first.symptoms.iter().any(|symptom| is_request(&symptom.id));
-            let since = first.first.filter(|_| !explained).map(|at| at.plus(-EARLIER));
-            first.consequence = Harm::of(analysis).words(since);
+            let since = first.first.filter(|_| !explained).map(|at| at.plus_secs(-CAUSE_LAG_SECS));
+            first.consequence = UserImpact::from_analysis(analysis).describe(since);
         }
     }
-    for told in incidents.iter_mut().filter(|incident| incident.told) {
-        told.happened = match told.consequence.as_str() {
+    for inferred in incidents.iter_mut().filter(|incident| incident.told) {
+        inferred.happened = match inferred.consequence.as_str() {
             "" => "No push or query failed because of it, as far as these logs show.".to_owned(),
-            consequence => format!("{}.", capital(consequence)),
+            consequence => format!("{}.", capitalize(consequence)),
         };
     }
-    (incidents, calmed)
+    (incidents, symptom_verdicts)
 }
 
-/// Adds to the title which node a message is about, or the error with which a process exits.
-fn specify(analysis: &Analysis<'_>, incident: &mut Incident, entry: &Entry, rule: Option<&Rule>) {
+/// Adds details to the title, such as the node that a message is about, or the error with which a process
+/// exits.
+fn add_details(
+    analysis: &LogAnalysis<'_>,
+    incident: &mut Incident,
+    entry: &CatalogueEntry,
+    rule: Option<&RatingRule>,
+) {
     let pods = incident.pods.clone();
     let reason = || {
-        let own =
-            analysis.processes.iter().filter(|process| pods.iter().any(|pod| pod == process.shown_name()));
-        let mut runs = own.flat_map(|process| &process.runs).filter(|run| run.failed);
-        runs.find_map(|run| Some(run.facts.reasons.first()?.text.clone()))
+        let processes =
+            analysis.processes.iter().filter(|process| pods.iter().any(|pod| pod == process.display_name()));
+        let mut runs = processes.flat_map(|process| &process.runs).filter(|run| run.failed);
+        runs.find_map(|run| Some(run.facts.exit_errors.first()?.text.clone()))
     };
-    name_pod(analysis, incident);
-    let is_about = entry.peer.first().is_some_and(|name| name != "from");
-    // The name at the start of the lines. A label isn't one.
-    let named = || {
+    insert_pod_name(analysis, incident);
+    let is_about_peer = entry.peer.first().is_some_and(|name| name != "from");
+    // Collects the name at the start of each line. A word that ends with a colon is a label, not a name.
+    let leading_names = || {
         let lines = incident.evidence.iter().map(|line| Fields::parse(&line.text));
-        let first =
+        let first_word =
             |line: Fields<'_>| line.msg.split_whitespace().find(|word| *word != "|").map(str::to_owned);
-        let names = BTreeSet::from_iter(lines.filter_map(first).filter(|name| !name.ends_with(':')));
-        (!names.is_empty()).then(|| short_list(&Vec::from_iter(names), MOST_SILENT))
+        let names = BTreeSet::from_iter(lines.filter_map(first_word).filter(|name| !name.ends_with(':')));
+        (!names.is_empty()).then(|| format_short_list(&Vec::from_iter(names), MAX_NAMED_MEMBERS))
     };
     let quoted = || {
         match entry.quote.first().map(String::as_str) {
-            Some("^") => return named(),
-            Some("@") => return addresses::outcomes(analysis, incident),
+            Some("^") => return leading_names(),
+            Some("@") => return addresses::describe_outcomes(analysis, incident),
             _ => {}
         }
         let line = Fields::parse(&incident.evidence.first()?.text);
         let text = entry.quote.iter().find_map(|name| match name.strip_prefix('~') {
-            Some(mark) => line.msg.rsplit_once(mark).map(|(_, rest)| rest),
+            Some(marker) => line.msg.rsplit_once(marker).map(|(_, rest)| rest),
             None => line.get(name),
         });
-        let text = text.or_else(|| (!line.structured).then_some(&*line.msg))?;
-        Some(with_tenant(shorten(text, LONGEST_QUOTE), &line))
+        let text = text.or_else(|| (!line.is_structured).then_some(&*line.msg))?;
+        Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &line))
     };
     if entry.by_error && incident.verdict > Verdict::Harmless {
-        return by_error(analysis, incident, rule);
+        return explain_by_error(analysis, incident, rule);
     }
-    let mut tells_all = false;
-    let others = match entry.peer.first().map(String::as_str) {
-        Some("silent") if incident.peers.is_empty() => silent(analysis, incident),
+    let mut title_is_sentence = false;
+    let peer_detail = match entry.peer.first().map(String::as_str) {
+        Some("silent") if incident.peers.is_empty() => unresponsive_members(analysis, incident),
         Some("successor") => {
-            let successor = successor(analysis, incident);
-            tells_all = successor.is_some();
-            successor.map(|pod| format!("{pod} has taken over"))
+            let new_compactor = next_compactor(analysis, incident);
+            title_is_sentence = new_compactor.is_some();
+            new_compactor.map(|pod| format!("{pod} has taken over"))
         }
         _ => None,
     };
-    let what = match entry.mark {
-        _ if others.is_some() => others,
+    let detail = match entry.mark {
+        _ if peer_detail.is_some() => peer_detail,
         _ if !entry.quote.is_empty() && incident.verdict > Verdict::Harmless => quoted(),
-        _ if entry.from == KUBERNETES => pods_of_events(incident),
-        Some(Mark::Crashed) => reason().filter(|reason| {
+        _ if entry.from == KUBERNETES_SOURCE => pods_of_events(incident),
+        Some(LifecycleMark::Crashed) => reason().filter(|reason| {
             let reason = reason.to_lowercase();
             !entry.patterns.iter().any(|pattern| pattern.to_lowercase().contains(&reason))
         }),
-        _ if is_about && incident.verdict > Verdict::Harmless && !incident.peers.is_empty() => {
+        _ if is_about_peer && incident.verdict > Verdict::Harmless && !incident.peers.is_empty() => {
             let names = Vec::from_iter(incident.peers.iter().map(|peer| peer.name.as_str()));
-            let names = short_list(&names, 2);
+            let names = format_short_list(&names, 2);
             // A number alone could be a count.
             Some(match (entry.peer.first().map(String::as_str), incident.peers.len()) {
                 (Some("id"), 1) => format!("partition {names}"),
@@ -189,55 +202,55 @@ fn specify(analysis: &Analysis<'_>, incident: &mut Incident, entry: &Entry, rule
         }
         _ => None,
     };
-    let Some(what) = what else {
-        if let Some(reason) = reason_of(analysis, incident) {
+    let Some(detail) = detail else {
+        if let Some(reason) = reason_phrase(analysis, incident) {
             incident.title.push_str(&format!(", because {reason}"));
         }
         return;
     };
-    if let Some(late) = rejections::lateness(&what, incident.first) {
+    if let Some(late) = rejections::lateness(&detail, incident.first) {
         incident.title.push_str(&format!(", {late} behind"));
     }
-    incident.clue = rejections::shared_limit(&what).map(Clue::SharedLimit);
+    incident.clue = rejections::divided_rate_limit(&detail).map(ConfigClue::SharedLimit);
     if incident.clue.is_some() {
         incident.why.push_str(
             " The limit isn\u{2019}t a round number, so it\u{2019}s a share: with ingestion_rate_strategy: global, which is \
              Loki\u{2019}s default, the distributors divide ingestion_rate_mb among themselves.",
         );
     }
-    incident.add_quote(what);
-    incident.told = tells_all;
+    incident.add_quote(detail);
+    incident.told = title_is_sentence;
 }
 
-/// Titles speak of `this process`. This puts the name of the pod there.
-fn name_pod(analysis: &Analysis<'_>, incident: &mut Incident) {
-    const SEVERAL: &str = "each of these processes";
+/// Replaces `this process` in a title with the name of the pod.
+fn insert_pod_name(analysis: &LogAnalysis<'_>, incident: &mut Incident) {
+    const SEVERAL_PROCESSES: &str = "each of these processes";
 
     let is_file = |pod: &String| analysis.totals.files.contains(pod);
     let name = match &incident.pods[..] {
         pods if pods.is_empty() || pods.iter().any(is_file) => return,
         [pod] => pod.clone(),
-        _ => SEVERAL.to_owned(),
+        _ => SEVERAL_PROCESSES.to_owned(),
     };
-    let (unnamed, at_start) = (incident.title.clone(), capital(program::UNKNOWN));
-    let title = match unnamed.strip_prefix(&at_start) {
-        Some(rest) if name == SEVERAL => format!("{}{rest}", capital(&name)),
+    let (generic_title, capitalized) = (incident.title.clone(), capitalize(program::UNKNOWN_PROGRAM));
+    let title = match generic_title.strip_prefix(&capitalized) {
+        Some(rest) if name == SEVERAL_PROCESSES => format!("{}{rest}", capitalize(&name)),
         Some(rest) => format!("{name}{rest}"),
-        None => unnamed.replace(program::UNKNOWN, &name),
+        None => generic_title.replace(program::UNKNOWN_PROGRAM, &name),
     };
-    incident.names_pod = name != SEVERAL && title != unnamed;
+    incident.names_pod = name != SEVERAL_PROCESSES && title != generic_title;
     incident.title = title;
 }
 
-/// The pods that events are about.
+/// Lists the pods that the incident's Kubernetes events are about.
 fn pods_of_events(incident: &Incident) -> Option<String> {
-    let events = incident.evidence.iter().filter_map(|line| kubernetes_events::read(&line.text));
+    let events = incident.evidence.iter().filter_map(|line| kubernetes_events::parse(&line.text));
     let pods = Vec::from_iter(BTreeSet::from_iter(events.map(|event| event.pod)));
-    (!pods.is_empty()).then(|| short_list(&pods, MOST_SILENT))
+    (!pods.is_empty()).then(|| format_short_list(&pods, MAX_NAMED_MEMBERS))
 }
 
 /// Replaces a title that is about a single line or peer if there are several.
-fn count(incident: &mut Incident, entry: &Entry) {
+fn pluralize_title(incident: &mut Incident, entry: &CatalogueEntry) {
     let title = match incident.count {
         _ if incident.peers.len() > 1 && !entry.many.is_empty() => entry.many.clone(),
         count if count > 1 && !entry.again.is_empty() => entry.again.replace("{}", &count.to_string()),
@@ -248,8 +261,8 @@ fn count(incident: &mut Incident, entry: &Entry) {
     }
 }
 
-/// Puts the address that a line has into the question about it.
-fn fill(incident: &mut Incident) {
+/// Inserts the address from the first line of evidence into the incident's `check`.
+fn insert_address(incident: &mut Incident) {
     let Some(line) = incident.evidence.first().map(|line| line.text.as_str()) else { return };
     for name in ["from=", "addr=", "remote=", "ingester="] {
         let value = line.split_once(name).and_then(|(_, rest)| rest.split([' ', '"', '\\', ',']).next());
@@ -259,8 +272,8 @@ fn fill(incident: &mut Incident) {
     }
 }
 
-/// Why it happened, if one of the lines that belong to it can be told as a reason.
-fn reason_of<'a>(analysis: &Analysis<'a>, incident: &Incident) -> Option<&'a str> {
+/// Returns the `as_reason` phrase of the related entry with the highest weight, if the incident needs action.
+fn reason_phrase<'a>(analysis: &LogAnalysis<'a>, incident: &Incident) -> Option<&'a str> {
     let related = incident.reasons.iter().chain(&incident.symptoms);
     let entries = related.filter_map(|related| analysis.catalogue.index(&related.id));
     let reasons = entries.map(|entry| &analysis.catalogue.entries[entry]);
@@ -268,74 +281,77 @@ fn reason_of<'a>(analysis: &Analysis<'a>, incident: &Incident) -> Option<&'a str
     reasons.max_by_key(|entry| entry.weight).map(|entry| entry.as_reason.as_str())
 }
 
-/// Members that did not answer the same pods at that time, if they are few.
-fn silent(analysis: &Analysis<'_>, incident: &Incident) -> Option<String> {
-    let is_silent = |group: &&Group| {
-        let pod = analysis.processes[group.key.process as usize].shown_name();
-        analysis.catalogue.effect(group.key.entry as usize) == Some(Effect::NoAnswer)
+/// Lists the members that didn't respond to the incident's pods at that time, if there are only a few.
+fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
+    let is_unresponsive = |group: &&LineGroup| {
+        let pod = analysis.processes[group.key.process as usize].display_name();
+        analysis.catalogue.effect(group.key.entry as usize) == Some(FailureEffect::NoAnswer)
             && group.key.peer != NO_PEER
-            && incident.pods.iter().any(|known| known == pod)
-            && group.last >= incident.first.map(|at| at.plus(-EARLIER))
+            && incident.pods.iter().any(|incident_pod| incident_pod == pod)
+            && group.last >= incident.first.map(|at| at.plus_secs(-CAUSE_LAG_SECS))
             && group.first <= incident.last
     };
     let mut counts = BTreeMap::<String, u64>::new();
-    for group in analysis.groups.all.iter().filter(is_silent) {
+    for group in analysis.groups.all.iter().filter(is_unresponsive) {
         *counts.entry(analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer))).or_default() +=
             group.count;
     }
-    // A pod that can't reach some members now and then suspects others too, since it asks those members about them.
-    let most = counts.values().copied().max().filter(|_| counts.len() > MOST_SILENT).unwrap_or_default();
-    let names =
-        Vec::from_iter(counts.into_iter().filter(|(_, count)| count * RARE >= most).map(|(name, _)| name));
-    (1..=MOST_SILENT).contains(&names.len()).then(|| short_list(&names, MOST_SILENT))
+    // A pod that can't reach some members occasionally also suspects others, because it uses those members
+    // for indirect probes.
+    let max_count =
+        counts.values().copied().max().filter(|_| counts.len() > MAX_NAMED_MEMBERS).unwrap_or_default();
+    let names = Vec::from_iter(
+        counts.into_iter().filter(|(_, count)| count * NOISE_RATIO >= max_count).map(|(name, _)| name),
+    );
+    (1..=MAX_NAMED_MEMBERS).contains(&names.len()).then(|| format_short_list(&names, MAX_NAMED_MEMBERS))
 }
 
-/// The pod that compacts since then.
-fn successor(analysis: &Analysis<'_>, incident: &Incident) -> Option<String> {
-    let since = incident.first.map(|at| at.plus(-EARLIER));
-    let groups = analysis.lines(Role::TakesOver).filter(|group| group.last >= since);
-    let last = groups.max_by_key(|group| (group.last, group.last_place))?;
-    let pod = analysis.processes[last.key.process as usize].shown_name();
-    (!incident.pods.iter().any(|known| known == pod)).then(|| pod.to_owned())
+/// Returns the pod that has taken over compaction since the incident.
+fn next_compactor(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
+    let since = incident.first.map(|at| at.plus_secs(-CAUSE_LAG_SECS));
+    let groups = analysis.groups_with_role(EntryRole::TakesOver).filter(|group| group.last >= since);
+    let last = groups.max_by_key(|group| (group.last, group.last_position))?;
+    let pod = analysis.processes[last.key.process as usize].display_name();
+    (!incident.pods.iter().any(|incident_pod| incident_pod == pod)).then(|| pod.to_owned())
 }
 
-/// Adds the meaning of the error to the title, and to what to do first.
-fn by_error(analysis: &Analysis<'_>, incident: &mut Incident, rule: Option<&Rule>) {
+/// Adds the meaning of the line's error to the title, and uses its advice.
+fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: Option<&RatingRule>) {
     let Some(line) = incident.evidence.first().map(|line| Fields::parse(&line.text)) else { return };
-    // A list of errors without its items says nothing either.
-    let says_nothing = |error: &str| {
+    // The header of a list of errors, without its items, also says nothing.
+    let is_empty_error = |error: &str| {
         let error = error.trim_end_matches(':');
         matches!(error, "" | "null" | "<nil>")
             || error.ends_with("error occurred")
             || error.ends_with("errors occurred")
     };
-    let Some(error) = line.errors().find(|error| !says_nothing(error)) else { return };
-    let meaning = cause::meaning(error);
-    let what = meaning.as_ref().and_then(|meaning| meaning.what.clone());
-    let what = what.unwrap_or_else(|| shorten(error, LONGEST_QUOTE));
-    // The rule already says it, with what to do, but not which tenant's limit it is.
+    let Some(error) = line.errors().find(|error| !is_empty_error(error)) else { return };
+    let advice = cause::meaning(error);
+    let detail = advice.as_ref().and_then(|advice| advice.explanation.clone());
+    let detail = detail.unwrap_or_else(|| shorten(error, MAX_QUOTE_CHARS));
+    // The rule already has a title and advice, but doesn't say which tenant's limit was hit.
     if rule.is_some_and(|rule| rule.title.is_some()) {
         if is_about_limit(error) {
-            let quote = with_tenant(shorten(error, LONGEST_QUOTE), &line);
+            let quote = with_tenant(shorten(error, MAX_QUOTE_CHARS), &line);
             incident.add_quote(quote);
         }
         return;
     }
-    incident.clue = rejections::shared_limit(&what).map(Clue::SharedLimit);
-    incident.title = format!("{}: {what}", incident.title);
-    // What an error means is never long.
-    if meaning.as_ref().is_none_or(|meaning| meaning.what.is_none()) {
-        incident.quote = what;
+    incident.clue = rejections::divided_rate_limit(&detail).map(ConfigClue::SharedLimit);
+    incident.title = format!("{}: {detail}", incident.title);
+    // Only raw errors are recorded as quotes, because an explanation is never too long for a headline.
+    if advice.as_ref().is_none_or(|advice| advice.explanation.is_none()) {
+        incident.quote = detail;
     }
     if rule.is_some_and(|rule| rule.check.is_some()) {
         return;
     }
     let inner = incident.reasons.iter().filter_map(|reason| analysis.catalogue.index(&reason.id));
     let inner = inner.map(|entry| &analysis.catalogue.entries[entry]).find(|inner| !inner.by_error);
-    match (meaning, inner) {
-        (Some(meaning), _) => {
-            (incident.check, incident.asks_rings) = (meaning.check, false);
-            (incident.fix, incident.avoid) = (meaning.fix, None);
+    match (advice, inner) {
+        (Some(advice), _) => {
+            (incident.check, incident.asks_rings) = (advice.check, false);
+            (incident.fix, incident.avoid) = (advice.fix, None);
         }
         (None, Some(inner)) => {
             (incident.check, incident.asks_rings) = (inner.check.clone(), inner.asks_rings);
@@ -345,38 +361,46 @@ fn by_error(analysis: &Analysis<'_>, incident: &mut Incident, rule: Option<&Rule
     }
 }
 
-/// Whether `one` follows from `cause`.
-fn explains(cause: &Ranked, one: &Ranked, is_symptom: bool) -> bool {
-    let (first, then) = (&cause.incident, &one.incident);
-    if then.verdict <= Verdict::Harmless {
+/// Whether `item` follows from `cause`.
+fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> bool {
+    let (cause_incident, candidate) = (&cause.incident, &item.incident);
+    if candidate.verdict <= Verdict::Harmless {
         return false;
     }
-    let in_time = first.first.zip(then.last).is_none_or(|(first, last)| last >= first.plus(-EARLIER));
-    if first.told {
-        let passes = |known: &cause::Known| then.verdict < Verdict::Act && known.lets_pass(&then.id);
-        let is_listed = cause.cause.is_some_and(|known| known.explains(&then.id) || passes(known));
+    let in_time = cause_incident
+        .first
+        .zip(candidate.last)
+        .is_none_or(|(first, last)| last >= first.plus_secs(-CAUSE_LAG_SECS));
+    if cause_incident.told {
+        let is_transient = |template: &cause::CauseTemplate| {
+            candidate.verdict < Verdict::Act && template.is_transient(&candidate.id)
+        };
+        let is_listed =
+            cause.template.is_some_and(|template| template.explains(&candidate.id) || is_transient(template));
         return in_time && is_symptom || is_listed;
     }
-    // A known message explains what the same pods suffer.
-    let is_cause = first.verdict == Verdict::Act && cause.weight >= MATTERS && cause.entry != one.entry;
-    let same_pods = then.pods.iter().all(|pod| first.pods.contains(pod));
+    // A known message explains the symptoms of the same pods.
+    let is_cause = cause_incident.verdict == Verdict::Act
+        && cause.weight >= MIN_CAUSE_WEIGHT
+        && cause.entry != item.entry;
+    let same_pods = candidate.pods.iter().all(|pod| cause_incident.pods.contains(pod));
     is_cause && in_time && same_pods && is_symptom
 }
 
-fn take(cause: &mut Incident, symptom: Incident) {
+fn absorb_symptom(cause: &mut Incident, symptom: Incident) {
     let Incident { id, title, count, symptoms, reasons, .. } = symptom;
-    let own = Related { id, title, count };
-    add(&mut cause.symptoms, std::iter::once(own).chain(symptoms));
-    add(&mut cause.reasons, reasons.into_iter());
+    let related = RelatedLines { id, title, count };
+    merge_related(&mut cause.symptoms, std::iter::once(related).chain(symptoms));
+    merge_related(&mut cause.reasons, reasons.into_iter());
 }
 
-/// Counts lines of an entry once.
-fn add(known: &mut Vec<Related>, new: impl Iterator<Item = Related>) {
+/// Merges `new` into `existing`, adding up the counts of each entry.
+fn merge_related(existing: &mut Vec<RelatedLines>, new: impl Iterator<Item = RelatedLines>) {
     for related in new {
-        match known.iter_mut().find(|known| known.id == related.id) {
-            Some(known) => known.count += related.count,
-            None => known.push(related),
+        match existing.iter_mut().find(|entry| entry.id == related.id) {
+            Some(entry) => entry.count += related.count,
+            None => existing.push(related),
         }
     }
-    known.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.id.cmp(&b.id)));
+    existing.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.id.cmp(&b.id)));
 }

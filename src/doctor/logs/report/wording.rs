@@ -1,27 +1,27 @@
-//! Writes the sentences of a result, with real names, counts and times.
+//! Writes the sentences of a log report, with real names, counts and times.
 
 use std::time::Duration;
 
-use super::quote::without;
+use super::quote::without_long_quote;
 use crate::base::go::duration;
-use crate::base::text::{sentences, short_list};
+use crate::base::text::{format_short_list, join_sentences};
 use crate::doctor::finding::Headline;
 use crate::doctor::logs::analysis::process::host;
-use crate::doctor::logs::model::{Incident, Peer, UnknownLine, Verdict};
-use crate::doctor::logs::timestamp::Stamp;
+use crate::doctor::logs::model::{Incident, PeerCount, UnknownLine, Verdict};
+use crate::doctor::logs::timestamp::LogTime;
 
-/// Maximum number of names in a sentence; others are counted.
-const LISTED: usize = 3;
+/// Further names in a sentence are only counted.
+const MAX_LISTED_NAMES: usize = 3;
 
-/// Stands before what is over.
-pub(crate) const EARLIER: &str = "Earlier: ";
+/// Prefixes the title of an incident that is over.
+pub(crate) const EARLIER_PREFIX: &str = "Earlier: ";
 
 /// Added if a log shows no problems.
-const NO_PROOF: &str = "Logs don\u{2019}t show everything, so this doesn\u{2019}t prove that the cluster is healthy. Check \
+const NO_PROOF_NOTE: &str = "Logs don\u{2019}t show everything, so this doesn\u{2019}t prove that the cluster is healthy. Check \
                         that /ring on each pod lists all your ingesters as ACTIVE.";
 
-/// Which pods logged it, how often, about which other nodes, and when.
-pub(crate) fn happened(incident: &Incident, peers: &[Peer]) -> String {
+/// Describes which pods logged an incident, how often, about which peers, and when.
+pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> String {
     let about = match peers {
         [] => String::new(),
         peers => {
@@ -29,100 +29,104 @@ pub(crate) fn happened(incident: &Incident, peers: &[Peer]) -> String {
                 1 => peer.name.clone(),
                 _ => format!("{} ({}×)", peer.name, peer.count),
             }));
-            format!(" about {}", list(&names))
+            format!(" about {}", list_names(&names))
         }
     };
     format!(
         "{} logged it {}{about}{}.",
-        list(&incident.pods),
-        times(incident.count),
-        when(incident.first, incident.last)
+        list_names(&incident.pods),
+        format_times(incident.count),
+        format_time_range(incident.first, incident.last)
     )
 }
 
-/// The headline and reason for a whole result.
+/// Returns the headline and the explanation for a whole report.
 pub(crate) fn headline(
     verdict: Verdict,
     incidents: &[Incident],
     unknown: &[UnknownLine],
-    count: u64,
+    unknown_count: u64,
 ) -> (Headline, String) {
-    let errors = strange_errors(unknown);
+    let errors = describe_unknown_errors(unknown);
     let first = incidents.first().filter(|first| first.verdict > Verdict::Harmless || errors.is_none());
     let Some(first) = first else {
-        let text = nothing_known(incidents, errors, count);
+        let text = no_match_headline(incidents, errors, unknown_count);
         let error = unknown.iter().find(|line| line.level == "error").map_or("", |line| line.text.as_str());
-        return (in_brief(text.clone().into(), &text, error), why_unknown(incidents, count));
+        return (
+            with_brief(text.clone().into(), &text, error),
+            no_match_explanation(incidents, unknown_count),
+        );
     };
     let others = incidents.iter().skip(1).filter(|other| other.verdict == verdict && !other.routine);
     let others = Vec::from_iter(others.map(|other| other.title.as_str()));
-    let more = match &others[..] {
+    let also = match &others[..] {
         [] => String::new(),
         _ if verdict < Verdict::Look => String::new(),
-        [one] => format!("Also: {one}."),
-        [one, rest @ ..] => format!("Also: {one}; and {} more.", rest.len()),
+        [title] => format!("Also: {title}."),
+        [title, rest @ ..] => format!("Also: {title}; and {} more.", rest.len()),
     };
-    let more = match errors {
-        Some(errors) if verdict < Verdict::Act => sentences([&*more, &errors]),
-        _ => more,
+    let also = match errors {
+        Some(errors) if verdict < Verdict::Act => join_sentences([&*also, &errors]),
+        _ => also,
     };
-    let who = Some(list(&first.pods)).filter(|_| !first.names_pod && !first.pods.is_empty());
-    let at = first.first.map(|at| format!("{} UTC", at.clock()));
-    let seen = Vec::from_iter(who.into_iter().chain(at)).join(", ");
-    let seen = if seen.is_empty() { seen } else { format!(" ({seen})") };
-    let then = if first.consequence.is_empty() { String::new() } else { format!("; {}", first.consequence) };
-    let what = match verdict {
-        _ if first.told => Headline::new(format!("{}{then}.", first.title), &more),
+    let pods = Some(list_names(&first.pods)).filter(|_| !first.names_pod && !first.pods.is_empty());
+    let at = first.first.map(|at| format!("{} UTC", at.time_of_day()));
+    let origin = Vec::from_iter(pods.into_iter().chain(at)).join(", ");
+    let origin = if origin.is_empty() { origin } else { format!(" ({origin})") };
+    let consequence =
+        if first.consequence.is_empty() { String::new() } else { format!("; {}", first.consequence) };
+    let result = match verdict {
+        _ if first.told => Headline::new(format!("{}{consequence}.", first.title), &also),
         Verdict::NothingFound if first.routine => {
             "No known problems. Ringside recognised only routine lines.".into()
         }
         Verdict::NothingFound => {
-            Headline::new("No lasting problem.", &format!("{}{seen}{then}.", first.title))
+            Headline::new("No lasting problem.", &format!("{}{origin}{consequence}.", first.title))
         }
-        _ => Headline::new(format!("{}{seen}{then}.", first.title), &more),
+        _ => Headline::new(format!("{}{origin}{consequence}.", first.title), &also),
     };
-    let what = match first.told || verdict > Verdict::NothingFound {
-        true => in_brief(what, &format!("{}{then}.", first.title), &first.quote),
-        false => what,
+    let result = match first.told || verdict > Verdict::NothingFound {
+        true => with_brief(result, &format!("{}{consequence}.", first.title), &first.quote),
+        false => result,
     };
     let why = match verdict {
         Verdict::Wait => {
             format!("{} Wait until {}.", first.why, first.until.as_deref().unwrap_or("these lines stop"))
         }
-        // What to do stands by itself wherever this is shown.
+        // The advice is left out, because it is always shown separately.
         Verdict::Look | Verdict::Act => first.why.clone(),
-        _ => format!("{NO_PROOF}{}", not_in_catalogue(count)),
+        _ => format!("{NO_PROOF_NOTE}{}", unknown_lines_note(unknown_count)),
     };
-    (what, why)
+    (result, why)
 }
 
-/// A headline that can also be told in a few words: those of `text`, without what it quotes at length.
-fn in_brief(headline: Headline, text: &str, quote: &str) -> Headline {
-    match without(quote, text) {
+/// Sets a headline's short form to `text`, without `quote` if that is long.
+fn with_brief(headline: Headline, text: &str, quote: &str) -> Headline {
+    match without_long_quote(quote, text) {
         Some(brief) => Headline { brief, quote: quote.to_owned(), ..headline },
         None => Headline { brief: text.to_owned(), ..headline },
     }
 }
 
-/// How many error lines are unknown, and the most frequent of them.
-fn strange_errors(unknown: &[UnknownLine]) -> Option<String> {
+/// Describes how many error lines are unknown, and quotes the most frequent one.
+fn describe_unknown_errors(unknown: &[UnknownLine]) -> Option<String> {
     let errors = || unknown.iter().filter(|line| line.level == "error");
-    let most = errors().next()?;
+    let most_frequent = errors().next()?;
     let count = errors().map(|line| line.count).sum::<u64>();
     Some(match count {
-        1 => format!("1 error line is unknown: \u{201c}{}\u{201d}.", most.text),
+        1 => format!("1 error line is unknown: \u{201c}{}\u{201d}.", most_frequent.text),
         _ => format!(
             "{count} error lines are unknown. The most frequent one, logged {}: \u{201c}{}\u{201d}.",
-            times(most.count),
-            most.text
+            format_times(most_frequent.count),
+            most_frequent.text
         ),
     })
 }
 
-fn nothing_known(incidents: &[Incident], errors: Option<String>, count: u64) -> String {
+fn no_match_headline(incidents: &[Incident], errors: Option<String>, unknown_count: u64) -> String {
     match errors {
         Some(errors) => errors,
-        None if incidents.is_empty() && count > 0 => {
+        None if incidents.is_empty() && unknown_count > 0 => {
             "There are no known messages about Loki\u{2019}s rings or memberlist, only unknown warnings."
                 .to_owned()
         }
@@ -130,22 +134,25 @@ fn nothing_known(incidents: &[Incident], errors: Option<String>, count: u64) -> 
     }
 }
 
-fn why_unknown(incidents: &[Incident], count: u64) -> String {
-    match (incidents.is_empty(), count) {
+fn no_match_explanation(incidents: &[Incident], unknown_count: u64) -> String {
+    match (incidents.is_empty(), unknown_count) {
         (true, 0) => "No line has the level warn or error, and Ringside recognised none.".to_owned(),
         (true, _) => {
-            format!("No line has a known message about rings or memberlist.{}", not_in_catalogue(count))
+            format!(
+                "No line has a known message about rings or memberlist.{}",
+                unknown_lines_note(unknown_count)
+            )
         }
         (false, _) => {
             format!(
                 "All recognised lines are routine or about something that is over.{}",
-                not_in_catalogue(count)
+                unknown_lines_note(unknown_count)
             )
         }
     }
 }
 
-fn not_in_catalogue(count: u64) -> String {
+fn unknown_lines_note(count: u64) -> String {
     match count {
         0 => String::new(),
         1 => " 1 line at warn or error is unknown. It\u{2019}s listed, not interpreted.".to_owned(),
@@ -167,27 +174,32 @@ pub(crate) fn same_peer(a: &str, b: &str) -> bool {
     parts(a).iter().any(|part| others.contains(part))
 }
 
-fn when(first: Option<Stamp>, last: Option<Stamp>) -> String {
+fn format_time_range(first: Option<LogTime>, last: Option<LogTime>) -> String {
     match (first, last) {
         (Some(first), Some(last)) if last.seconds_since(first) > 0 => {
             let span = Duration::from_secs(last.seconds_since(first).unsigned_abs());
-            format!(" from {} to {} UTC ({})", first.clock(), last.clock(), duration::format(span))
+            format!(
+                " from {} to {} UTC ({})",
+                first.time_of_day(),
+                last.time_of_day(),
+                duration::format(span)
+            )
         }
-        (Some(first), _) => format!(" at {} UTC", first.clock()),
+        (Some(first), _) => format!(" at {} UTC", first.time_of_day()),
         _ => String::new(),
     }
 }
 
-/// The first few names and the number of others.
-pub(crate) fn list(names: &[String]) -> String {
+/// Lists the first few names, and counts the others.
+pub(crate) fn list_names(names: &[String]) -> String {
     match names {
         [] => "A process".to_owned(),
-        names => short_list(names, LISTED),
+        names => format_short_list(names, MAX_LISTED_NAMES),
     }
 }
 
-/// `once`, `twice`, `3 times`
-pub(crate) fn times(count: u64) -> String {
+/// Returns `once`, `twice` or `3 times`.
+pub(crate) fn format_times(count: u64) -> String {
     match count {
         1 => "once".to_owned(),
         2 => "twice".to_owned(),

@@ -1,319 +1,362 @@
-//! What all witnesses together say of each instance.
+//! Combines the evidence from all processes and logs into one record for each instance.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::recent_logs::{Heard, Said};
-use super::view::{View, instance_of};
-use crate::cluster::pasted::Pages;
+use super::recent_logs::{AddressSighting, RecentLogFailures};
+use super::view::{ProcessView, instance_of};
+use crate::cluster::pasted::ProcessPages;
 use crate::cluster::pod_list::ListedPod;
-use crate::doctor::rings::heartbeats::clock::{Alone, Skew};
-use crate::doctor::rings::{Assumed, Readiness, Witness};
+use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
+use crate::doctor::rings::{ProcessEvidence, Readiness, RingAssumptions};
 use crate::dskit::ring::InstanceState;
 
-/// Why an instance is thought to be gone.
+/// A piece of evidence that an instance is down.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Sign {
-    /// Its process was asked and did not answer.
-    Silent(Silence),
-    /// A log says that nothing takes connections at its address, and it has given no sign of life since. Whether they are
-    /// refused.
-    Closed(bool),
-    /// Its process says that it is stopping.
+pub(crate) enum DownSign {
+    /// The instance's process was queried and didn't respond.
+    Unresponsive(ConnectionFailure),
+    /// A log shows that connections to the instance fail, and it has shown no sign of life since. The flag is
+    /// true if they are refused, and false if they time out.
+    PortClosed(bool),
+    /// The process reports that it is stopping.
     Stopping,
-    /// Its process says that it starts; the ingester in it may run already.
+    /// The process reports that it is starting. Its ingester may already be running.
     Starting,
-    /// Its entry says that it was shutting down.
+    /// The ring entry shows that the instance was shutting down.
     Leaving,
-    /// Memberlists no longer have it.
-    Missing,
-    /// Its heartbeat is older than any that is still on its way.
-    Late(Duration),
-    /// The ring itself has given it up.
+    NotInMemberlist,
+    /// The last heartbeat, whose age this holds, is older than delays in gossip can explain.
+    LateHeartbeat(Duration),
+    /// The ring marks the instance as UNHEALTHY. Holds the age of the last heartbeat.
     Unhealthy(Duration),
 }
 
-/// How a process was silent.
+/// How a request to a process failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Silence {
-    /// Its machine answers, and nothing listens there.
+pub(crate) enum ConnectionFailure {
+    /// The machine is up, but nothing listens on the port.
     Refused,
-    /// Nothing came back at all: it is hung, or its machine is gone, or the way to it.
-    Hangs,
-    /// A browser can't tell.
-    Unclear,
+    /// Nothing came back: the process is hung, or its machine or the network is down.
+    TimedOut,
+    /// The error doesn't say which. Browsers hide the difference.
+    Unknown,
 }
 
-impl Silence {
-    /// Reads an error of a client, a proxy or Kubernetes.
-    fn of(error: &str) -> Self {
+impl ConnectionFailure {
+    /// Classifies an error message from a client, a proxy or Kubernetes.
+    fn from_error(error: &str) -> Self {
         let error = error.to_lowercase();
-        let has = |words: &[&str]| words.iter().any(|word| error.contains(word));
+        let contains_any = |needles: &[&str]| needles.iter().any(|needle| error.contains(needle));
         match () {
-            () if has(&["refused"]) => Self::Refused,
-            () if has(&["504", "timeout", "timed out", "deadline"]) => Self::Hangs,
-            () => Self::Unclear,
+            () if contains_any(&["refused"]) => Self::Refused,
+            () if contains_any(&["504", "timeout", "timed out", "deadline"]) => Self::TimedOut,
+            () => Self::Unknown,
         }
     }
 }
 
-/// An instance.
+/// Everything that pages and logs show about one ingester.
 #[derive(Debug, Clone)]
-pub(crate) struct Known {
+pub(crate) struct InstanceEvidence {
     pub(crate) id: Arc<str>,
-    /// Under which addresses it is known; more than one is one too many.
+    /// The instance's addresses in all copies of the ring. More than one indicates a problem.
     pub(crate) addrs: BTreeSet<Arc<str>>,
     pub(crate) state: InstanceState,
-    /// Its newest heartbeat in any copy of the ring, by its own clock.
+    /// The newest heartbeat in any copy of the ring, in Unix seconds by the instance's own clock.
     pub(crate) heartbeat: i64,
     pub(crate) registered: i64,
-    /// Whether its own process answered a moment ago.
-    pub(crate) answers: bool,
-    /// Whether it lives, and a log says that requests don't get through to it.
+    /// Whether the instance's own process responded just now.
+    pub(crate) responds: bool,
+    /// Whether the instance is running, but a log shows that requests don't reach it.
     pub(crate) is_cut_off: bool,
-    /// What Kubernetes says of its pod, if that is why it is silent.
-    pub(crate) down: Option<ListedPod>,
-    pub(crate) signs: Vec<Sign>,
+    /// The pod's status, if Kubernetes reports it as down.
+    pub(crate) down_pod: Option<ListedPod>,
+    pub(crate) signs: Vec<DownSign>,
 }
 
-/// Sentences name an instance by its ID.
-impl AsRef<str> for Known {
+/// Messages refer to an instance by its ID.
+impl AsRef<str> for InstanceEvidence {
     fn as_ref(&self) -> &str {
         &self.id
     }
 }
 
-impl Known {
-    /// Whether there is enough to count it as gone: the word of the ring or of Kubernetes, a closed port, or silence and something
-    /// else. What the others miss of it is not enough without that: all of it comes by gossip, and requests go another way.
-    pub(crate) fn is_gone(&self) -> bool {
-        let is_sure = |sign: &Sign| matches!(sign, Sign::Unhealthy(_) | Sign::Stopping | Sign::Closed(_));
-        let has_sign = self.silence().is_some() || self.starts();
-        let is_said_down = self.down.is_some();
-        !self.answers && (is_said_down || self.signs.iter().any(is_sure) || has_sign && self.signs.len() > 1)
+impl InstanceEvidence {
+    /// Whether the evidence suffices to count the instance as down: the ring or Kubernetes says so, its port
+    /// is closed, or it doesn't respond and there is a second sign. Late heartbeats and absence from
+    /// memberlist aren't enough alone, because they travel by gossip and requests don't.
+    pub(crate) fn is_down(&self) -> bool {
+        let is_conclusive = |sign: &DownSign| {
+            matches!(sign, DownSign::Unhealthy(_) | DownSign::Stopping | DownSign::PortClosed(_))
+        };
+        let is_unresponsive_or_starting = self.connection_failure().is_some() || self.is_starting();
+        let is_reported_down = self.down_pod.is_some();
+        !self.responds
+            && (is_reported_down
+                || self.signs.iter().any(is_conclusive)
+                || is_unresponsive_or_starting && self.signs.len() > 1)
     }
 
-    /// Whether it is stopping, and lets itself be asked for what it has until it is done.
+    /// Whether the instance is shutting down, and still serves queries until it is done.
     pub(crate) fn is_stopping(&self) -> bool {
-        self.signs.contains(&Sign::Stopping)
-            && self.silence().is_none()
-            && self.is_closed().is_none()
-            && !self.is_given_up()
+        self.signs.contains(&DownSign::Stopping)
+            && self.connection_failure().is_none()
+            && self.closed_port().is_none()
+            && !self.is_marked_unhealthy()
     }
 
-    /// Whether requests surely don't reach it.
-    pub(crate) fn is_missed(&self) -> bool {
-        self.is_gone() || self.is_cut_off
+    /// Whether requests certainly don't reach the instance.
+    pub(crate) fn is_unreachable(&self) -> bool {
+        self.is_down() || self.is_cut_off
     }
 
-    /// Whether requests may not reach it.
-    pub(crate) fn may_be_missed(&self) -> bool {
-        self.is_doubtful() || self.is_cut_off
+    pub(crate) fn may_be_unreachable(&self) -> bool {
+        self.may_be_down() || self.is_cut_off
     }
 
-    /// Whether it may be gone.
-    pub(crate) fn is_doubtful(&self) -> bool {
-        !self.answers && !self.signs.is_empty()
+    pub(crate) fn may_be_down(&self) -> bool {
+        !self.responds && !self.signs.is_empty()
     }
 
-    /// Whether its heartbeat is the newest thing that is known of it.
-    pub(crate) fn is_unasked(&self) -> bool {
-        !self.answers && !self.is_gone() && !self.starts() && self.silence().is_none()
+    /// Whether the instance wasn't queried, so that its heartbeat is the latest evidence about it.
+    pub(crate) fn is_unverified(&self) -> bool {
+        !self.responds && !self.is_down() && !self.is_starting() && self.connection_failure().is_none()
     }
 
-    /// Whether it has been started just now.
-    pub(crate) fn starts(&self) -> bool {
-        self.signs.contains(&Sign::Starting)
+    pub(crate) fn is_starting(&self) -> bool {
+        self.signs.contains(&DownSign::Starting)
     }
 
-    /// Whether a log says that its port is closed, and if so, whether connections are refused.
-    pub(crate) fn is_closed(&self) -> Option<bool> {
+    /// `Some` if a log shows that the instance's port is closed: true if connections are refused, false if
+    /// they time out.
+    pub(crate) fn closed_port(&self) -> Option<bool> {
         self.signs.iter().find_map(|sign| match sign {
-            Sign::Closed(is_refused) => Some(*is_refused),
+            DownSign::PortClosed(is_refused) => Some(*is_refused),
             _ => None,
         })
     }
 
-    /// Whether a ring has given it up, according to a page or a log.
-    pub(crate) fn is_given_up(&self) -> bool {
-        self.signs.iter().any(|sign| matches!(sign, Sign::Unhealthy(_)))
+    /// Whether a page or a log shows the instance as UNHEALTHY.
+    pub(crate) fn is_marked_unhealthy(&self) -> bool {
+        self.signs.iter().any(|sign| matches!(sign, DownSign::Unhealthy(_)))
     }
 
-    pub(crate) fn silence(&self) -> Option<Silence> {
+    pub(crate) fn connection_failure(&self) -> Option<ConnectionFailure> {
         self.signs.iter().find_map(|sign| match sign {
-            Sign::Silent(silence) => Some(*silence),
+            DownSign::Unresponsive(failure) => Some(*failure),
             _ => None,
         })
     }
 }
 
-/// How old the last heartbeat of a healthy ingester may be. One may be lost on the way; gossip takes a second or two, a busy
-/// process a little more. An ingester that sends them so rarely that they are nearly too old isn't healthy.
-pub(crate) fn latest(assumed: &Assumed) -> Duration {
-    (2 * assumed.heartbeat_period + Duration::from_secs(5)).min(assumed.ring.heartbeat_timeout * 3 / 4)
+/// The maximum age of a healthy ingester's last heartbeat. It allows for one lost heartbeat, a second or two
+/// of gossip, and a busy process. It stays below the timeout, because an ingester whose heartbeats nearly
+/// expire isn't healthy.
+pub(crate) fn max_heartbeat_age(assumptions: &RingAssumptions) -> Duration {
+    (2 * assumptions.heartbeat_period + Duration::from_secs(5))
+        .min(assumptions.ring.heartbeat_timeout * 3 / 4)
 }
 
-/// Puts together what is known of every instance.
-pub(crate) fn instances(
-    witnesses: &[Witness],
-    views: &[View<'_>],
-    skews: &[Skew],
-    heard: &Heard<'_>,
-    assumed: &Assumed,
-) -> Vec<Known> {
-    let mut all = BTreeMap::<Arc<str>, Known>::new();
+pub(crate) fn collect_evidence(
+    processes: &[ProcessEvidence],
+    views: &[ProcessView<'_>],
+    skews: &[ClockSkew],
+    log_failures: &RecentLogFailures<'_>,
+    assumptions: &RingAssumptions,
+) -> Vec<InstanceEvidence> {
+    let mut by_id = BTreeMap::<Arc<str>, InstanceEvidence>::new();
     for view in views {
         for (id, desc) in &view.page.desc.ingesters {
-            let known = all.entry(Arc::clone(id)).or_insert_with(|| Known {
+            let instance = by_id.entry(Arc::clone(id)).or_insert_with(|| InstanceEvidence {
                 id: Arc::clone(id),
                 addrs: BTreeSet::new(),
                 state: desc.state,
                 heartbeat: i64::MIN,
                 registered: desc.registered_timestamp,
-                answers: false,
+                responds: false,
                 is_cut_off: false,
-                down: None,
+                down_pod: None,
                 signs: Vec::new(),
             });
-            known.addrs.insert(Arc::clone(&desc.addr));
-            if desc.timestamp > known.heartbeat {
-                (known.heartbeat, known.state) = (desc.timestamp, desc.state);
-                known.registered = desc.registered_timestamp;
+            instance.addrs.insert(Arc::clone(&desc.addr));
+            if desc.timestamp > instance.heartbeat {
+                (instance.heartbeat, instance.state) = (desc.timestamp, desc.state);
+                instance.registered = desc.registered_timestamp;
             }
         }
     }
-    let places = Vec::from_iter(all.values().map(|known| {
-        let addr = known.addrs.first().cloned().unwrap_or_default();
-        (Arc::clone(&known.id), addr)
+    let addresses = Vec::from_iter(by_id.values().map(|instance| {
+        let addr = instance.addrs.first().cloned().unwrap_or_default();
+        (Arc::clone(&instance.id), addr)
     }));
-    for witness in witnesses {
-        let own = instance_of(witness, places.iter().map(|(id, addr)| (id, &**addr)));
-        let Some(known) = own.and_then(|id| all.get_mut(&id)) else { continue };
-        match &witness.answer {
-            Ok(Pages { pod: Some(pod), .. }) => {
-                known.down = Some(pod.clone()).filter(|pod| pod.is_down.is_some());
-                known.signs.extend(known.down.is_some().then_some(Sign::Silent(Silence::Refused)));
+    for process in processes {
+        let own_id = instance_of(process, addresses.iter().map(|(id, addr)| (id, &**addr)));
+        let Some(instance) = own_id.and_then(|id| by_id.get_mut(&id)) else { continue };
+        match &process.answer {
+            Ok(ProcessPages { pod: Some(pod), .. }) => {
+                instance.down_pod = Some(pod.clone()).filter(|pod| pod.is_down.is_some());
+                instance.signs.extend(
+                    instance.down_pod.is_some().then_some(DownSign::Unresponsive(ConnectionFailure::Refused)),
+                );
             }
-            Ok(_) if witness.readiness == Some(Readiness::Stopping) => known.signs.push(Sign::Stopping),
-            Ok(_) if witness.readiness == Some(Readiness::Starting) => known.signs.push(Sign::Starting),
-            Ok(_) => known.answers = true,
-            Err(why) if witness.is_silent() => known.signs.push(Sign::Silent(Silence::of(why))),
+            Ok(_) if process.readiness == Some(Readiness::Stopping) => {
+                instance.signs.push(DownSign::Stopping)
+            }
+            Ok(_) if process.readiness == Some(Readiness::Starting) => {
+                instance.signs.push(DownSign::Starting)
+            }
+            Ok(_) => instance.responds = true,
+            Err(error) if process.is_unresponsive() => {
+                instance.signs.push(DownSign::Unresponsive(ConnectionFailure::from_error(error)))
+            }
             Err(_) => {}
         }
     }
-    let doubts = doubts(views, &all, assumed);
-    for known in all.values_mut() {
-        listen(known, views, skews, heard, assumed);
-        let was_leaving = known.state == InstanceState::Leaving && known.silence().is_some();
-        known.signs.extend(was_leaving.then_some(Sign::Leaving));
-        known.signs.extend(is_missing(witnesses, known).then_some(Sign::Missing));
-        let is_given_up = known.is_given_up();
-        known.signs.extend(late(views, skews, known, &doubts, assumed).filter(|_| !is_given_up));
+    let cutoffs = false_alarm_cutoffs(views, &by_id, assumptions);
+    for instance in by_id.values_mut() {
+        apply_log_evidence(instance, views, skews, log_failures, assumptions);
+        let was_leaving = instance.state == InstanceState::Leaving && instance.connection_failure().is_some();
+        instance.signs.extend(was_leaving.then_some(DownSign::Leaving));
+        instance
+            .signs
+            .extend(is_missing_from_memberlist(processes, instance).then_some(DownSign::NotInMemberlist));
+        let is_unhealthy = instance.is_marked_unhealthy();
+        instance.signs.extend(
+            stale_heartbeat_sign(views, skews, instance, &cutoffs, assumptions).filter(|_| !is_unhealthy),
+        );
     }
-    all.into_values().collect()
+    by_id.into_values().collect()
 }
 
-/// Adds what logs say about an instance. A heartbeat or an answer since then shows that it is alive.
-fn listen(known: &mut Known, views: &[View<'_>], skews: &[Skew], heard: &Heard<'_>, assumed: &Assumed) {
-    /// Heartbeats have whole seconds, and clocks differ a little.
-    const SLACK: i64 = 2;
-    /// Seconds within which a connection that got no answer is tried again.
-    const TRIED_AGAIN: i64 = 30;
+/// Adds the log evidence about an instance. A later heartbeat or response shows that the instance is alive.
+fn apply_log_evidence(
+    instance: &mut InstanceEvidence,
+    views: &[ProcessView<'_>],
+    skews: &[ClockSkew],
+    log_failures: &RecentLogFailures<'_>,
+    assumptions: &RingAssumptions,
+) {
+    /// Heartbeats have a resolution of one second, and clocks differ slightly.
+    const TOLERANCE_SECS: i64 = 2;
+    /// A connection that timed out is retried within this time.
+    const RETRY_SECS: i64 = 30;
 
-    let ahead = |id: &str| skews.iter().find(|skew| *skew.id == *id).map_or(0, |skew| skew.seconds);
-    let own = views.iter().filter(|view| view.own.as_ref() == Some(&known.id));
-    let answered = own.map(|view| view.now.unix_secs() - ahead(&known.id)).max();
-    let written = known.heartbeat - ahead(&known.id);
-    let lived = written.max(answered.unwrap_or(written));
-    let has_answered = known.answers && answered.is_none();
-    if let Some((is_refused, Said { first, last, .. })) = heard.closed(&known.addrs) {
-        // An ingester that has only just started again refused connections until then, unless requests still fail.
-        let patience = if is_refused && !heard.fails() { 0 } else { TRIED_AGAIN };
-        let is_back =
-            last.zip(heard.now).is_some_and(|(last, now)| lived > last + SLACK && now - last > patience);
-        match !has_answered && first.map_or(!known.answers, |first| lived <= first + SLACK) {
-            true => known.signs.push(Sign::Closed(is_refused)),
-            false => known.is_cut_off = !is_back,
+    let skew_secs = |id: &str| skews.iter().find(|skew| *skew.id == *id).map_or(0, |skew| skew.seconds);
+    let own_views = views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
+    let responded_at = own_views.map(|view| view.now.unix_secs() - skew_secs(&instance.id)).max();
+    let heartbeat_at = instance.heartbeat - skew_secs(&instance.id);
+    let last_alive_at = heartbeat_at.max(responded_at.unwrap_or(heartbeat_at));
+    let responded_without_time = instance.responds && responded_at.is_none();
+    if let Some((is_refused, AddressSighting { first, last, .. })) =
+        log_failures.connection_failure(&instance.addrs)
+    {
+        // Refusals are expected until an ingester has restarted, so they end with its first sign of life,
+        // unless requests still fail.
+        let grace_secs = if is_refused && !log_failures.do_requests_fail() { 0 } else { RETRY_SECS };
+        let has_recovered = last
+            .zip(log_failures.now)
+            .is_some_and(|(last, now)| last_alive_at > last + TOLERANCE_SECS && now - last > grace_secs);
+        match !responded_without_time
+            && first.map_or(!instance.responds, |first| last_alive_at <= first + TOLERANCE_SECS)
+        {
+            true => instance.signs.push(DownSign::PortClosed(is_refused)),
+            false => instance.is_cut_off = !has_recovered,
         }
     }
-    let time_out = assumed.ring.heartbeat_timeout.as_secs() as i64;
-    let unhealthy = heard.unhealthy.iter().find(|said| known.addrs.iter().any(|addr| said.is_about(addr)));
-    if let Some(last) = unhealthy.and_then(|said| said.last)
-        && !has_answered
-        && lived + time_out <= last + SLACK
+    let timeout = assumptions.ring.heartbeat_timeout.as_secs() as i64;
+    let unhealthy = log_failures
+        .unhealthy
+        .iter()
+        .find(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)));
+    if let Some(last) = unhealthy.and_then(|sighting| sighting.last)
+        && !responded_without_time
+        && last_alive_at + timeout <= last + TOLERANCE_SECS
     {
-        known.signs.push(Sign::Unhealthy(Duration::from_secs((last - written).max(0) as u64)));
+        instance.signs.push(DownSign::Unhealthy(Duration::from_secs((last - heartbeat_at).max(0) as u64)));
     }
-    known.answers &= !known.signs.iter().any(|sign| matches!(sign, Sign::Closed(_) | Sign::Unhealthy(_)));
+    instance.responds &=
+        !instance.signs.iter().any(|sign| matches!(sign, DownSign::PortClosed(_) | DownSign::Unhealthy(_)));
 }
 
-/// Whether all that was shown of memberlists has lost it.
-fn is_missing(witnesses: &[Witness], known: &Known) -> bool {
-    let addr = known.addrs.first().map_or("", |addr| addr);
-    let is_silent = known.silence().is_some();
-    let answers = witnesses.iter().filter(|witness| witness.pages().is_some()).count() as u64;
-    let lacks = |pages: &Pages| {
-        let counted = pages.metrics.as_ref().and_then(|metrics| metrics.cluster_members);
-        match (&pages.memberlist, counted) {
-            // A member that is alone says nothing of the others, unless those are silent as well.
-            (Some(list), _) => {
-                (list.members.len() > 1 || is_silent).then(|| list.member_of(&known.id, addr).is_none())
-            }
-            // As many as answer: no other is left.
-            (None, Some(members)) => is_silent.then_some(members <= answers),
+/// Whether the instance is missing from every memberlist that is known.
+fn is_missing_from_memberlist(processes: &[ProcessEvidence], instance: &InstanceEvidence) -> bool {
+    let addr = instance.addrs.first().map_or("", |addr| addr);
+    let is_unresponsive = instance.connection_failure().is_some();
+    let responding_count = processes.iter().filter(|process| process.pages().is_some()).count() as u64;
+    let lacks_instance = |pages: &ProcessPages| {
+        let member_count = pages.metrics.as_ref().and_then(|metrics| metrics.cluster_members);
+        match (&pages.memberlist, member_count) {
+            // A member that is alone proves nothing about the others, unless they also fail to respond.
+            (Some(list), _) => (list.members.len() > 1 || is_unresponsive)
+                .then(|| list.member_of(&instance.id, addr).is_none()),
+            // If the responding processes account for all members, the instance isn't one.
+            (None, Some(members)) => is_unresponsive.then_some(members <= responding_count),
             (None, None) => None,
         }
     };
-    let said = Vec::from_iter(witnesses.iter().filter_map(|witness| lacks(witness.pages()?)));
-    !said.is_empty() && said.iter().all(|lacks| *lacks)
+    let votes = Vec::from_iter(processes.iter().filter_map(|process| lacks_instance(process.pages()?)));
+    !votes.is_empty() && votes.iter().all(|is_missing| *is_missing)
 }
 
-/// For each view, the oldest heartbeat with which an entry that it gives up may be that of a running ingester.
-fn doubts(views: &[View<'_>], all: &BTreeMap<Arc<str>, Known>, assumed: &Assumed) -> Vec<Option<i64>> {
-    let (time_out, period) = (assumed.ring.heartbeat_timeout, assumed.heartbeat_period.as_secs() as i64);
-    let doubt = |view: &View<'_>| {
-        let given_up = |known: &Known| view.gives_up(&known.id, time_out);
+/// For each view, the oldest heartbeat at which an entry that the view marks UNHEALTHY may still belong to a
+/// running ingester. `None` if there is no reason to doubt the view.
+fn false_alarm_cutoffs(
+    views: &[ProcessView<'_>],
+    by_id: &BTreeMap<Arc<str>, InstanceEvidence>,
+    assumptions: &RingAssumptions,
+) -> Vec<Option<i64>> {
+    let (timeout, period) =
+        (assumptions.ring.heartbeat_timeout, assumptions.heartbeat_period.as_secs() as i64);
+    let cutoff = |view: &ProcessView<'_>| {
+        let is_unhealthy = |instance: &InstanceEvidence| view.marks_unhealthy(&instance.id, timeout);
         let entries = || view.page.desc.ingesters.iter();
-        // Either its timeout is too short, or no ingester can write its heartbeat.
-        let is_everywhere = entries().all(|(id, _)| view.gives_up(id, time_out));
-        let runs = |known: &&Known| {
-            let age = view.age(&known.id).unwrap_or_default();
-            let is_early = age < time_out.as_secs() as i64;
-            given_up(known) && (known.answers && (is_early || is_everywhere) || is_early && age < period)
+        // If all entries are UNHEALTHY, either the view's timeout is too short, or no ingester can write its
+        // heartbeat.
+        let are_all_unhealthy = entries().all(|(id, _)| view.marks_unhealthy(id, timeout));
+        let is_false_alarm = |instance: &&InstanceEvidence| {
+            let age = view.heartbeat_age(&instance.id).unwrap_or_default();
+            let is_early = age < timeout.as_secs() as i64;
+            is_unhealthy(instance)
+                && (instance.responds && (is_early || are_all_unhealthy) || is_early && age < period)
         };
-        let heartbeat = |known: &Known| view.page.desc.ingesters.get(&known.id).map(|desc| desc.timestamp);
-        all.values().filter(runs).filter_map(heartbeat).max().map(|newest| newest - period)
+        let heartbeat = |instance: &InstanceEvidence| {
+            view.page.desc.ingesters.get(&instance.id).map(|desc| desc.timestamp)
+        };
+        by_id.values().filter(is_false_alarm).filter_map(heartbeat).max().map(|newest| newest - period)
     };
-    views.iter().map(doubt).collect()
+    views.iter().map(cutoff).collect()
 }
 
-/// Whether its heartbeat is too old, by the clocks that are right.
-fn late(
-    views: &[View<'_>],
-    skews: &[Skew],
-    known: &Known,
-    doubts: &[Option<i64>],
-    assumed: &Assumed,
-) -> Option<Sign> {
-    let is_off = |id: &Arc<str>| skews.iter().any(|skew| skew.id == *id);
-    if is_off(&known.id) {
+/// A sign if the instance's heartbeat is too old, according to the views whose clocks are right.
+fn stale_heartbeat_sign(
+    views: &[ProcessView<'_>],
+    skews: &[ClockSkew],
+    instance: &InstanceEvidence,
+    cutoffs: &[Option<i64>],
+    assumptions: &RingAssumptions,
+) -> Option<DownSign> {
+    let has_skew = |id: &Arc<str>| skews.iter().any(|skew| skew.id == *id);
+    if has_skew(&instance.id) {
         return None;
     }
-    // A page without a name may be that of the process that is alone.
-    let is_doubtful = |view: &&View<'_>| match &view.own {
-        Some(own) => is_off(own) || *own == known.id,
-        None => skews.iter().any(|skew| matches!(skew.alone, Alone::Perhaps | Alone::Surely)),
+    // A page from an unknown source may come from the isolated process.
+    let is_unreliable = |view: &&ProcessView<'_>| match &view.own_id {
+        Some(own) => has_skew(own) || *own == instance.id,
+        None => skews.iter().any(|skew| matches!(skew.isolation, Isolation::Possible | Isolation::Confirmed)),
     };
-    let honest = views.iter().zip(doubts).filter(|(view, _)| !is_doubtful(view));
-    let seen = Vec::from_iter(honest.filter_map(|(view, doubt)| Some((view.age(&known.id)?, view, doubt))));
-    let age = Duration::from_secs(seen.iter().map(|(age, ..)| *age).min()?.max(0) as u64);
-    let is_given_up = |(age, view, doubt): &(i64, &View<'_>, &Option<i64>)| {
-        view.gives_up(&known.id, assumed.ring.heartbeat_timeout)
-            && (known.answers || doubt.is_none_or(|oldest| view.now.unix_secs() - age < oldest))
+    let reliable = views.iter().zip(cutoffs).filter(|(view, _)| !is_unreliable(view));
+    let ages = Vec::from_iter(
+        reliable.filter_map(|(view, cutoff)| Some((view.heartbeat_age(&instance.id)?, view, cutoff))),
+    );
+    let age = Duration::from_secs(ages.iter().map(|(age, ..)| *age).min()?.max(0) as u64);
+    let is_unhealthy = |(age, view, cutoff): &(i64, &ProcessView<'_>, &Option<i64>)| {
+        view.marks_unhealthy(&instance.id, assumptions.ring.heartbeat_timeout)
+            && (instance.responds || cutoff.is_none_or(|oldest| view.now.unix_secs() - age < oldest))
     };
-    if seen.iter().all(is_given_up) {
-        return Some(Sign::Unhealthy(age));
+    if ages.iter().all(is_unhealthy) {
+        return Some(DownSign::Unhealthy(age));
     }
-    (age > latest(assumed)).then_some(Sign::Late(age))
+    (age > max_heartbeat_age(assumptions)).then_some(DownSign::LateHeartbeat(age))
 }

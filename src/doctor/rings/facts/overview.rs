@@ -1,50 +1,59 @@
-//! What all questions about a cluster start from: the witnesses, what they know together, and whether requests work.
+//! The combined evidence about a cluster, on which all findings are based, and whether requests work through
+//! the worst-off process.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::instances::{Known, Sign};
-use super::process_outcome::Outcome;
-use super::recent_logs::Heard;
-use super::view::{self, View};
+use super::instances::{DownSign, InstanceEvidence};
+use super::process_outcome::RequestOutcome;
+use super::recent_logs::RecentLogFailures;
+use super::view::{self, ProcessView};
 use super::{instances, process_outcome};
-use crate::base::text::are;
+use crate::base::text::is_or_are;
 use crate::base::time::WallTime;
 use crate::doctor::rings::heartbeats::clock;
-use crate::doctor::rings::heartbeats::clock::{Alone, Skew};
-use crate::doctor::rings::wording::{names_of, refused, requests};
-use crate::doctor::rings::{Assumed, Readiness, Reading, Witness, wording};
+use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
+use crate::doctor::rings::wording::{describe_requests, format_names, push_failure_text};
+use crate::doctor::rings::{LogReport, ProcessEvidence, Readiness, RingAssumptions, wording};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
-use crate::loki::service::Service;
+use crate::loki::service::Availability;
 
-/// All that the witnesses have in common.
-pub(crate) struct Overview<'w> {
-    pub(crate) witnesses: &'w [Witness],
-    pub(crate) views: Vec<View<'w>>,
-    pub(crate) skews: Vec<Skew>,
-    /// What logs say of now.
-    pub(crate) heard: Heard<'w>,
-    pub(crate) known: Vec<Known>,
-    pub(crate) assumed: &'w Assumed,
+/// The evidence from all processes and logs, combined.
+pub(crate) struct ClusterEvidence<'w> {
+    pub(crate) processes: &'w [ProcessEvidence],
+    pub(crate) views: Vec<ProcessView<'w>>,
+    pub(crate) skews: Vec<ClockSkew>,
+    pub(crate) log_failures: RecentLogFailures<'w>,
+    pub(crate) instance: Vec<InstanceEvidence>,
+    pub(crate) assumptions: &'w RingAssumptions,
 }
 
-impl<'w> Overview<'w> {
-    pub(crate) fn of(witnesses: &'w [Witness], assumed: &'w Assumed, log: Option<&'w Reading>) -> Self {
-        let views = view::views(witnesses);
-        let skews = clock::skews(witnesses, &views);
-        let mut heard = Heard::of(log, newest(witnesses, &views, &skews));
-        // A log that was written with a wrong clock doesn't show what came first.
-        if skews.iter().any(|skew| matches!(skew.alone, Alone::No | Alone::Unheard)) {
-            heard.forget_addresses();
+impl<'w> ClusterEvidence<'w> {
+    pub(crate) fn new(
+        processes: &'w [ProcessEvidence],
+        assumptions: &'w RingAssumptions,
+        log: Option<&'w LogReport>,
+    ) -> Self {
+        let views = view::collect_views(processes);
+        let skews = clock::find_skews(processes, &views);
+        let mut log_failures = RecentLogFailures::from_log(log, newest_page_time(processes, &views, &skews));
+        // A log that was written with a wrong clock doesn't show the order of events.
+        if skews
+            .iter()
+            .any(|skew| matches!(skew.isolation, Isolation::Connected | Isolation::HeartbeatsMissing))
+        {
+            log_failures.clear_addresses();
         }
-        let known = instances::instances(witnesses, &views, &skews, &heard, assumed);
-        Self { witnesses, views, skews, heard, known, assumed }
+        let instance = instances::collect_evidence(processes, &views, &skews, &log_failures, assumptions);
+        Self { processes, views, skews, log_failures, instance, assumptions }
     }
 
-    /// The instances of which that is true.
-    pub(crate) fn those(&self, is_so: impl Fn(&Known) -> bool) -> Vec<&Known> {
-        self.known.iter().filter(|known| is_so(known)).collect()
+    pub(crate) fn instances_where(
+        &self,
+        predicate: impl Fn(&InstanceEvidence) -> bool,
+    ) -> Vec<&InstanceEvidence> {
+        self.instance.iter().filter(|instance| predicate(instance)).collect()
     }
 
     /// The time of the newest page.
@@ -52,239 +61,298 @@ impl<'w> Overview<'w> {
         self.views.iter().map(|view| view.now).max()
     }
 
-    /// By how many seconds the clock of a witness is ahead of the others'. Each page of a process may be a witness of its own.
-    pub(crate) fn ahead(&self, witness: &Witness) -> i64 {
-        let is_it = |view: &&View<'_>| {
-            std::ptr::eq(view.witness, witness) || witness.host.is_some() && view.witness.host == witness.host
+    /// Seconds by which a process's clock is ahead of the others. Also matches by host, because each page of
+    /// a process may be a separate `ProcessEvidence`.
+    pub(crate) fn skew_secs(&self, process: &ProcessEvidence) -> i64 {
+        let is_same_process = |view: &&ProcessView<'_>| {
+            std::ptr::eq(view.process, process) || process.host.is_some() && view.process.host == process.host
         };
-        let own = self.views.iter().find(is_it).and_then(|view| view.own.as_ref());
-        self.skews.iter().find(|skew| Some(&skew.id) == own).map_or(0, |skew| skew.seconds)
+        let own_id = self.views.iter().find(is_same_process).and_then(|view| view.own_id.as_ref());
+        self.skews.iter().find(|skew| Some(&skew.id) == own_id).map_or(0, |skew| skew.seconds)
     }
 
-    /// Whether requests work through the process that is worst off, if these are gone.
-    pub(crate) fn worst(&self, is_gone: impl Fn(&Known) -> bool) -> Option<Worst<'_>> {
-        self.worst_of(|view| process_outcome::if_gone(view, &self.assumed.ring, &self.known, &is_gone))
-    }
-
-    pub(crate) fn worst_of(&self, outcome: impl Fn(&View<'_>) -> Outcome) -> Option<Worst<'_>> {
-        let is_ready = |view: &View<'_>| matches!(view.witness.readiness, None | Some(Readiness::Ready));
-        let size = |view: &View<'_>| view.page.desc.ingesters.len();
-        let has_ready = self.views.iter().any(is_ready);
-        let widest = self.views.iter().filter(|view| is_ready(view)).map(size).max().unwrap_or_default();
-        // A joining process knows itself first. If it knows the others, they know it in a moment.
-        let knows_all = |view: &View<'_>| {
-            let ready = self.views.iter().filter(|view| is_ready(view));
-            ready.filter_map(|ready| ready.own.as_ref()).all(|own| view.page.desc.ingesters.contains_key(own))
-        };
-        let counts = |view: &View<'_>| !has_ready || is_ready(view) || size(view) > widest && knows_all(view);
-        let has_news = self.views.iter().any(|view| counts(view) && !self.lags(view));
-        let all = Vec::from_iter(self.views.iter().map(|view| (view, outcome(view))));
-        let counted = all.iter().filter(|(view, _)| counts(view) && !(has_news && self.lags(view)));
-        let outcomes = Vec::from_iter(counted.map(|(view, own)| (*view, with_queriers(view, *own, &all))));
-        let [pushes, queries] = taken(&outcomes);
-        let (_, push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
-        let (_, query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
-        let outcome = Outcome { query: query.query, ..*push };
-        let heard = |view: &View<'_>| !has_ready || is_ready(view);
-        let works = outcomes.iter().filter(|_| outcome.query != Service::Fails);
-        let late = works.flat_map(|(view, _)| queriers(view, &all));
-        let late = late.filter(|(view, own)| own.query == Service::Fails && view.takes_queries);
-        Some(Worst {
-            outcome,
-            pushing: alike(&pushes, heard, |one| one.push == outcome.push),
-            querying: alike(&queries, heard, |one| one.query == outcome.query),
-            late: BTreeSet::from_iter(late.map(|(view, _)| view.name.as_str())),
+    /// The outcome of requests through the worst-off process, if the instances that match `is_down` are down.
+    pub(crate) fn worst_if_down(
+        &self,
+        is_down: impl Fn(&InstanceEvidence) -> bool,
+    ) -> Option<WorstOutcome<'_>> {
+        self.worst_outcome(|view| {
+            process_outcome::if_down(view, &self.assumptions.ring, &self.instance, &is_down)
         })
     }
 
-    /// Whether a process hasn't heard yet that a joining ingester has become ACTIVE, which takes a few seconds.
-    fn lags(&self, view: &View<'_>) -> bool {
-        const NEWS_TAKES: i64 = 15;
+    pub(crate) fn worst_outcome(
+        &self,
+        outcome_for: impl Fn(&ProcessView<'_>) -> RequestOutcome,
+    ) -> Option<WorstOutcome<'_>> {
+        let is_ready =
+            |view: &ProcessView<'_>| matches!(view.process.readiness, None | Some(Readiness::Ready));
+        let size = |view: &ProcessView<'_>| view.page.desc.ingesters.len();
+        let has_ready = self.views.iter().any(is_ready);
+        let max_ready_size =
+            self.views.iter().filter(|view| is_ready(view)).map(size).max().unwrap_or_default();
+        // A joining process knows itself first. Once it knows the others, they will know it in a moment.
+        let knows_all = |view: &ProcessView<'_>| {
+            let ready = self.views.iter().filter(|view| is_ready(view));
+            ready
+                .filter_map(|ready| ready.own_id.as_ref())
+                .all(|own| view.page.desc.ingesters.contains_key(own))
+        };
+        let is_relevant = |view: &ProcessView<'_>| {
+            !has_ready || is_ready(view) || size(view) > max_ready_size && knows_all(view)
+        };
+        let has_current_view = self.views.iter().any(|view| is_relevant(view) && !self.is_lagging(view));
+        let all_outcomes = Vec::from_iter(self.views.iter().map(|view| (view, outcome_for(view))));
+        let relevant = all_outcomes
+            .iter()
+            .filter(|(view, _)| is_relevant(view) && !(has_current_view && self.is_lagging(view)));
+        let outcomes =
+            Vec::from_iter(relevant.map(|(view, own)| (*view, with_queriers(view, *own, &all_outcomes))));
+        let [pushes, queries] = split_by_role(&outcomes);
+        let (_, push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
+        let (_, query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
+        let outcome = RequestOutcome { query: query.query, ..*push };
+        let gets_traffic = |view: &ProcessView<'_>| !has_ready || is_ready(view);
+        let working = outcomes.iter().filter(|_| outcome.query != Availability::Fails);
+        let failing_queriers = working.flat_map(|(view, _)| queriers(view, &all_outcomes));
+        let failing_queriers =
+            failing_queriers.filter(|(view, own)| own.query == Availability::Fails && view.takes_queries);
+        Some(WorstOutcome {
+            outcome,
+            push_processes: names_with_outcome(&pushes, gets_traffic, |other| other.push == outcome.push),
+            query_processes: names_with_outcome(&queries, gets_traffic, |other| other.query == outcome.query),
+            failing_queriers: BTreeSet::from_iter(failing_queriers.map(|(view, _)| view.name.as_str())),
+        })
+    }
 
-        self.known.iter().filter(|known| known.state == InstanceState::Active).any(|known| {
-            view.page.desc.ingesters.get(&known.id).is_some_and(|heard| {
-                heard.state != known.state && view.now.unix_secs() - heard.registered_timestamp < NEWS_TAKES
+    /// Whether a process doesn't know yet that a joining ingester has become ACTIVE, which takes a few
+    /// seconds.
+    fn is_lagging(&self, view: &ProcessView<'_>) -> bool {
+        const JOIN_PROPAGATION_SECS: i64 = 15;
+
+        self.instance.iter().filter(|instance| instance.state == InstanceState::Active).any(|instance| {
+            view.page.desc.ingesters.get(&instance.id).is_some_and(|entry| {
+                entry.state != instance.state
+                    && view.now.unix_secs() - entry.registered_timestamp < JOIN_PROPAGATION_SECS
             })
         })
     }
 
     /// Seconds since an instance's newest heartbeat. A log may be newer than all pages.
-    pub(crate) fn age(&self, known: &Known) -> Option<i64> {
-        let seen = self.views.iter().filter(|view| view.page.desc.ingesters.contains_key(&known.id));
-        let now = seen.map(|view| view.now.unix_secs()).min()?;
-        Some(self.heard.last.map_or(now, |last| now.max(last)) - known.heartbeat)
+    pub(crate) fn heartbeat_age(&self, instance: &InstanceEvidence) -> Option<i64> {
+        let views_with_entry =
+            self.views.iter().filter(|view| view.page.desc.ingesters.contains_key(&instance.id));
+        let now = views_with_entry.map(|view| view.now.unix_secs()).min()?;
+        Some(self.log_failures.last.map_or(now, |last| now.max(last)) - instance.heartbeat)
     }
 
     /// `2 of 3 ingesters are down: loki-1 and loki-2.`
-    pub(crate) fn lost(&self, lost: &[&Known]) -> String {
-        self.some(lost, &format!("{} {}", are(lost.len()), down(lost)))
+    pub(crate) fn describe_lost(&self, describe_lost: &[&InstanceEvidence]) -> String {
+        self.describe_subset(
+            describe_lost,
+            &format!("{} {}", is_or_are(describe_lost.len()), state_label(describe_lost)),
+        )
     }
 
     /// `2 of 3 ingesters aren't responding: loki-1 and loki-2.`
-    pub(crate) fn some(&self, these: &[&Known], do_what: &str) -> String {
-        format!("{} of {} ingesters {do_what}: {}.", these.len(), self.known.len(), names_of(these))
+    pub(crate) fn describe_subset(&self, subset: &[&InstanceEvidence], predicate_text: &str) -> String {
+        format!(
+            "{} of {} ingesters {predicate_text}: {}.",
+            subset.len(),
+            self.instance.len(),
+            format_names(subset)
+        )
     }
 }
 
-/// The time of the newest page, by clocks that are right if there are any. Without a ring of the ingesters, that of others counts.
-fn newest(witnesses: &[Witness], views: &[View<'_>], skews: &[Skew]) -> Option<i64> {
-    let is_right = |view: &&View<'_>| !skews.iter().any(|skew| Some(&skew.id) == view.own.as_ref());
-    let now = |view: &View<'_>| view.now.unix_secs();
-    let others = || {
-        let pages = witnesses.iter().filter_map(|witness| witness.answer.as_ref().ok());
+/// The time of the newest page, preferring clocks without skew. Falls back to the auxiliary rings if there is
+/// no ingester ring.
+fn newest_page_time(
+    processes: &[ProcessEvidence],
+    views: &[ProcessView<'_>],
+    skews: &[ClockSkew],
+) -> Option<i64> {
+    let is_unskewed =
+        |view: &&ProcessView<'_>| !skews.iter().any(|skew| Some(&skew.id) == view.own_id.as_ref());
+    let now = |view: &ProcessView<'_>| view.now.unix_secs();
+    let auxiliary_time = || {
+        let pages = processes.iter().filter_map(|process| process.answer.as_ref().ok());
         let rings = pages.flat_map(|pages| &pages.others).filter_map(|other| other.page.now);
         rings.map(WallTime::unix_secs).max()
     };
-    let right = views.iter().filter(is_right).map(now).max();
-    right.or_else(|| views.iter().map(now).min()).or_else(others)
+    let unskewed_time = views.iter().filter(is_unskewed).map(now).max();
+    unskewed_time.or_else(|| views.iter().map(now).min()).or_else(auxiliary_time)
 }
 
-/// Those that take queries from a process. They find each other by gossip.
+/// The queriers that take queries from a process. They find each other by gossip.
 fn queriers<'a, 'v, 'w>(
-    view: &'a View<'w>,
-    all: &'a [(&'v View<'w>, Outcome)],
-) -> impl Iterator<Item = &'a (&'v View<'w>, Outcome)> {
-    let knows = |one: &View<'_>, other: &View<'_>| {
-        other.own.as_ref().is_none_or(|id| one.page.desc.ingesters.contains_key(id))
+    view: &'a ProcessView<'w>,
+    outcomes: &'a [(&'v ProcessView<'w>, RequestOutcome)],
+) -> impl Iterator<Item = &'a (&'v ProcessView<'w>, RequestOutcome)> {
+    let knows = |viewer: &ProcessView<'_>, other: &ProcessView<'_>| {
+        other.own_id.as_ref().is_none_or(|id| viewer.page.desc.ingesters.contains_key(id))
     };
-    let has_querier = all.iter().any(|(querier, _)| querier.takes_queries);
-    // One that is starting or stopping takes none.
-    let takes = move |querier: &View<'_>| {
-        !matches!(querier.witness.readiness, Some(Readiness::Starting | Readiness::Stopping))
+    let has_querier = outcomes.iter().any(|(querier, _)| querier.takes_queries);
+    // A process that is starting or stopping takes no queries.
+    let is_available = move |querier: &ProcessView<'_>| {
+        !matches!(querier.process.readiness, Some(Readiness::Starting | Readiness::Stopping))
             && (!has_querier || querier.takes_queries)
     };
-    all.iter().filter(move |(querier, _)| takes(querier) && knows(view, querier) && knows(querier, view))
+    outcomes
+        .iter()
+        .filter(move |(querier, _)| is_available(querier) && knows(view, querier) && knows(querier, view))
 }
 
-/// Whether requests through a process work, if it and the queriers have these outcomes. A query goes to any querier, and a query
-/// frontend tries one that fails again, up to five times: while at least half of them answer, it gets through.
-pub(crate) fn with_queriers(view: &View<'_>, own: Outcome, all: &[(&View<'_>, Outcome)]) -> Outcome {
-    let (failing, answering) = queriers(view, all)
+/// Combines a process's own outcome with those of its queriers. A query goes to any querier, and the query
+/// frontend retries a failed query up to five times, so it succeeds while at least half of the queriers work.
+pub(crate) fn with_queriers(
+    view: &ProcessView<'_>,
+    own: RequestOutcome,
+    outcomes: &[(&ProcessView<'_>, RequestOutcome)],
+) -> RequestOutcome {
+    let (failing, working) = queriers(view, outcomes)
         .map(|(_, outcome)| outcome.query)
-        .partition::<Vec<_>, _>(|query| *query == Service::Fails);
-    let query = match answering.iter().min() {
+        .partition::<Vec<_>, _>(|query| *query == Availability::Fails);
+    let query = match working.iter().min() {
         Some(worst) if failing.is_empty() => *worst,
-        Some(_) if failing.len() <= answering.len() => Service::NoSpare,
-        // The others don't know it yet.
+        Some(_) if failing.len() <= working.len() => Availability::NoSpare,
+        // The queriers don't know this process yet.
         None if failing.is_empty() => own.query,
-        _ => Service::Fails,
+        _ => Availability::Fails,
     };
-    Outcome { query, ..own }
+    RequestOutcome { query, ..own }
 }
 
-/// The processes whose pushes count, and those whose queries do: the ones that take them, by their names. If none takes one of them,
-/// the best ring tells of it; if none takes either, all do.
-fn taken<'v, 'w>(all: &[(&'v View<'w>, Outcome)]) -> [Vec<(&'v View<'w>, Outcome)>; 2] {
-    let taking =
-        |takes: fn(&View<'_>) -> bool| Vec::from_iter(all.iter().filter(|(view, _)| takes(view)).copied());
-    let best = |service: fn(&Outcome) -> Service| {
-        Vec::from_iter(all.iter().max_by_key(|(_, outcome)| service(outcome)).copied())
+/// The processes that take pushes and those that take queries, judging by their names. If no process takes
+/// one kind of request, the view with the best outcome stands in for it. If no process takes either kind, all
+/// count for both.
+fn split_by_role<'v, 'w>(
+    outcomes: &[(&'v ProcessView<'w>, RequestOutcome)],
+) -> [Vec<(&'v ProcessView<'w>, RequestOutcome)>; 2] {
+    let with_role = |has_role: fn(&ProcessView<'_>) -> bool| {
+        Vec::from_iter(outcomes.iter().filter(|(view, _)| has_role(view)).copied())
     };
-    match (taking(|view| view.takes_pushes), taking(|view| view.takes_queries)) {
-        (pushes, queries) if pushes.is_empty() && queries.is_empty() => [all.to_vec(), all.to_vec()],
+    let best = |service: fn(&RequestOutcome) -> Availability| {
+        Vec::from_iter(outcomes.iter().max_by_key(|(_, outcome)| service(outcome)).copied())
+    };
+    match (with_role(|view| view.takes_pushes), with_role(|view| view.takes_queries)) {
+        (pushes, queries) if pushes.is_empty() && queries.is_empty() => {
+            [outcomes.to_vec(), outcomes.to_vec()]
+        }
         (pushes, queries) if pushes.is_empty() => [best(|outcome| outcome.push), queries],
         (pushes, queries) if queries.is_empty() => [pushes, best(|outcome| outcome.query)],
         (pushes, queries) => [pushes, queries],
     }
 }
 
-/// The names of those that are heard and have such an outcome; none if all do.
-fn alike<'v>(
-    all: &[(&'v View<'_>, Outcome)],
-    heard: impl Fn(&View<'_>) -> bool,
-    is_alike: impl Fn(&Outcome) -> bool,
+/// The names of the processes that get traffic and have a matching outcome. Empty if all of them match.
+fn names_with_outcome<'v>(
+    outcomes: &[(&'v ProcessView<'_>, RequestOutcome)],
+    gets_traffic: impl Fn(&ProcessView<'_>) -> bool,
+    is_match: impl Fn(&RequestOutcome) -> bool,
 ) -> Vec<&'v str> {
-    let heard = all.iter().filter(|(view, _)| heard(view));
-    let (alike, others) = heard.partition::<Vec<_>, _>(|(_, outcome)| is_alike(outcome));
+    let serving = outcomes.iter().filter(|(view, _)| gets_traffic(view));
+    let (matching, others) = serving.partition::<Vec<_>, _>(|(_, outcome)| is_match(outcome));
     match others.is_empty() {
         true => Vec::new(),
-        false => alike.iter().map(|(view, _)| view.name.as_str()).collect(),
+        false => matching.iter().map(|(view, _)| view.name.as_str()).collect(),
     }
 }
 
-/// Whether requests work where that is worst.
-pub(crate) struct Worst<'w> {
-    pub(crate) outcome: Outcome,
-    /// The processes whose pushes have this outcome; empty if all do.
-    pushing: Vec<&'w str>,
-    /// The same of queries.
-    querying: Vec<&'w str>,
-    /// Processes that can't answer queries, which are then tried elsewhere.
-    late: BTreeSet<&'w str>,
+/// The worst outcome of requests through any process, and the processes that have it.
+pub(crate) struct WorstOutcome<'w> {
+    pub(crate) outcome: RequestOutcome,
+    /// The processes whose pushes have this outcome. Empty if all do.
+    push_processes: Vec<&'w str>,
+    /// The processes whose queries have this outcome. Empty if all do.
+    query_processes: Vec<&'w str>,
+    /// Queriers whose queries fail and are then retried elsewhere.
+    failing_queriers: BTreeSet<&'w str>,
 }
 
-impl Worst<'_> {
-    /// Whether it is the same through every process.
+impl WorstOutcome<'_> {
+    /// Whether the outcome is the same through every process.
     pub(crate) fn is_everywhere(&self) -> bool {
-        self.pushing.is_empty() && self.querying.is_empty()
+        self.push_processes.is_empty() && self.query_processes.is_empty()
     }
 
-    /// `pushes through loki-3 fail`, or what is true of all requests. A process hands its queries to any querier, so where rings
-    /// differ it depends on which one takes them.
-    pub(crate) fn says(&self) -> String {
-        let [pushing, querying] = [&self.pushing, &self.querying].map(names_of);
-        let fail = refused(&self.outcome).filter(|_| !pushing.is_empty());
-        let pushes = fail.map(|fail| format!("pushes through {pushing} {fail}"));
-        if !self.late.is_empty() {
-            let pushes = pushes.unwrap_or_else(|| wording::pushes(&self.outcome));
-            let late = names_of(&self.late);
-            return format!("{pushes}; queries that run on {late} take longer or time out");
+    /// A clause such as `pushes through loki-3 fail`, or one about all requests. A process hands its queries
+    /// to any querier, so where rings differ, the outcome depends on which querier runs them.
+    pub(crate) fn describe(&self) -> String {
+        let [push_names, query_names] = [&self.push_processes, &self.query_processes].map(format_names);
+        let fail = push_failure_text(&self.outcome).filter(|_| !push_names.is_empty());
+        let pushes = fail.map(|fail| format!("pushes through {push_names} {fail}"));
+        if !self.failing_queriers.is_empty() {
+            let pushes = pushes.unwrap_or_else(|| wording::describe_pushes(&self.outcome));
+            let querier_names = format_names(&self.failing_queriers);
+            return format!("{pushes}; queries that run on {querier_names} take longer or time out");
         }
-        let is_named = pushes.is_some() && self.querying == self.pushing;
-        let queries = match &*self.querying {
+        let are_already_named = pushes.is_some() && self.query_processes == self.push_processes;
+        let queries = match &*self.query_processes {
             [] => "all queries".to_owned(),
-            [_] if is_named => "queries that run on it".to_owned(),
-            _ if is_named => "queries that run on them".to_owned(),
-            _ => format!("queries that run on {querying}"),
+            [_] if are_already_named => "queries that run on it".to_owned(),
+            _ if are_already_named => "queries that run on them".to_owned(),
+            _ => format!("queries that run on {query_names}"),
         };
-        let both = |pushes: String| match self.outcome.refused >= 1.0 {
+        let both = |pushes: String| match self.outcome.failing_share >= 1.0 {
             true => format!("{pushes}, and so do {queries}"),
             false => format!("{pushes}, and {queries} fail"),
         };
-        match (pushes, self.outcome.query == Service::Fails) {
+        match (pushes, self.outcome.query == Availability::Fails) {
             (Some(pushes), true) => both(pushes),
             (Some(pushes), false) => pushes,
-            (None, true) if !querying.is_empty() => match self.outcome.push {
-                Service::Fails => both(wording::pushes(&self.outcome)),
-                Service::NoSpare => format!("{queries} fail; {}", wording::pushes(&self.outcome)),
-                Service::Works => format!("{queries} fail, but pushes work"),
+            (None, true) if !query_names.is_empty() => match self.outcome.push {
+                Availability::Fails => both(wording::describe_pushes(&self.outcome)),
+                Availability::NoSpare => {
+                    format!("{queries} fail; {}", wording::describe_pushes(&self.outcome))
+                }
+                Availability::Works => format!("{queries} fail, but pushes work"),
             },
-            (None, _) => requests(&self.outcome),
+            (None, _) => describe_requests(&self.outcome),
         }
     }
 }
 
-/// What is known of lost ingesters. One that was not asked may be running, although it shows as UNHEALTHY.
-fn down(gone: &[&Known]) -> &'static str {
-    if gone.iter().all(|known| known.signs.contains(&Sign::Stopping)) {
+/// The word for the state of lost ingesters. One that wasn't queried may be running, although it shows as
+/// UNHEALTHY.
+fn state_label(lost: &[&InstanceEvidence]) -> &'static str {
+    if lost.iter().all(|instance| instance.signs.contains(&DownSign::Stopping)) {
         return "stopping";
     }
-    if gone.iter().all(|known| known.starts()) {
+    if lost.iter().all(|instance| instance.is_starting()) {
         return "starting";
     }
-    let is_closed = |known: &&Known| known.is_closed().is_some();
-    let is_known = |known: &&Known| {
-        known.silence().is_some() || known.signs.contains(&Sign::Stopping) || is_closed(known)
+    let has_closed_port = |instance: &&InstanceEvidence| instance.closed_port().is_some();
+    let is_confirmed = |instance: &&InstanceEvidence| {
+        instance.connection_failure().is_some()
+            || instance.signs.contains(&DownSign::Stopping)
+            || has_closed_port(instance)
     };
-    match gone.iter().all(is_known) {
-        // One sign alone: the process may run behind a closed port.
-        true if gone.iter().all(|known| is_closed(known) && known.signs.len() == 1) => "unreachable",
+    match lost.iter().all(is_confirmed) {
+        // With no other sign, the process may be running behind a closed port.
+        true if lost.iter().all(|instance| has_closed_port(instance) && instance.signs.len() == 1) => {
+            "unreachable"
+        }
         true => "down",
         false => "UNHEALTHY",
     }
 }
 
-/// The state of each instance's process: down if the witnesses say so together, unknown if that is only suspected.
-pub fn processes(witnesses: &[Witness], assumed: &Assumed) -> BTreeMap<Arc<str>, ProcessState> {
-    let process = |known: &Known| match () {
-        () if known.is_gone() => ProcessState::Down,
-        () if known.is_doubtful() => ProcessState::Unknown,
+/// The state of each instance's process: down if the combined evidence shows it, unknown if it is only
+/// suspected.
+pub fn process_states(
+    processes: &[ProcessEvidence],
+    assumptions: &RingAssumptions,
+) -> BTreeMap<Arc<str>, ProcessState> {
+    let state_of = |instance: &InstanceEvidence| match () {
+        () if instance.is_down() => ProcessState::Down,
+        () if instance.may_be_down() => ProcessState::Unknown,
         () => ProcessState::Up,
     };
-    Overview::of(witnesses, assumed, None)
-        .known
+    ClusterEvidence::new(processes, assumptions, None)
+        .instance
         .iter()
-        .map(|known| (Arc::clone(&known.id), process(known)))
+        .map(|instance| (Arc::clone(&instance.id), state_of(instance)))
         .collect()
 }
 
@@ -295,10 +363,10 @@ mod tests {
     use super::*;
     use crate::base::kept::assert_kept;
 
-    /// All that is said of requests, with the processes through which they fail.
+    /// Covers every combination of outcomes and of the processes through which requests fail.
     #[test]
     fn of_requests_the_same_is_said_as_before() {
-        let through: [[&[&str]; 3]; 6] = [
+        let process_sets: [[&[&str]; 3]; 6] = [
             [&[], &[], &[]],
             [&["a"], &[], &[]],
             [&["a"], &["a"], &[]],
@@ -306,18 +374,22 @@ mod tests {
             [&[], &["b"], &[]],
             [&[], &[], &["c"]],
         ];
-        let services = [Service::Works, Service::NoSpare, Service::Fails];
+        let services = [Availability::Works, Availability::NoSpare, Availability::Fails];
         let mut table = String::new();
         for (push, refused) in [(0, 0.0), (1, 0.0), (2, 0.5), (2, 1.0)] {
             for query in services {
-                let outcome = Outcome { push: services[push], refused, query };
+                let outcome = RequestOutcome { push: services[push], failing_share: refused, query };
                 let _ = writeln!(table, "\npushes {:?} ({refused}), queries {query:?}", services[push]);
-                for [pushing, querying, late] in through {
+                for [pushing, querying, late] in process_sets {
                     let late = BTreeSet::from_iter(late.iter().copied());
-                    let worst =
-                        Worst { outcome, pushing: pushing.to_vec(), querying: querying.to_vec(), late };
+                    let worst = WorstOutcome {
+                        outcome,
+                        push_processes: pushing.to_vec(),
+                        query_processes: querying.to_vec(),
+                        failing_queriers: late,
+                    };
                     assert_eq!(worst.is_everywhere(), pushing.is_empty() && querying.is_empty());
-                    let _ = writeln!(table, "  {}", worst.says());
+                    let _ = writeln!(table, "  {}", worst.describe());
                 }
             }
         }

@@ -1,117 +1,128 @@
-//! Whether a process's pushes and queries work, with its view of the ring, its clock, and the ingesters that really answer.
+//! Works out whether pushes and queries through one process succeed, given its view of the ring, its clock,
+//! and which ingesters really respond.
 
-use super::instances::Known;
-use super::view::View;
+use super::instances::InstanceEvidence;
+use super::view::ProcessView;
 use crate::dskit::ring::{Desc, InstanceState, Ring, RingConfig};
-use crate::loki::service::{self, Service};
-use crate::loki::tally::{ALL_KEYS, estimated_writes};
+use crate::loki::service::{self, Availability};
+use crate::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
 /// Whether requests through one process work.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Outcome {
+pub(crate) struct RequestOutcome {
     /// The worst outcome of any stream.
-    pub(crate) push: Service,
-    /// The share of keys whose pushes fail, from 0 to 1: as many of the streams, if there are many.
-    pub(crate) refused: f64,
-    pub(crate) query: Service,
+    pub(crate) push: Availability,
+    /// The share of keys whose pushes fail, from 0 to 1. With many streams, this is also the share of
+    /// streams.
+    pub(crate) failing_share: f64,
+    pub(crate) query: Availability,
 }
 
-impl Outcome {
-    pub(crate) fn worst(&self) -> Service {
+impl RequestOutcome {
+    pub(crate) fn worst(&self) -> Availability {
         self.push.min(self.query)
     }
 }
 
 /// Enough for all tokens of 128 ingesters. In a larger ring, each lookup also stands for its neighbours.
-const LOOKUPS: usize = 1 << 14;
+const MAX_LOOKUPS: usize = 1 << 14;
 
-/// What comes of requests through this witness if the instances that `is_gone` says are gone.
-pub(crate) fn if_gone(
-    view: &View<'_>,
+/// The outcome of requests through `view` if the instances that match `is_down` are down.
+pub(crate) fn if_down(
+    view: &ProcessView<'_>,
     config: &RingConfig,
-    known: &[Known],
-    is_gone: impl Fn(&Known) -> bool,
-) -> Outcome {
-    after_forgetting(view, config, known, is_gone, |_| false)
+    instances: &[InstanceEvidence],
+    is_down: impl Fn(&InstanceEvidence) -> bool,
+) -> RequestOutcome {
+    after_forgetting(view, config, instances, is_down, |_| false)
 }
 
-/// The same after the entries that `is_forgotten` says have been forgotten.
+/// Like `if_down`, after the entries that match `is_forgotten` have been removed from the ring.
 pub(crate) fn after_forgetting(
-    view: &View<'_>,
+    view: &ProcessView<'_>,
     config: &RingConfig,
-    known: &[Known],
-    is_gone: impl Fn(&Known) -> bool,
-    is_forgotten: impl Fn(&Known) -> bool,
-) -> Outcome {
-    let with_ring = |desc: &Desc| {
-        let ring = as_read(view, config, desc);
-        let which = |is_so: &dyn Fn(&Known) -> bool| {
-            let is_so = |one: u32| known.iter().any(|known| known.id == *ring.id(one) && is_so(known));
-            Vec::from_iter((0..ring.instances().len() as u32).map(is_so))
+    instances: &[InstanceEvidence],
+    is_down: impl Fn(&InstanceEvidence) -> bool,
+    is_forgotten: impl Fn(&InstanceEvidence) -> bool,
+) -> RequestOutcome {
+    let outcome_for = |desc: &Desc| {
+        let ring = ring_as_seen_by(view, config, desc);
+        let mask = |predicate: &dyn Fn(&InstanceEvidence) -> bool| {
+            let matches_index = |index: u32| {
+                instances.iter().any(|instance| instance.id == *ring.id(index) && predicate(instance))
+            };
+            Vec::from_iter((0..ring.instances().len() as u32).map(matches_index))
         };
-        let (gone, flushing) = (which(&is_gone), which(&Known::is_stopping));
-        let now = met(&ring, view, |one| !gone[one as usize]);
+        let (down, flushing) = (mask(&is_down), mask(&InstanceEvidence::is_stopping));
+        let current = evaluate(&ring, view, |index| !down[index as usize]);
         if !flushing.contains(&true) {
-            return now;
+            return current;
         }
-        let answers = |one: u32| !gone[one as usize] || flushing[one as usize];
-        let meanwhile = service::query(&ring, view.now, answers).service;
-        Outcome { query: now.query.max(meanwhile.min(Service::NoSpare)), ..now }
+        let responds = |index: u32| !down[index as usize] || flushing[index as usize];
+        let while_flushing = service::query_outlook(&ring, view.now, responds).service;
+        RequestOutcome { query: current.query.max(while_flushing.min(Availability::NoSpare)), ..current }
     };
     let mut desc = view.page.desc.clone();
-    desc.ingesters.retain(|id, _| !known.iter().any(|known| *known.id == *id && is_forgotten(known)));
-    let now = with_ring(&desc);
-    if now.worst() != Service::Fails || !arrive(&mut desc, known) {
-        return now;
+    desc.ingesters
+        .retain(|id, _| !instances.iter().any(|instance| *instance.id == *id && is_forgotten(instance)));
+    let current = outcome_for(&desc);
+    if current.worst() != Availability::Fails || !apply_pending_joins(&mut desc, instances) {
+        return current;
     }
-    let soon = with_ring(&desc);
-    Outcome { push: soon.push.min(Service::NoSpare), query: soon.query.min(Service::NoSpare), ..soon }
+    let soon = outcome_for(&desc);
+    RequestOutcome {
+        push: soon.push.min(Availability::NoSpare),
+        query: soon.query.min(Availability::NoSpare),
+        ..soon
+    }
 }
 
-/// What comes of requests with a ring, if these instances answer.
-fn met(ring: &Ring, view: &View<'_>, answers: impl Fn(u32) -> bool + Copy) -> Outcome {
-    let writes = estimated_writes(ring, view.now, LOOKUPS, answers);
+/// The outcome of requests on `ring` if exactly the instances that match `responds` respond.
+fn evaluate(ring: &Ring, view: &ProcessView<'_>, responds: impl Fn(u32) -> bool + Copy) -> RequestOutcome {
+    let writes = estimate_write_stats(ring, view.now, MAX_LOOKUPS, responds);
     let push = match (writes.failing_keys, writes.keys_without_slack) {
-        (0, 0) => Service::Works,
-        (0, _) => Service::NoSpare,
-        _ => Service::Fails,
+        (0, 0) => Availability::Works,
+        (0, _) => Availability::NoSpare,
+        _ => Availability::Fails,
     };
-    Outcome {
+    RequestOutcome {
         push,
-        refused: writes.failing_keys as f64 / ALL_KEYS as f64,
-        query: service::query(ring, view.now, answers).service,
+        failing_share: writes.failing_keys as f64 / KEY_SPACE_SIZE as f64,
+        query: service::query_outlook(ring, view.now, responds).service,
     }
 }
 
-/// Tells a reader which ingesters have just become ACTIVE, as others know already: in a second it will. Returns whether there are any.
-fn arrive(desc: &mut Desc, known: &[Known]) -> bool {
-    const NEWS: i64 = 10;
+/// Marks as ACTIVE the entries that other views already show as ACTIVE, since this view will catch up in a
+/// second. Returns whether there were any.
+fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool {
+    const MAX_GOSSIP_LAG_SECS: i64 = 10;
 
-    let arrives = desc.ingesters.iter().map(|(id, entry)| {
-        let is_on_its_way = matches!(entry.state, InstanceState::Pending | InstanceState::Joining);
-        let has_arrived = |known: &Known| {
-            known.id == *id
-                && known.state == InstanceState::Active
-                && known.heartbeat - entry.timestamp < NEWS
+    let has_joined = desc.ingesters.iter().map(|(id, entry)| {
+        let is_joining = matches!(entry.state, InstanceState::Pending | InstanceState::Joining);
+        let is_active_elsewhere = |instance: &InstanceEvidence| {
+            instance.id == *id
+                && instance.state == InstanceState::Active
+                && instance.heartbeat - entry.timestamp < MAX_GOSSIP_LAG_SECS
         };
-        is_on_its_way && known.iter().any(has_arrived)
+        is_joining && instances.iter().any(is_active_elsewhere)
     });
-    let arrives = Vec::from_iter(arrives);
-    for (entry, _) in desc.ingesters.values_mut().zip(&arrives).filter(|(_, arrives)| **arrives) {
+    let has_joined = Vec::from_iter(has_joined);
+    for (entry, _) in desc.ingesters.values_mut().zip(&has_joined).filter(|(_, joined)| **joined) {
         entry.state = InstanceState::Active;
     }
-    arrives.contains(&true)
+    has_joined.contains(&true)
 }
 
-/// The ring with the states that the reader shows, whatever its timeout is, and with its own replication factor.
-fn as_read(view: &View<'_>, config: &RingConfig, desc: &Desc) -> Ring {
+/// The ring as the viewing process sees it: with the health that its page shows, whatever its timeout is, and
+/// with its own replication factor.
+fn ring_as_seen_by(view: &ProcessView<'_>, config: &RingConfig, desc: &Desc) -> Ring {
     let mut desc = desc.clone();
-    let given_up =
-        desc.ingesters.keys().map(|id| view.gives_up_after(id, config.heartbeat_timeout).is_some());
-    let given_up = Vec::from_iter(given_up);
-    for (entry, is_given_up) in desc.ingesters.values_mut().zip(given_up) {
-        entry.timestamp = if is_given_up { 0 } else { view.now.unix_secs() };
+    let unhealthy =
+        desc.ingesters.keys().map(|id| view.unhealthy_after(id, config.heartbeat_timeout).is_some());
+    let unhealthy = Vec::from_iter(unhealthy);
+    for (entry, is_unhealthy) in desc.ingesters.values_mut().zip(unhealthy) {
+        entry.timestamp = if is_unhealthy { 0 } else { view.now.unix_secs() };
     }
-    let replication_factor = view.factor().unwrap_or(config.replication_factor);
+    let replication_factor = view.replication_factor().unwrap_or(config.replication_factor);
     Ring::new(&desc, RingConfig { replication_factor, ..config.clone() })
 }

@@ -1,113 +1,121 @@
-//! What logs of just now say that no ring shows: whether requests fail, and which addresses take no connections.
+//! Extracts from recent logs what no ring shows: whether requests fail, and which addresses don't accept
+//! connections.
 
 use super::view::is_same_host;
-use crate::doctor::logs::{Failing, Failure, Reading, Stamp};
+use crate::doctor::logs::{LogReport, LogTime, LoggedFailure, RecentFailure};
 
-/// Seconds after which a line tells of the past.
-pub(crate) const JUST_NOW: i64 = 120;
+/// An older log line says nothing about the current state.
+pub(crate) const MAX_LOG_AGE_SECS: i64 = 120;
 
-/// A failure is over once the log has gone on without it for this many seconds.
-const SETTLED: i64 = 60;
+/// A failure is over once the log has continued without it for this long.
+const RECOVERY_SECS: i64 = 60;
 
-/// The port of gossip. Requests go to another one.
-pub(crate) const GOSSIP: &str = "7946";
+/// Pushes and queries use a different port.
+pub(crate) const GOSSIP_PORT: &str = "7946";
 
-/// An address, and since when something is said of it; nothing if the lines have no time.
+/// An address, and when the log first and last mentioned it. The times are `None` if the lines have no
+/// timestamps.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Said<'l> {
+pub(crate) struct AddressSighting<'l> {
     pub(crate) address: &'l str,
     pub(crate) first: Option<i64>,
     pub(crate) last: Option<i64>,
 }
 
-impl Said<'_> {
-    /// Whether it is about the machine with this address.
-    pub(crate) fn is_about(&self, addr: &str) -> bool {
+impl AddressSighting<'_> {
+    pub(crate) fn matches_host(&self, addr: &str) -> bool {
         is_same_host(addr, self.address)
     }
 
-    /// Whether it is about the port of gossip.
-    pub(crate) fn is_gossip(&self) -> bool {
-        self.address.rsplit_once(':').is_some_and(|(_, port)| port == GOSSIP)
+    pub(crate) fn is_gossip_port(&self) -> bool {
+        self.address.rsplit_once(':').is_some_and(|(_, port)| port == GOSSIP_PORT)
     }
 }
 
-/// What fails, as far as logs tell that it still does.
+/// The failures that are still going on, according to the logs.
 #[derive(Debug, Default)]
-pub(crate) struct Heard<'l> {
+pub(crate) struct RecentLogFailures<'l> {
     pub(crate) pushes_fail: bool,
     pub(crate) queries_fail: bool,
-    pub(crate) refused: Vec<Said<'l>>,
-    /// Connections to them get no answer.
-    pub(crate) unanswered: Vec<Said<'l>>,
-    /// Instances that are UNHEALTHY in the ring of the process that logs it.
-    pub(crate) unhealthy: Vec<Said<'l>>,
-    /// The time of the newest of these lines.
+    pub(crate) refused: Vec<AddressSighting<'l>>,
+    /// Addresses to which connections time out.
+    pub(crate) timed_out: Vec<AddressSighting<'l>>,
+    /// Instances that are UNHEALTHY in the ring of the process that wrote the line.
+    pub(crate) unhealthy: Vec<AddressSighting<'l>>,
+    /// The time of the newest line that reports a failure.
     pub(crate) last: Option<i64>,
-    /// The time of the newest page, and that of the newest page or line.
-    pub(crate) asked: Option<i64>,
+    /// The time of the newest page. `now` is the time of the newest page or log line.
+    pub(crate) newest_page_at: Option<i64>,
     pub(crate) now: Option<i64>,
 }
 
-impl<'l> Heard<'l> {
-    /// What a log says of `now`, the time of the newest page.
-    pub(crate) fn of(log: Option<&'l Reading>, now: Option<i64>) -> Self {
-        let end = log.and_then(|log| log.totals.last).map(seconds);
-        let mut heard = Self { asked: now, now: now.max(end), ..Self::default() };
-        let Some(log) = log else { return heard };
-        let still = |one: &&Failing| {
-            one.last.map(seconds).is_none_or(|last| {
-                now.is_none_or(|now| now - last < JUST_NOW) && end.is_none_or(|end| end - last < SETTLED)
+impl<'l> RecentLogFailures<'l> {
+    /// Collects the failures that are ongoing at `now`, the time of the newest page.
+    pub(crate) fn from_log(log: Option<&'l LogReport>, now: Option<i64>) -> Self {
+        let log_end = log.and_then(|log| log.totals.last).map(unix_secs);
+        let mut failures = Self { newest_page_at: now, now: now.max(log_end), ..Self::default() };
+        let Some(log) = log else { return failures };
+        let is_ongoing = |failure: &&RecentFailure| {
+            failure.last.map(unix_secs).is_none_or(|last| {
+                now.is_none_or(|now| now - last < MAX_LOG_AGE_SECS)
+                    && log_end.is_none_or(|end| end - last < RECOVERY_SECS)
             })
         };
-        for Failing { what, first, last } in log.failing.iter().filter(still) {
-            let (first, last) = (first.map(seconds), last.map(seconds));
-            heard.last = heard.last.max(last);
+        for RecentFailure { what, first, last } in log.failing.iter().filter(is_ongoing) {
+            let (first, last) = (first.map(unix_secs), last.map(unix_secs));
+            failures.last = failures.last.max(last);
             match what {
-                Failure::Pushes => heard.pushes_fail = true,
-                Failure::Queries => heard.queries_fail = true,
-                Failure::Refused(address) => heard.refused.push(Said { address, first, last }),
-                Failure::Unanswered(address) => heard.unanswered.push(Said { address, first, last }),
-                Failure::Unhealthy(address) => heard.unhealthy.push(Said { address, first, last }),
+                LoggedFailure::Pushes => failures.pushes_fail = true,
+                LoggedFailure::Queries => failures.queries_fail = true,
+                LoggedFailure::Refused(address) => {
+                    failures.refused.push(AddressSighting { address, first, last })
+                }
+                LoggedFailure::Unanswered(address) => {
+                    failures.timed_out.push(AddressSighting { address, first, last })
+                }
+                LoggedFailure::Unhealthy(address) => {
+                    failures.unhealthy.push(AddressSighting { address, first, last })
+                }
             }
         }
-        heard
+        failures
     }
 
-    /// Keeps only what is said of requests.
-    pub(crate) fn forget_addresses(&mut self) {
+    /// Keeps only whether pushes and queries fail.
+    pub(crate) fn clear_addresses(&mut self) {
         self.refused.clear();
-        self.unanswered.clear();
+        self.timed_out.clear();
         self.unhealthy.clear();
     }
 
-    /// Whether requests of users fail.
-    pub(crate) const fn fails(&self) -> bool {
+    pub(crate) const fn do_requests_fail(&self) -> bool {
         self.pushes_fail || self.queries_fail
     }
 
-    /// What is said of requests to one of these addresses: whether they are refused, and since when.
-    pub(crate) fn closed(
+    /// Finds failed requests to one of these addresses. The flag is true if they were refused, and false if
+    /// they timed out.
+    pub(crate) fn connection_failure(
         &self,
         addrs: impl IntoIterator<Item = impl AsRef<str>>,
-    ) -> Option<(bool, Said<'l>)> {
-        let all = || {
-            let refused = self.refused.iter().map(|said| (true, said));
-            refused.chain(self.unanswered.iter().map(|said| (false, said)))
+    ) -> Option<(bool, AddressSighting<'l>)> {
+        let sightings = || {
+            let refused = self.refused.iter().map(|sighting| (true, sighting));
+            refused.chain(self.timed_out.iter().map(|sighting| (false, sighting)))
         };
         addrs.into_iter().find_map(|addr| {
-            let mut own = all().filter(|(_, said)| !said.is_gossip() && said.is_about(addr.as_ref()));
-            own.next().map(|(is_refused, said)| (is_refused, *said))
+            let mut matching = sightings()
+                .filter(|(_, sighting)| !sighting.is_gossip_port() && sighting.matches_host(addr.as_ref()));
+            matching.next().map(|(is_refused, sighting)| (is_refused, *sighting))
         })
     }
 
-    /// Ports of gossip that take no connections.
-    pub(crate) fn gossip(&self) -> impl Iterator<Item = &Said<'l>> {
-        self.unanswered.iter().chain(&self.refused).filter(|said| said.is_gossip())
+    /// Gossip ports that don't accept connections.
+    pub(crate) fn gossip_failures(&self) -> impl Iterator<Item = &AddressSighting<'l>> {
+        self.timed_out.iter().chain(&self.refused).filter(|sighting| sighting.is_gossip_port())
     }
 }
 
-/// Whole seconds since 1970, as pages have them.
-pub(crate) const fn seconds(stamp: Stamp) -> i64 {
+/// Truncates to whole seconds, the resolution of ring pages.
+pub(crate) const fn unix_secs(stamp: LogTime) -> i64 {
     stamp.0.div_euclid(1_000_000_000)
 }

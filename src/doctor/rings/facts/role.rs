@@ -1,60 +1,64 @@
-//! Which requests a process takes, by the names that Loki's targets and its Helm chart give: a page doesn't say.
+//! Infers a process's role from its name, following Loki's targets and its Helm chart. No page shows the
+//! role.
 
-use crate::cluster::platform::is_pod;
+use crate::cluster::platform::is_pod_name;
 
-/// Whether clients push through it. A name that says nothing may be a whole Loki.
+/// Whether clients push through the process. A name without a target may be a single-binary Loki.
 pub(crate) fn takes_pushes(name: &str) -> bool {
-    !has(name, &["ingester", "read", "querier", "query", "backend", "ruler", "compactor", "index"])
+    !has_segment(name, &["ingester", "read", "querier", "query", "backend", "ruler", "compactor", "index"])
 }
 
-/// Whether it answers queries itself.
+/// Whether the process runs a querier.
 pub(crate) fn takes_queries(name: &str) -> bool {
-    !has(name, &["ingester", "write", "distributor", "backend", "compactor", "index"])
+    !has_segment(name, &["ingester", "write", "distributor", "backend", "compactor", "index"])
 }
 
-/// Whether it may be in the ring of ingesters.
 pub(crate) fn may_be_ingester(name: &str) -> bool {
-    const OTHERS: [&str; 9] =
+    const NON_INGESTER_TARGETS: [&str; 9] =
         ["read", "querier", "query", "distributor", "backend", "ruler", "compactor", "index", "gateway"];
-    !has(name, &OTHERS)
+    !has_segment(name, &NON_INGESTER_TARGETS)
 }
 
-/// Whether it is a Loki process at all, and not what the chart puts around it.
-pub(crate) fn has_ring(name: &str) -> bool {
-    !has(name, &["cache", "canary", "gateway", "memcached", "minio", "promtail", "sidecar"])
+/// Whether the pod runs Loki, rather than a supporting service from the chart.
+pub(crate) fn runs_loki(name: &str) -> bool {
+    !has_segment(name, &["cache", "canary", "gateway", "memcached", "minio", "promtail", "sidecar"])
 }
 
-/// Whether a name is that of one of Loki's pods, and not only that of a file: `loki-write-0`, `loki-querier-7d9c4b5f6-x2kbc`.
-pub(crate) fn is_pod_of_loki(name: &str) -> bool {
-    /// Letters and digits of the names that Kubernetes makes.
-    const DRAWN: &str = "bcdfghjklmnpqrstvwxz2456789";
+/// Whether a name is that of a Loki pod, rather than just a file name: `loki-write-0`,
+/// `loki-querier-7d9c4b5f6-x2kbc`.
+pub(crate) fn is_loki_pod_name(name: &str) -> bool {
+    /// The characters that Kubernetes uses in generated name suffixes.
+    const SUFFIX_ALPHABET: &str = "bcdfghjklmnpqrstvwxz2456789";
     const TARGETS: [&str; 9] =
         ["loki", "ingester", "distributor", "querier", "query", "write", "read", "backend", "compactor"];
 
-    let last = name.rsplit_once('-').map(|(_, last)| last).unwrap_or_default();
-    let is_numbered = !last.is_empty() && last.bytes().all(|byte| byte.is_ascii_digit());
-    let is_drawn = last.len() == 5 && last.chars().all(|c| DRAWN.contains(c));
-    is_pod(name) && has(name, &TARGETS) && (is_numbered || is_drawn)
+    let suffix = name.rsplit_once('-').map(|(_, suffix)| suffix).unwrap_or_default();
+    let is_numbered = !suffix.is_empty() && suffix.bytes().all(|byte| byte.is_ascii_digit());
+    let is_generated = suffix.len() == 5 && suffix.chars().all(|c| SUFFIX_ALPHABET.contains(c));
+    is_pod_name(name) && has_segment(name, &TARGETS) && (is_numbered || is_generated)
 }
 
-/// For a pod that the chart puts around Loki: whether Loki or its users need it, and what is missing without it.
-pub(crate) fn without(name: &str) -> Option<(bool, &'static str)> {
+/// For a supporting pod from the chart: whether Loki or its users need it, and the effect of losing it.
+/// `None` for a Loki pod.
+pub(crate) fn impact_of_loss(name: &str) -> Option<(bool, &'static str)> {
     match name {
-        _ if has_ring(name) => None,
-        _ if has(name, &["gateway"]) => Some((true, "Clients that push and query through it get errors.")),
-        _ if has(name, &["minio"]) => Some((
+        _ if runs_loki(name) => None,
+        _ if has_segment(name, &["gateway"]) => {
+            Some((true, "Clients that push and query through it get errors."))
+        }
+        _ if has_segment(name, &["minio"]) => Some((
             true,
             "If Loki stores its logs there, new chunks stay in memory, and queries for older logs fail.",
         )),
-        _ if has(name, &["cache", "memcached"]) => {
+        _ if has_segment(name, &["cache", "memcached"]) => {
             Some((false, "Queries are slower without it, but nothing fails."))
         }
         _ => Some((false, "Pushes and queries don\u{2019}t need it.")),
     }
 }
 
-fn has(name: &str, parts: &[&str]) -> bool {
-    name.split(|c: char| !c.is_alphanumeric()).any(|word| parts.contains(&word))
+fn has_segment(name: &str, segments: &[&str]) -> bool {
+    name.split(|c: char| !c.is_alphanumeric()).any(|segment| segments.contains(&segment))
 }
 
 #[cfg(test)]
@@ -62,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_names_of_the_chart_say_which_process_takes_what() {
+    fn chart_names_determine_roles() {
         let takes = |name| (takes_pushes(name), takes_queries(name));
         assert_eq!(takes("loki-write-0"), (true, false));
         assert_eq!(takes("loki-read-5c9f7-x2"), (false, true));
@@ -71,13 +75,16 @@ mod tests {
         assert_eq!(takes("loki-0"), (true, true));
         assert_eq!(takes("already-2"), (true, true), "a part of a word says nothing");
         assert_eq!(
-            ["loki-0", "loki-gateway-7d9c", "loki-chunks-cache-0"].map(has_ring),
+            ["loki-0", "loki-gateway-7d9c", "loki-chunks-cache-0"].map(runs_loki),
             [true, false, false]
         );
         assert_eq!(["loki-9", "loki-write-0", "loki-querier-9"].map(may_be_ingester), [true, true, false]);
         let names = ["loki-0", "querier-7d9c4b5f6-x2kbc", "loki-pages", "loki", "ring-2", "loki-0;x"];
-        assert_eq!(names.map(is_pod_of_loki), [true, true, false, false, false, false]);
-        let needs = ["loki-0", "loki-gateway-7d9c", "loki-chunks-cache-0"].map(without);
-        assert_eq!(needs.map(|needs| needs.map(|(is_needed, _)| is_needed)), [None, Some(true), Some(false)]);
+        assert_eq!(names.map(is_loki_pod_name), [true, true, false, false, false, false]);
+        let impacts = ["loki-0", "loki-gateway-7d9c", "loki-chunks-cache-0"].map(impact_of_loss);
+        assert_eq!(
+            impacts.map(|impact| impact.map(|(is_needed, _)| is_needed)),
+            [None, Some(true), Some(false)]
+        );
     }
 }

@@ -1,167 +1,189 @@
-//! Whose clock is off, and by how much.
+//! Works out which process's clock is off, and by how much.
 //!
-//! A heartbeat is written with its writer's clock and read with another one. A heartbeat from the future can't be late news: one of
-//! the two clocks is wrong. If all but the reader are in the future, it is the reader's own.
+//! A heartbeat is stamped with the writer's clock and read with the reader's. Delay can't explain a heartbeat
+//! from the future, so one of the two clocks is wrong. If the heartbeats of all other instances are in the
+//! future, the reader's clock is wrong.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::base::time::WallTime;
-use crate::doctor::rings::Witness;
-use crate::doctor::rings::facts::view::View;
+use crate::doctor::rings::ProcessEvidence;
+use crate::doctor::rings::facts::view::ProcessView;
 use crate::dskit::ring::InstanceState;
 
-/// A clock that is off.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Skew {
+pub(crate) struct ClockSkew {
     pub(crate) id: Arc<str>,
-    /// How far it is ahead of the others'; behind if negative.
+    /// How far the clock is ahead of the others. Negative if it is behind.
     pub(crate) seconds: i64,
-    pub(crate) alone: Alone,
+    pub(crate) isolation: Isolation,
 }
 
-/// Whether a process may be cut off instead, or all others be gone: it has lost all of them at the same time, and no other was asked.
+/// Whether an apparent skew may instead mean that the process is cut off, or that all others are down. This
+/// arises when a process has lost all others at the same time and no other process was queried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Alone {
-    No,
-    Perhaps,
-    /// Its memberlist still has them, so they are running: its clock is ahead, or their heartbeats don't arrive.
-    Unheard,
-    /// Its memberlist has lost them as well, which does not look at clocks.
-    Surely,
+pub(crate) enum Isolation {
+    Connected,
+    Possible,
+    /// The process's memberlist still has the others, so they are running: either its clock is ahead, or
+    /// their heartbeats don't arrive.
+    HeartbeatsMissing,
+    /// The process's memberlist has also lost the others, and memberlist doesn't depend on clocks.
+    Confirmed,
 }
 
-/// Clocks differ by less everywhere.
-const USUAL: i64 = 10;
-/// Heartbeats of living instances are spread over their period.
-const SPREAD: i64 = 20;
-/// No healthy ingester is silent for so long.
-const SILENT: i64 = 40;
+/// Clocks in a healthy cluster differ by less than this.
+const MAX_NORMAL_SKEW_SECS: i64 = 10;
+/// The heartbeats of running instances are spread over the heartbeat period.
+const HEARTBEAT_SPREAD_SECS: i64 = 20;
+/// The last heartbeat of a healthy ingester is never this old.
+const MAX_HEARTBEAT_AGE_SECS: i64 = 40;
 
-/// The clocks that are off.
-pub(crate) fn skews(witnesses: &[Witness], views: &[View<'_>]) -> Vec<Skew> {
+pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>]) -> Vec<ClockSkew> {
     let mut votes = BTreeMap::<Arc<str>, Vec<i64>>::new();
     for view in views {
         let now = view.now.unix_secs();
-        let others = view.page.desc.ingesters.iter().filter(|(id, _)| Some(*id) != view.own.as_ref());
+        let others = view.page.desc.ingesters.iter().filter(|(id, _)| Some(*id) != view.own_id.as_ref());
         let ahead = Vec::from_iter(others.map(|(id, desc)| (id, desc.timestamp - now)));
-        let future = ahead.iter().filter(|(_, seconds)| *seconds > USUAL);
-        // One that died long ago agrees with none.
-        let agreeing = ahead.iter().filter(|(_, seconds)| (-SILENT..=USUAL).contains(seconds));
+        let future = ahead.iter().filter(|(_, seconds)| *seconds > MAX_NORMAL_SKEW_SECS);
+        // An instance that died long ago doesn't agree with any clock.
+        let agreeing = ahead
+            .iter()
+            .filter(|(_, seconds)| (-MAX_HEARTBEAT_AGE_SECS..=MAX_NORMAL_SKEW_SECS).contains(seconds));
         let agreeing = Vec::from_iter(agreeing.map(|(id, _)| *id));
-        // A page without a name is that of the only one that agrees with it.
-        let reader = match (&view.own, &agreeing[..]) {
+        // If the source of a page is unknown, attribute it to the only instance whose heartbeat agrees with
+        // the page's clock.
+        let reader = match (&view.own_id, &agreeing[..]) {
             (Some(own), []) => Some(own),
             (None, [only]) => Some(*only),
             _ => None,
         };
         match reader {
-            // All others are ahead of it, so it is behind.
+            // All others are ahead of the reader, so the reader is behind.
             Some(own) if future.clone().count() > 1 => {
-                let most = ahead.iter().map(|(_, seconds)| *seconds).max().unwrap_or_default();
-                votes.entry(Arc::clone(own)).or_default().push(-most);
+                let max_ahead = ahead.iter().map(|(_, seconds)| *seconds).max().unwrap_or_default();
+                votes.entry(Arc::clone(own)).or_default().push(-max_ahead);
             }
             _ => future.for_each(|(id, seconds)| votes.entry(Arc::clone(id)).or_default().push(*seconds)),
         }
     }
     for view in views {
-        if let Some((own, seconds)) = ahead_of_news(views, view).or_else(|| behind_the_rest(views, view)) {
+        if let Some((own, seconds)) =
+            detect_clock_ahead(views, view).or_else(|| detect_clock_behind(views, view))
+        {
             votes.entry(own).or_default().push(seconds);
         }
     }
-    // A clock that is behind looks ahead to none, and those ahead of it are right.
-    let behind = votes.iter().any(|(_, votes)| votes.iter().any(|seconds| *seconds < 0));
-    let skew = |(id, votes): (Arc<str>, Vec<i64>)| {
+    // If one clock is behind, the clocks that appear to be ahead of it are right.
+    let is_any_behind = votes.iter().any(|(_, votes)| votes.iter().any(|seconds| *seconds < 0));
+    let to_skew = |(id, votes): (Arc<str>, Vec<i64>)| {
         let seconds = votes.iter().copied().max_by_key(|seconds| seconds.abs())?;
-        let own = own_clock(views, &id);
-        // Pages that were taken together show all clocks, and its own is among the others: the one that accuses it is off.
-        let is_acquitted = has_third(views) && own.is_some_and(|own| own.abs() <= USUAL);
-        (!is_acquitted && (!behind || seconds < 0)).then(|| {
-            let seconds = own.filter(|own| (own - seconds).abs() <= 30).unwrap_or(seconds);
-            Skew { id, seconds, alone: Alone::No }
+        let own_offset = offset_from_median(views, &id);
+        // Pages fetched together show all clocks. If this instance's clock agrees with the others, the reader
+        // that saw a skew is off.
+        let agrees_with_others =
+            has_third_clock(views) && own_offset.is_some_and(|offset| offset.abs() <= MAX_NORMAL_SKEW_SECS);
+        (!agrees_with_others && (!is_any_behind || seconds < 0)).then(|| {
+            let seconds = own_offset.filter(|offset| (offset - seconds).abs() <= 30).unwrap_or(seconds);
+            ClockSkew { id, seconds, isolation: Isolation::Connected }
         })
     };
-    let mut skews = Vec::from_iter(votes.into_iter().filter_map(skew));
+    let mut skews = Vec::from_iter(votes.into_iter().filter_map(to_skew));
     if let ([view], true) = (views, skews.is_empty()) {
-        skews.extend(alone_or_ahead(witnesses, view));
+        skews.extend(isolated_or_ahead(processes, view));
     }
     skews
 }
 
-/// A process that is ahead, before any heartbeat says so: its page is later than the others, and all that it has heard is older by as
-/// much. If its page had only been taken later, it would have newer heartbeats.
-fn ahead_of_news(views: &[View<'_>], view: &View<'_>) -> Option<(Arc<str>, i64)> {
-    let own = view.own.as_ref().filter(|_| views.len() > 2)?;
-    let ahead = own_clock(views, own).filter(|ahead| *ahead > SILENT)?;
+/// Detects a clock that is ahead before any heartbeat shows it: the process's page has a later time than the
+/// other pages, and all heartbeats on it are older by the same amount. A page that was merely fetched later
+/// would have newer heartbeats.
+fn detect_clock_ahead(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Option<(Arc<str>, i64)> {
+    let own = view.own_id.as_ref().filter(|_| views.len() > 2)?;
+    let ahead = offset_from_median(views, own).filter(|ahead| *ahead > MAX_HEARTBEAT_AGE_SECS)?;
     let others = view.page.desc.ingesters.keys().filter(|id| *id != own);
-    let ages = Vec::from_iter(others.filter_map(|id| view.age(id)));
-    let is_so = ages.len() > 1 && ages.iter().all(|age| (ahead - USUAL..ahead + SPREAD).contains(age));
-    is_so.then(|| (Arc::clone(own), ahead))
+    let ages = Vec::from_iter(others.filter_map(|id| view.heartbeat_age(id)));
+    let do_ages_match = ages.len() > 1
+        && ages.iter().all(|age| (ahead - MAX_NORMAL_SKEW_SECS..ahead + HEARTBEAT_SPREAD_SECS).contains(age));
+    do_ages_match.then(|| (Arc::clone(own), ahead))
 }
 
-/// A process that is behind all others, which agree: it takes their heartbeats for ones from the future, and would not if its page
-/// had only been taken earlier.
-fn behind_the_rest(views: &[View<'_>], view: &View<'_>) -> Option<(Arc<str>, i64)> {
-    let own = view.own.as_ref().filter(|_| has_third(views))?;
-    let others = clocks_beside(views, own, view);
-    let (least, most) = (others.first()?, others.last()?);
+/// Detects a clock that is behind all others, which agree with each other. The process sees their heartbeats
+/// in the future, which it wouldn't if its page had merely been fetched earlier.
+fn detect_clock_behind(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Option<(Arc<str>, i64)> {
+    let own = view.own_id.as_ref().filter(|_| has_third_clock(views))?;
+    let others = other_clocks(views, own, view);
+    let (earliest, latest) = (others.first()?, others.last()?);
     let now = view.now.unix_secs();
     let mut ids = view.page.desc.ingesters.keys().filter(|id| *id != own);
-    let sees_future = ids.any(|id| view.age(id).is_some_and(|age| age < -USUAL));
-    (sees_future && least - now > USUAL && most - least <= USUAL).then(|| (Arc::clone(own), now - least))
+    let sees_future = ids.any(|id| view.heartbeat_age(id).is_some_and(|age| age < -MAX_NORMAL_SKEW_SECS));
+    (sees_future && earliest - now > MAX_NORMAL_SKEW_SECS && latest - earliest <= MAX_NORMAL_SKEW_SECS)
+        .then(|| (Arc::clone(own), now - earliest))
 }
 
-/// How far an instance's own page is ahead of the middle one of the others, if they were taken together.
-fn own_clock(views: &[View<'_>], id: &Arc<str>) -> Option<i64> {
-    let own = views.iter().find(|view| view.own.as_ref() == Some(id))?;
-    let others = clocks_beside(views, id, own);
-    Some(own.now.unix_secs() - others.get(others.len() / 2)?)
+/// Seconds by which the time on an instance's own page is ahead of the median of the other clocks. Assumes
+/// that the pages were fetched together.
+fn offset_from_median(views: &[ProcessView<'_>], id: &Arc<str>) -> Option<i64> {
+    let own_view = views.iter().find(|view| view.own_id.as_ref() == Some(id))?;
+    let others = other_clocks(views, id, own_view);
+    Some(own_view.now.unix_secs() - others.get(others.len() / 2)?)
 }
 
-/// What all other clocks showed when this instance answered, the earliest first.
-fn clocks_beside(views: &[View<'_>], id: &Arc<str>, own: &View<'_>) -> Vec<i64> {
-    let others = views.iter().filter(|view| view.own.as_ref() != Some(id)).map(|view| view.now.unix_secs());
-    let mut others = Vec::from_iter(others.chain(readers_clock(views, own)));
+/// The times on all other clocks when this instance responded, earliest first.
+fn other_clocks(views: &[ProcessView<'_>], id: &Arc<str>, own_view: &ProcessView<'_>) -> Vec<i64> {
+    let others =
+        views.iter().filter(|view| view.own_id.as_ref() != Some(id)).map(|view| view.now.unix_secs());
+    let mut others = Vec::from_iter(others.chain(local_clock(views, own_view)));
     others.sort_unstable();
     others
 }
 
-/// Whether there are more than two clocks, so that two can overrule one.
-pub(crate) fn has_third(views: &[View<'_>]) -> bool {
-    views.len() > 2 || views.first().is_some_and(|view| readers_clock(views, view).is_some())
+/// Whether there are more than two clocks, so that two can outvote one.
+pub(crate) fn has_third_clock(views: &[ProcessView<'_>]) -> bool {
+    views.len() > 2 || views.first().is_some_and(|view| local_clock(views, view).is_some())
 }
 
-/// The reader's own clock when a process answered. It counts if all pages were fetched just now, which one of their clocks confirms.
-fn readers_clock(views: &[View<'_>], own: &View<'_>) -> Option<i64> {
-    let at = |view: &View<'_>| {
-        let pages = view.witness.answer.as_ref().ok().filter(|_| view.witness.host.is_some())?;
+/// The time on this machine when a process responded. It only counts if all pages were fetched together and
+/// at least one process's clock agrees with it.
+fn local_clock(views: &[ProcessView<'_>], own_view: &ProcessView<'_>) -> Option<i64> {
+    let fetched_at = |view: &ProcessView<'_>| {
+        let pages = view.process.answer.as_ref().ok().filter(|_| view.process.host.is_some())?;
         pages.at.filter(|_| view.page.now.is_some()).map(WallTime::unix_secs)
     };
-    let all = views.iter().map(at).collect::<Option<Vec<_>>>()?;
-    let are_together = all.iter().max()? - all.iter().min()? <= SPREAD;
-    let is_confirmed = views.iter().zip(&all).any(|(view, at)| (view.now.unix_secs() - at).abs() <= USUAL);
-    at(own).filter(|_| are_together && is_confirmed)
+    let fetch_times = views.iter().map(fetched_at).collect::<Option<Vec<_>>>()?;
+    let are_together = fetch_times.iter().max()? - fetch_times.iter().min()? <= HEARTBEAT_SPREAD_SECS;
+    let is_confirmed = views
+        .iter()
+        .zip(&fetch_times)
+        .any(|(view, fetch_time)| (view.now.unix_secs() - fetch_time).abs() <= MAX_NORMAL_SKEW_SECS);
+    fetched_at(own_view).filter(|_| are_together && is_confirmed)
 }
 
-/// One witness that has lost all others for about the same time. A page without a name may be that of the only one that isn't
-/// silent.
-fn alone_or_ahead(witnesses: &[Witness], view: &View<'_>) -> Option<Skew> {
-    let mut fresh = view.page.desc.ingesters.keys().filter(|id| view.age(id).is_some_and(|age| age < SPREAD));
-    let own = view.own.as_ref().or_else(|| fresh.next().filter(|_| fresh.next().is_none()))?;
-    // They are silent for others as well.
-    if witnesses.iter().any(|witness| witness.is_silent()) {
+/// Detects a single process that lost all others at about the same time. If the source of the page is
+/// unknown, it is attributed to the only instance with a recent heartbeat.
+fn isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_>) -> Option<ClockSkew> {
+    let mut fresh = view
+        .page
+        .desc
+        .ingesters
+        .keys()
+        .filter(|id| view.heartbeat_age(id).is_some_and(|age| age < HEARTBEAT_SPREAD_SECS));
+    let own = view.own_id.as_ref().or_else(|| fresh.next().filter(|_| fresh.next().is_none()))?;
+    // If a process also fails to respond from here, the old heartbeats are real.
+    if processes.iter().any(|process| process.is_unresponsive()) {
         return None;
     }
     let ages = |is_own: bool| {
         let ids = view.page.desc.ingesters.keys().filter(move |id| (*id == own) == is_own);
-        ids.filter_map(|id| view.age(id))
+        ids.filter_map(|id| view.heartbeat_age(id))
     };
-    let (least, most) = (ages(false).min()?, ages(false).max()?);
-    let is_so = ages(false).count() > 1 && ages(true).all(|age| age < SPREAD);
-    if !is_so || least <= SILENT || most - least >= SPREAD {
+    let (min_age, max_age) = (ages(false).min()?, ages(false).max()?);
+    let lost_all_others = ages(false).count() > 1 && ages(true).all(|age| age < HEARTBEAT_SPREAD_SECS);
+    if !lost_all_others || min_age <= MAX_HEARTBEAT_AGE_SECS || max_age - min_age >= HEARTBEAT_SPREAD_SECS {
         return None;
     }
-    let list = view.witness.memberlist();
+    let list = view.process.memberlist();
     let (mut members, mut lost) = (0, 0);
     for (id, desc) in view.page.desc.ingesters.iter().filter(|(id, _)| *id != own) {
         match list.map(|list| list.member_of(id, &desc.addr).is_some()) {
@@ -172,15 +194,15 @@ fn alone_or_ahead(witnesses: &[Witness], view: &View<'_>) -> Option<Skew> {
     }
     let mut states = view.page.desc.ingesters.values().map(|desc| desc.state);
     let has_left = states.any(|state| state == InstanceState::Leaving);
-    // Memberlist drops the dead within half a minute.
-    let alone = match (members, lost) {
-        (0, 0) => Alone::Perhaps,
-        (_, 0) => Alone::Unheard,
-        // They were shutting down, so no process has to be cut off.
+    // Memberlist drops dead members within half a minute.
+    let isolation = match (members, lost) {
+        (0, 0) => Isolation::Possible,
+        (_, 0) => Isolation::HeartbeatsMissing,
+        // The others were shutting down, so there is no reason to assume that this process is cut off.
         (0, _) if has_left => return None,
-        (0, _) => Alone::Surely,
-        // Some are gone, and the others' heartbeats are old for another reason.
+        (0, _) => Isolation::Confirmed,
+        // Some are gone, and the heartbeats of the rest are old for another reason.
         _ => return None,
     };
-    Some(Skew { id: Arc::clone(own), seconds: least, alone })
+    Some(ClockSkew { id: Arc::clone(own), seconds: min_age, isolation })
 }

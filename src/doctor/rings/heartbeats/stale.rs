@@ -1,135 +1,145 @@
-//! Running processes that look dead: clocks that are off, timeouts that are too short, heartbeats that don't arrive.
+//! Findings about running processes that look dead: clock skew, timeouts that are too short, and heartbeats
+//! that don't arrive.
 
 use std::time::Duration;
 
-use super::clock::{Alone, Skew, has_third};
+use super::clock::{ClockSkew, Isolation, has_third_clock};
 use crate::base::go::duration;
-use crate::base::text::{are, sentences};
-use crate::base::time::{WallTime, age_text};
+use crate::base::text::{is_or_are, join_sentences};
+use crate::base::time::{WallTime, format_age};
 use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::{Known, Sign, Silence};
-use crate::doctor::rings::facts::overview::Overview;
+use crate::doctor::rings::facts::instances::{ConnectionFailure, DownSign, InstanceEvidence};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
-use crate::doctor::rings::facts::view::View;
-use crate::doctor::rings::wording::{ask_all, get, names_of, no_answer, plain};
-use crate::doctor::rings::{Finding, First, Readiness, Verdict};
-use crate::loki::service::Service;
+use crate::doctor::rings::facts::view::ProcessView;
+use crate::doctor::rings::wording::{
+    fetch_all_rings_step, fetch_page_command, format_names, not_responding_text, shell_safe_name,
+};
+use crate::doctor::rings::{Finding, NextStep, Readiness, Verdict};
+use crate::loki::service::Availability;
 
-/// The key of what is found about a timeout that is too short.
-pub(crate) const SHORT: &str = "time-out";
+/// The key of the finding about a heartbeat timeout that is too short.
+pub(crate) const SHORT_TIMEOUT_KEY: &str = "time-out";
 
-/// Schedulers and compactors drop an instance that has been silent for so many heartbeat timeouts.
-const DROPPED_AFTER: i64 = 10;
+/// Schedulers and compactors drop an instance after this many heartbeat timeouts without a heartbeat.
+const AUTO_FORGET_TIMEOUTS: i64 = 10;
 
-/// Two clocks that differ, without a third that would show which one is wrong.
-fn apart(one: &str, other: &str, by: &str, harms: bool) -> Finding {
+/// Reports two clocks that differ, when there is no third clock to show which one is wrong.
+fn two_clocks_differ(first_id: &str, second_id: &str, offset_text: &str, is_harmful: bool) -> Finding {
     Finding::new(
         "clock",
-        if harms { Verdict::Act } else { Verdict::Harmless },
-        format!("The clocks of {one} and {other} are {by} apart."),
+        if is_harmful { Verdict::Act } else { Verdict::Harmless },
+        format!("The clocks of {first_id} and {second_id} are {offset_text} apart."),
         format!(
-            "With only 2 clocks, it\u{2019}s unclear which one is wrong. The one that is ahead marks the other ingester UNHEALTHY {by} \
+            "With only 2 clocks, it\u{2019}s unclear which one is wrong. The one that is ahead marks the other ingester UNHEALTHY {offset_text} \
              too early. Compare the time on both nodes with that of a third machine, and fix NTP on the wrong one."
         ),
-        ask_all(),
+        fetch_all_rings_step(),
     )
-    .about([one, other])
-    .warn("Leave all entries in the ring.")
+    .with_instances([first_id, second_id])
+    .with_warning("Leave all entries in the ring.")
 }
 
-impl Overview<'_> {
-    pub(crate) fn clocks(&self) -> impl Iterator<Item = Finding> {
-        self.skews.iter().map(|skew| self.clock(skew))
+impl ClusterEvidence<'_> {
+    pub(crate) fn clock_findings(&self) -> impl Iterator<Item = Finding> {
+        self.skews.iter().map(|skew| self.clock_finding(skew))
     }
 
-    fn clock(&self, skew: &Skew) -> Finding {
-        let Skew { id, seconds, alone } = skew;
-        let by = duration::format(Duration::from_secs(seconds.unsigned_abs()));
-        let alone = match alone {
-            Alone::No => None,
-            Alone::Perhaps => {
+    fn clock_finding(&self, skew: &ClockSkew) -> Finding {
+        let ClockSkew { id, seconds, isolation: alone } = skew;
+        let offset_text = duration::format(Duration::from_secs(seconds.unsigned_abs()));
+        let ambiguity = match alone {
+            Isolation::Connected => None,
+            Isolation::Possible => {
                 Some(("clock", "Either its clock is ahead, or it\u{2019}s cut off, or all others are down."))
             }
-            Alone::Unheard => Some((
+            Isolation::HeartbeatsMissing => Some((
                 "clock",
                 "Either its clock is ahead, or the heartbeats of the others aren\u{2019}t reaching it.",
             )),
-            Alone::Surely => Some(("alone", "Either it\u{2019}s cut off, or all others are down.")),
+            Isolation::Confirmed => Some(("alone", "Either it\u{2019}s cut off, or all others are down.")),
         };
-        let time_out = self.assumed.ring.heartbeat_timeout.as_secs() as i64;
-        let harms = seconds.abs() * 2 >= time_out;
-        if let Some((key, why)) = alone {
-            let is_unheard = skew.alone == Alone::Unheard;
+        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        let is_harmful = seconds.abs() * 2 >= timeout;
+        if let Some((key, explanation)) = ambiguity {
+            let are_heartbeats_missing = skew.isolation == Isolation::HeartbeatsMissing;
             // A log may be newer than the page.
-            let others = self.known.iter().filter(|known| known.id != *id);
-            let silent =
-                others.filter_map(|known| self.age(known)).min().map_or(*seconds, |age| age.max(*seconds));
-            let by = duration::format(Duration::from_secs(silent.unsigned_abs()));
-            let is_its_page = self.views.iter().any(|view| view.own.as_ref() == Some(id));
-            let what = match is_its_page {
-                true => {
-                    Headline::new(format!("{id} hasn\u{2019}t heard from any other ingester for {by}."), why)
-                }
+            let others = self.instance.iter().filter(|instance| instance.id != *id);
+            let silent_secs = others
+                .filter_map(|instance| self.heartbeat_age(instance))
+                .min()
+                .map_or(*seconds, |age| age.max(*seconds));
+            let silence_text = duration::format(Duration::from_secs(silent_secs.unsigned_abs()));
+            let has_own_page = self.views.iter().any(|view| view.own_id.as_ref() == Some(id));
+            let headline = match has_own_page {
+                true => Headline::new(
+                    format!("{id} hasn\u{2019}t heard from any other ingester for {silence_text}."),
+                    explanation,
+                ),
                 false => Headline::new(
-                    format!("Only {id} has sent a heartbeat in the last {by}."),
-                    if is_unheard {
-                        why
+                    format!("Only {id} has sent a heartbeat in the last {silence_text}."),
+                    if are_heartbeats_missing {
+                        explanation
                     } else {
                         "If this is its own page, either its clock is ahead, or it\u{2019}s cut off. Otherwise all others are \
                          down."
                     },
                 ),
             };
-            let reader = if is_its_page { &**id } else { "The process that shows this ring" };
+            let reader = if has_own_page { &**id } else { "The process that shows this ring" };
             return Finding::new(
                 key,
-                if is_unheard && !harms { Verdict::Harmless } else { Verdict::Act },
-                what,
+                if are_heartbeats_missing && !is_harmful { Verdict::Harmless } else { Verdict::Act },
+                headline,
                 format!(
                     "{reader} lost contact with all others at the same time. If they are running, requests through them may work."
                 ),
-                ask_all(),
+                fetch_all_rings_step(),
             )
-            .about([id])
-            .warn("Don\u{2019}t restart pods or remove ring entries until you know whether the others are running.");
+            .with_instances([id])
+            .with_warning("Don\u{2019}t restart pods or remove ring entries until you know whether the others are running.");
         }
-        let is_gone = self.known.iter().any(|known| known.id == *id && known.is_gone());
-        let others = self.those(|one| one.id != *id && !one.is_gone() && one.silence().is_none());
-        if let ([other], false, false) = (&others[..], is_gone, has_third(&self.views)) {
-            return apart(id, &other.id, &by, harms);
+        let is_gone = self.instance.iter().any(|instance| instance.id == *id && instance.is_down());
+        let others = self.instances_where(|instance| {
+            instance.id != *id && !instance.is_down() && instance.connection_failure().is_none()
+        });
+        if let ([other], false, false) = (&others[..], is_gone, has_third_clock(&self.views)) {
+            return two_clocks_differ(id, &other.id, &offset_text, is_harmful);
         }
-        // So far off, one is always too old for the other.
-        let is_too_old = seconds.abs() > time_out;
-        let is_unready = self
-            .views
-            .iter()
-            .any(|view| view.own.as_ref() == Some(id) && view.witness.readiness == Some(Readiness::NotYet));
-        let harm = match (is_too_old, is_unready) {
+        // Beyond the timeout, the heartbeats of one side always look expired to the other.
+        let exceeds_timeout = seconds.abs() > timeout;
+        let is_unready = self.views.iter().any(|view| {
+            view.own_id.as_ref() == Some(id) && view.process.readiness == Some(Readiness::NotYet)
+        });
+        let impact = match (exceeds_timeout, is_unready) {
             (true, true) => {
                 format!("{id} sees the others as UNHEALTHY, so it isn\u{2019}t ready and gets no pushes.")
             }
             (true, false) => format!("{id} sees the others as UNHEALTHY. Pushes through it fail."),
             (false, _) => {
-                format!("{id} marks the others UNHEALTHY {by} too early. Pushes through it then fail.")
+                format!(
+                    "{id} marks the others UNHEALTHY {offset_text} too early. Pushes through it then fail."
+                )
             }
         };
-        let longer = format!(
-            "its entry shows as ACTIVE for {by} longer than usual, and can\u{2019}t be forgotten before that."
+        let stale_entry_note = format!(
+            "its entry shows as ACTIVE for {offset_text} longer than usual, and can\u{2019}t be forgotten before that."
         );
-        let (order, follows) = match *seconds > 0 {
-            true if is_gone => {
-                ("ahead", format!("{id} is down, but its last heartbeat is in the future: {longer}"))
-            }
-            true => ("ahead", format!("{harm} If it crashes, {longer}")),
+        let (direction, consequence) = match *seconds > 0 {
+            true if is_gone => (
+                "ahead",
+                format!("{id} is down, but its last heartbeat is in the future: {stale_entry_note}"),
+            ),
+            true => ("ahead", format!("{impact} If it crashes, {stale_entry_note}")),
             false => (
                 "behind",
-                match is_too_old {
+                match exceeds_timeout {
                     true => format!("The others see {id} as UNHEALTHY, although it is running."),
-                    false => format!("The others mark {id} UNHEALTHY {by} too early."),
+                    false => format!("The others mark {id} UNHEALTHY {offset_text} too early."),
                 } + " After a restart it may not get back into the ring.",
             ),
         };
-        let schedulers = if *seconds > DROPPED_AFTER * time_out {
+        let scheduler_note = if *seconds > AUTO_FORGET_TIMEOUTS * timeout {
             format!(
                 " Because its clock is so far ahead, it also removes all other query schedulers from their ring. Queries then \
                  depend on the scheduler of {id} alone, and hang while {id} is down."
@@ -137,58 +147,63 @@ impl Overview<'_> {
         } else {
             String::new()
         };
-        let hangs = match self.drops_schedulers(skew) {
+        let hang_note = match self.is_sole_scheduler_down(skew) {
             Some(true) => format!("{id} is down, so queries hang."),
             Some(false) => format!("If {id} is down, queries hang."),
             None => String::new(),
         };
-        // The heartbeat of a dead process gets older.
+        // The heartbeat of a dead process keeps ageing, so the measured skew is a lower bound.
         let is = if is_gone { "was at least" } else { "is" };
         Finding::new(
             "clock",
-            if harms { Verdict::Act } else { Verdict::Harmless },
-            Headline::new(format!("The clock of {id} {is} {by} {order}."), &hangs),
-            format!("{follows}{schedulers}"),
+            if is_harmful { Verdict::Act } else { Verdict::Harmless },
+            Headline::new(format!("The clock of {id} {is} {offset_text} {direction}."), &hang_note),
+            format!("{consequence}{scheduler_note}"),
             match self.views.len() {
-                1 => ask_all(),
-                _ => First::look(
+                1 => fetch_all_rings_step(),
+                _ => NextStep::with_command(
                     format!("Find the node of {id}, and fix NTP there"),
-                    format!("kubectl -n loki get pod {} -o wide", plain(id)),
+                    format!("kubectl -n loki get pod {} -o wide", shell_safe_name(id)),
                 ),
             },
         )
-        .about([id])
-        .warn(match is_gone {
+        .with_instances([id])
+        .with_warning(match is_gone {
             true => "Fix its clock before you start it again.",
             false => "Leave its entry in the ring, and don\u{2019}t restart it.",
         })
     }
 
-    /// Whether a process is surely gone whose clock was so far ahead that only its own scheduler is left. `None` if it is running, or
-    /// if it wasn't so far ahead.
-    pub(crate) fn drops_schedulers(&self, skew: &Skew) -> Option<bool> {
-        let time_out = self.assumed.ring.heartbeat_timeout.as_secs() as i64;
-        let known = self.known.iter().find(|known| known.id == skew.id && known.is_doubtful())?;
-        (skew.seconds > DROPPED_AFTER * time_out).then(|| known.is_gone())
+    /// For a process whose clock was so far ahead that it removed all other schedulers from their ring:
+    /// whether the process is certainly down. `None` if it is running, or if its clock wasn't that far ahead.
+    pub(crate) fn is_sole_scheduler_down(&self, skew: &ClockSkew) -> Option<bool> {
+        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        let instance =
+            self.instance.iter().find(|instance| instance.id == skew.id && instance.may_be_down())?;
+        (skew.seconds > AUTO_FORGET_TIMEOUTS * timeout).then(|| instance.is_down())
     }
 
-    /// A reader that marks running ingesters UNHEALTHY, because it waits no longer than heartbeats take.
-    pub(crate) fn short_time_out(&self) -> Option<Finding> {
-        let is_off = |view: &&View<'_>| self.skews.iter().any(|skew| Some(&skew.id) == view.own.as_ref());
-        let honest = self.views.iter().filter(|view| !is_off(view));
-        let time_out = self.assumed.ring.heartbeat_timeout;
-        // The page shows a running ingester as UNHEALTHY sooner than is assumed.
-        let period = self.assumed.heartbeat_period.as_secs() as i64;
-        let early = |view: &View<'_>, known: &Known| {
-            let age = view.gives_up_after(&known.id, time_out)?;
-            ((known.answers || age < period) && age < time_out.as_secs() as i64).then_some(age)
+    /// Reports a process that marks running ingesters UNHEALTHY because its timeout is no longer than the
+    /// time between heartbeats.
+    pub(crate) fn short_timeout(&self) -> Option<Finding> {
+        let has_skew =
+            |view: &&ProcessView<'_>| self.skews.iter().any(|skew| Some(&skew.id) == view.own_id.as_ref());
+        let unskewed_views = self.views.iter().filter(|view| !has_skew(view));
+        let timeout = self.assumptions.ring.heartbeat_timeout;
+        // The page shows a running ingester as UNHEALTHY before the assumed timeout.
+        let period = self.assumptions.heartbeat_period.as_secs() as i64;
+        let premature_age = |view: &ProcessView<'_>, instance: &InstanceEvidence| {
+            let age = view.unhealthy_after(&instance.id, timeout)?;
+            ((instance.responds || age < period) && age < timeout.as_secs() as i64).then_some(age)
         };
-        let earliest = |view| Some((self.known.iter().filter_map(|known| early(view, known)).min()?, view));
-        let (age, view) = honest.filter_map(earliest).min_by_key(|(age, _)| *age)?;
+        let earliest = |view| {
+            Some((self.instance.iter().filter_map(|instance| premature_age(view, instance)).min()?, view))
+        };
+        let (age, view) = unskewed_views.filter_map(earliest).min_by_key(|(age, _)| *age)?;
         let name = &view.name;
-        let age = age_text(Duration::from_secs(age.max(0) as u64));
-        let short = Finding::new(
-            SHORT,
+        let age = format_age(Duration::from_secs(age.max(0) as u64));
+        let finding = Finding::new(
+            SHORT_TIMEOUT_KEY,
             Verdict::Act,
             format!(
                 "The heartbeat_timeout of {name} is too short: {name} marks running ingesters UNHEALTHY after {age} or less."
@@ -196,57 +211,59 @@ impl Overview<'_> {
             "Heartbeats come every heartbeat_period. If heartbeat_timeout is close to that, running ingesters show as UNHEALTHY \
              until their next heartbeat, and requests may fail. Set heartbeat_timeout to at least 4 times heartbeat_period, and \
              to the same value everywhere.",
-            First::look(
+            NextStep::with_command(
                 format!("See the heartbeat_timeout of {name}"),
                 format!(
                     "{} | sed -n '/^ingester:/,/^[^ ]/p' | grep heartbeat",
-                    get(Some(view.witness), "config", "")
+                    fetch_page_command(Some(view.process), "config", "")
                 ),
             ),
         );
-        Some(short.about([name]))
+        Some(finding.with_instances([name]))
     }
 
-    /// Processes that answer, while the others hear no heartbeats from them.
-    pub(crate) fn unheard(&self) -> Option<Finding> {
-        let time_out = self.assumed.ring.heartbeat_timeout;
-        let is_silent = |known: &Known| {
-            let mut own = self.views.iter().filter(|view| view.own.as_ref() == Some(&known.id));
-            own.any(|view| view.gives_up(&known.id, time_out))
+    /// Reports processes that respond but whose heartbeats don't reach the others.
+    pub(crate) fn missing_heartbeats(&self) -> Option<Finding> {
+        let timeout = self.assumptions.ring.heartbeat_timeout;
+        let is_expired_in_own_ring = |instance: &InstanceEvidence| {
+            let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
+            own_views.any(|view| view.marks_unhealthy(&instance.id, timeout))
         };
-        let is_unheard = |known: &Known| {
-            known.answers
-                && !self.is_back(known)
-                && (is_silent(known)
-                    || known.signs.iter().any(|sign| match sign {
-                        Sign::Unhealthy(age) => *age >= time_out,
-                        Sign::Late(_) => true,
+        let lacks_heartbeats = |instance: &InstanceEvidence| {
+            instance.responds
+                && !self.is_rejoining(instance)
+                && (is_expired_in_own_ring(instance)
+                    || instance.signs.iter().any(|sign| match sign {
+                        DownSign::Unhealthy(age) => *age >= timeout,
+                        DownSign::LateHeartbeat(_) => true,
                         _ => false,
                     }))
         };
-        let unheard = self.those(is_unheard);
-        let first = unheard.first()?;
-        let late = first.signs.iter().find_map(|sign| match sign {
-            Sign::Late(age) => Some(*age),
+        let affected = self.instances_where(lacks_heartbeats);
+        let first = affected.first()?;
+        let late_by = first.signs.iter().find_map(|sign| match sign {
+            DownSign::LateHeartbeat(age) => Some(*age),
             _ => None,
         });
-        let never = first.heartbeat - first.registered < 5;
-        let ids = names_of(&unheard);
-        let are = are(unheard.len());
-        let (its, it) = if unheard.len() == 1 { ("its", "it") } else { ("their", "them") };
-        // Its own copy has all that it has written.
-        let mut own = self.views.iter().filter(|view| view.own.as_ref() == Some(&first.id));
-        let is_written =
-            own.any(|view| view.age(&first.id).is_some_and(|age| age < time_out.as_secs() as i64));
-        let is_everywhere = |known: &Known| self.views.iter().all(|view| view.gives_up(&known.id, time_out));
-        let are_all = self.known.len() > 1 && self.known.iter().all(is_everywhere);
-        let what = match late {
+        let never_sent = first.heartbeat - first.registered < 5;
+        let ids = format_names(&affected);
+        let are = is_or_are(affected.len());
+        let (its, it) = if affected.len() == 1 { ("its", "it") } else { ("their", "them") };
+        // A process's own copy of the ring has every heartbeat that it wrote.
+        let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&first.id));
+        let is_written = own_views
+            .any(|view| view.heartbeat_age(&first.id).is_some_and(|age| age < timeout.as_secs() as i64));
+        let is_expired_everywhere = |instance: &InstanceEvidence| {
+            self.views.iter().all(|view| view.marks_unhealthy(&instance.id, timeout))
+        };
+        let are_all_expired = self.instance.len() > 1 && self.instance.iter().all(is_expired_everywhere);
+        let headline = match late_by {
             Some(age) => Headline::new(
                 format!("{ids} {are} running, but {its} heartbeats are late."),
-                &format!("The ring marks {it} UNHEALTHY in {}.", age_text(time_out.saturating_sub(age))),
+                &format!("The ring marks {it} UNHEALTHY in {}.", format_age(timeout.saturating_sub(age))),
             ),
-            None if are_all && unheard.len() < self.known.len() => {
-                format!("{ids} {are} running, but all {} ingesters show as UNHEALTHY.", self.known.len())
+            None if are_all_expired && affected.len() < self.instance.len() => {
+                format!("{ids} {are} running, but all {} ingesters show as UNHEALTHY.", self.instance.len())
                     .into()
             }
             None => Headline::new(
@@ -254,7 +271,7 @@ impl Overview<'_> {
                 &format!("The ring shows {it} as UNHEALTHY."),
             ),
         };
-        let why = match (never, is_written) {
+        let explanation = match (never_sent, is_written) {
             (true, _) => {
                 "None has arrived since the ingester registered: either its heartbeat_period is 0, or it\u{2019}s longer than \
                  the heartbeat_timeout."
@@ -267,90 +284,115 @@ impl Overview<'_> {
                  heartbeat_timeout, or it was paused, is short of CPU or has only just started."
             }
         };
-        let all = match are_all || unheard.len() > 1 && unheard.len() == self.known.len() {
+        let store_hint = match are_all_expired || affected.len() > 1 && affected.len() == self.instance.len()
+        {
             true => {
                 "All ingesters are affected, so check whether the store of the ring (Consul, etcd) is up."
             }
             false => "",
         };
-        let look = self.closed_gossip().map_or_else(
+        let next_step = self.blocked_gossip_port().map_or_else(
             || {
-                First::look(
+                NextStep::with_command(
                     format!("See what {} logs about heartbeats", first.id),
                     format!(
                         "kubectl -n loki logs {} --tail=200 | grep -iE 'heartbeat|ring|memberlist'",
-                        plain(&first.id)
+                        shell_safe_name(&first.id)
                     ),
                 )
             },
-            |(_, first)| first,
+            |(_, step)| step,
         );
-        let finding = Finding::new("unheard", Verdict::Act, what, sentences([why, all]), look)
-            .about(&unheard)
-            .warn("Never remove the entry of a running process from the ring.");
+        let finding = Finding::new(
+            "unheard",
+            Verdict::Act,
+            headline,
+            join_sentences([explanation, store_hint]),
+            next_step,
+        )
+        .with_instances(&affected)
+        .with_warning("Never remove the entry of a running process from the ring.");
         Some(Finding { since: Some(WallTime::from_unix_secs(first.heartbeat)), ..finding })
     }
 
-    /// Whether it has just started. It has the heartbeat of before, until it joins.
-    pub(crate) fn is_back(&self, known: &Known) -> bool {
-        let is_late = known.signs.iter().any(|sign| matches!(sign, Sign::Late(_) | Sign::Unhealthy(_)));
-        let mut own = self.views.iter().filter(|view| view.own.as_ref() == Some(&known.id));
-        is_late && own.any(|view| view.witness.readiness == Some(Readiness::NotYet))
+    /// Whether the instance has just restarted. Its entry keeps the old heartbeat until it joins again.
+    pub(crate) fn is_rejoining(&self, instance: &InstanceEvidence) -> bool {
+        let is_late = instance
+            .signs
+            .iter()
+            .any(|sign| matches!(sign, DownSign::LateHeartbeat(_) | DownSign::Unhealthy(_)));
+        let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
+        is_late && own_views.any(|view| view.process.readiness == Some(Readiness::NotYet))
     }
 
-    /// Processes that take connections and don't respond: paused, short of CPU, or stuck. A lost node looks the same.
-    pub(crate) fn hanging(&self) -> Option<Finding> {
-        let time_out = self.assumed.ring.heartbeat_timeout;
-        let is_asked = |known: &Known| {
+    /// Reports processes that accept connections but don't respond: paused, short of CPU, or stuck. A lost
+    /// node looks the same.
+    pub(crate) fn hung_processes(&self) -> Option<Finding> {
+        let timeout = self.assumptions.ring.heartbeat_timeout;
+        let still_gets_requests = |instance: &InstanceEvidence| {
             self.views.iter().any(|view| {
-                view.page.desc.ingesters.contains_key(&known.id) && !view.gives_up(&known.id, time_out)
+                view.page.desc.ingesters.contains_key(&instance.id)
+                    && !view.marks_unhealthy(&instance.id, timeout)
             })
         };
-        let hangs = |known: &Known| known.silence() == Some(Silence::Hangs) && is_asked(known);
-        let hanging = self.those(hangs);
+        let hangs = |instance: &InstanceEvidence| {
+            instance.connection_failure() == Some(ConnectionFailure::TimedOut)
+                && still_gets_requests(instance)
+        };
+        let hanging = self.instances_where(hangs);
         let first = hanging.first()?;
-        let ids = names_of(&hanging);
+        let ids = format_names(&hanging);
         let (it, is_hung, is_lost, is_blocked) = match hanging.len() {
             1 => ("it", "it is hung", "its node is down", "it can\u{2019}t be reached from here"),
             _ => ("them", "they are hung", "their nodes are down", "they can\u{2019}t be reached from here"),
         };
-        let worst = self.worst_of(|view| {
-            process_outcome::if_gone(view, &self.assumed.ring, &self.known, Known::is_doubtful)
+        let worst = self.worst_outcome(|view| {
+            process_outcome::if_down(
+                view,
+                &self.assumptions.ring,
+                &self.instance,
+                InstanceEvidence::may_be_down,
+            )
         })?;
-        let do_pushes_fail = worst.outcome.push == Service::Fails || self.heard.pushes_fail;
-        let pushes = match do_pushes_fail {
+        let do_pushes_fail = worst.outcome.push == Availability::Fails || self.log_failures.pushes_fail;
+        let push_note = match do_pushes_fail {
             true => String::new(),
             false => format!("Pushes don\u{2019}t wait for {it}. "),
         };
-        let left = self.left(first);
-        let left =
-            left.map_or(String::new(), |left| format!(" The ring marks {} UNHEALTHY in {left}.", first.id));
-        // Without another sign, the connection from here may be the problem.
-        let reasons = match hanging.iter().all(|known| known.is_gone()) {
+        let remaining = self.time_until_unhealthy(first);
+        let expiry_note = remaining.map_or(String::new(), |remaining| {
+            format!(" The ring marks {} UNHEALTHY in {remaining}.", first.id)
+        });
+        // Without further evidence, the connection from here may be the problem.
+        let reasons = match hanging.iter().all(|instance| instance.is_down()) {
             true => format!("either {is_hung}, or {is_lost}"),
             false => format!("either {is_hung}, or {is_lost}, or {is_blocked}"),
         };
         let finding = Finding::new(
             "hanging",
             Verdict::Act,
-            format!("{ids} {}: {reasons}.", no_answer(hanging.len())),
+            format!("{ids} {}: {reasons}.", not_responding_text(hanging.len())),
             format!(
-                "{pushes}If {ids} also {} queries, those wait until they time out.{left}",
+                "{push_note}If {ids} also {} queries, those wait until they time out.{expiry_note}",
                 if hanging.len() == 1 { "runs" } else { "run" }
             ),
-            First::look(
+            NextStep::with_command(
                 format!("See what {} is doing", first.id),
-                format!("kubectl -n loki describe pod {0}; kubectl -n loki top pod {0}", plain(&first.id)),
+                format!(
+                    "kubectl -n loki describe pod {0}; kubectl -n loki top pod {0}",
+                    shell_safe_name(&first.id)
+                ),
             ),
         );
         let since = Some(WallTime::from_unix_secs(first.heartbeat));
-        Some(Finding { since, ..finding.about(&hanging) })
+        Some(Finding { since, ..finding.with_instances(&hanging) })
     }
 
-    /// How long the ring still shows a lost ingester as ACTIVE.
-    pub(crate) fn left(&self, known: &Known) -> Option<String> {
-        let left = self.assumed.ring.heartbeat_timeout.as_secs() as i64 - self.age(known)?;
-        let is_counted = self.skews.is_empty() && !known.is_given_up();
-        (is_counted && left > 0).then(|| age_text(Duration::from_secs(left as u64)))
+    /// How much longer the ring shows a lost ingester as ACTIVE, formatted as a duration.
+    pub(crate) fn time_until_unhealthy(&self, instance: &InstanceEvidence) -> Option<String> {
+        let remaining_secs =
+            self.assumptions.ring.heartbeat_timeout.as_secs() as i64 - self.heartbeat_age(instance)?;
+        let is_predictable = self.skews.is_empty() && !instance.is_marked_unhealthy();
+        (is_predictable && remaining_secs > 0).then(|| format_age(Duration::from_secs(remaining_secs as u64)))
     }
 }

@@ -1,23 +1,25 @@
-//! Processes that were asked and aren't in any ring.
+//! Findings about processes that were queried but aren't in any ring.
 
-use crate::doctor::rings::facts::names::Names;
-use crate::doctor::rings::facts::overview::Overview;
+use crate::doctor::rings::facts::names::PodNames;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::facts::view::instance_of;
-use crate::doctor::rings::pods::next_step::{after, is_sibling};
-use crate::doctor::rings::wording::{names_of, plain};
-use crate::doctor::rings::{Finding, First, Readiness, Verdict, Witness};
+use crate::doctor::rings::pods::next_step::{is_sibling, step_for_pod};
+use crate::doctor::rings::wording::{format_names, shell_safe_name};
+use crate::doctor::rings::{Finding, NextStep, ProcessEvidence, Readiness, Verdict};
 
-impl Overview<'_> {
-    /// Those that answer, are named like ingesters, and have no entry. They may use the entry of another one.
-    pub(crate) fn unlisted(&self) -> Option<Finding> {
-        let is_like_others = |name: &str| self.known.iter().any(|known| is_sibling(&known.id, name));
+impl ClusterEvidence<'_> {
+    /// Reports processes that respond and are named like ingesters, but have no ring entry. They may be using
+    /// another ingester's entry.
+    pub(crate) fn running_but_unregistered(&self) -> Option<Finding> {
+        let is_named_like_ingester =
+            |name: &str| self.instance.iter().any(|instance| is_sibling(&instance.id, name));
         let unlisted = self.views.iter().filter(|view| {
-            let is_ready = matches!(view.witness.readiness, None | Some(Readiness::Ready));
-            view.own.is_none() && is_ready && is_like_others(&view.name)
+            let is_ready = matches!(view.process.readiness, None | Some(Readiness::Ready));
+            view.own_id.is_none() && is_ready && is_named_like_ingester(&view.name)
         });
         let unlisted = Vec::from_iter(unlisted.map(|view| view.name.as_str()));
-        let first = unlisted.first()?;
+        let first_name = unlisted.first()?;
         let are_running = match unlisted.len() {
             1 => "is running but isn\u{2019}t in the ring",
             _ => "are running but aren\u{2019}t in the ring",
@@ -25,30 +27,34 @@ impl Overview<'_> {
         let finding = Finding::new(
             "unlisted",
             Verdict::CantTell,
-            format!("{} {are_running}.", names_of(&unlisted)),
+            format!("{} {are_running}.", format_names(&unlisted)),
             "That\u{2019}s normal for a minute or two after a start. Otherwise a pod may have joined with the instance_id of \
              another one. Then the two overwrite each other\u{2019}s entry, and queries miss logs.",
-            First::look(
-                format!("See the name under which {first} joined"),
-                format!("kubectl -n loki logs {} | grep 'instance='", plain(first)),
+            NextStep::with_command(
+                format!("See the name under which {first_name} joined"),
+                format!("kubectl -n loki logs {} | grep 'instance='", shell_safe_name(first_name)),
             ),
         );
-        Some(finding.about(unlisted))
+        Some(finding.with_instances(unlisted))
     }
 
-    /// Such a process was shut down for good, or fails before it joins.
-    pub(crate) fn absent(&self) -> Option<Finding> {
-        let places = Vec::from_iter(
-            self.known.iter().flat_map(|known| known.addrs.iter().map(move |addr| (&known.id, &**addr))),
+    /// Reports processes that neither respond nor have a ring entry. They were shut down for good, or fail
+    /// before they join.
+    pub(crate) fn down_and_unregistered(&self) -> Option<Finding> {
+        let addresses = Vec::from_iter(
+            self.instance
+                .iter()
+                .flat_map(|instance| instance.addrs.iter().map(move |addr| (&instance.id, &**addr))),
         );
-        let is_one = |witness: &&Witness| witness.is_silent() && role::has_ring(&witness.name);
-        let silent = self.witnesses.iter().filter(is_one);
-        let absent = silent.filter(|witness| instance_of(witness, places.iter().copied()).is_none());
-        let names = Names::of(self);
-        let absent = Vec::from_iter(absent.map(|witness| (names.call(&witness.name), witness.pod())));
-        let (first, pod) = absent.first()?;
+        let is_down_ring_member =
+            |process: &&ProcessEvidence| process.is_unresponsive() && role::runs_loki(&process.name);
+        let unresponsive = self.processes.iter().filter(is_down_ring_member);
+        let absent = unresponsive.filter(|process| instance_of(process, addresses.iter().copied()).is_none());
+        let names = PodNames::new(self);
+        let absent = Vec::from_iter(absent.map(|process| (names.resolve(&process.name), process.pod())));
+        let (first_name, pod) = absent.first()?;
         let ids = || absent.iter().map(|(name, _)| *name);
-        let (are_absent, why) = match absent.len() {
+        let (are_absent, explanation) = match absent.len() {
             1 => (
                 "isn\u{2019}t responding and isn\u{2019}t in any ring",
                 "Either it crashed and its entry was forgotten, or it fails before it joins. Its own log says why. If you \
@@ -63,18 +69,18 @@ impl Overview<'_> {
         let finding = Finding::new(
             "absent",
             Verdict::CantTell,
-            format!("{} {are_absent}.", names_of(ids())),
-            why,
-            pod.and_then(|pod| after(pod, first)).unwrap_or_else(|| {
-                First::look(
+            format!("{} {are_absent}.", format_names(ids())),
+            explanation,
+            pod.and_then(|pod| step_for_pod(pod, first_name)).unwrap_or_else(|| {
+                NextStep::with_command(
                     "See whether all pods are running",
                     format!(
                         "kubectl -n loki get pods -o wide; kubectl -n loki logs {} --previous --tail=50",
-                        plain(first)
+                        shell_safe_name(first_name)
                     ),
                 )
             }),
         );
-        Some(finding.about(ids()))
+        Some(finding.with_instances(ids()))
     }
 }

@@ -1,60 +1,71 @@
-//! Processes with a wrong address in the ring.
+//! Detects processes that registered a wrong address in the ring.
 
 use crate::cluster::access::failure::host_of;
 use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::Known;
-use crate::doctor::rings::facts::overview::Overview;
+use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
-use crate::doctor::rings::facts::view::{View, machine};
-use crate::doctor::rings::wording::{address, names_of};
-use crate::doctor::rings::{Finding, First, Verdict};
+use crate::doctor::rings::facts::view::{ProcessView, machine_ip};
+use crate::doctor::rings::wording::{format_names, shell_safe_host};
+use crate::doctor::rings::{Finding, NextStep, Verdict};
 
-impl Overview<'_> {
-    /// Requests for such an ingester go to its entry's address, and heartbeats by gossip, so the ring can't know.
-    pub(crate) fn misplaced(&self) -> Option<Finding> {
-        let own = |view: &View<'_>| {
-            let id = view.own.clone()?;
-            let said = host_of(&view.page.desc.ingesters.get(&id)?.addr).to_owned();
-            let (is_elsewhere, at) = match view.witness.host.as_deref().and_then(machine) {
-                Some(at) => (machine(&said).is_some_and(|said| said != at), at.to_owned()),
+impl ClusterEvidence<'_> {
+    /// Requests go to the address in an ingester's entry, but heartbeats travel by gossip, so the ring can't
+    /// detect a wrong address.
+    pub(crate) fn wrong_address(&self) -> Option<Finding> {
+        let find_mismatch = |view: &ProcessView<'_>| {
+            let id = view.own_id.clone()?;
+            let advertised = host_of(&view.page.desc.ingesters.get(&id)?.addr).to_owned();
+            let (is_elsewhere, actual) = match view.process.host.as_deref().and_then(machine_ip) {
+                Some(actual) => (
+                    machine_ip(&advertised).is_some_and(|advertised| advertised != actual),
+                    actual.to_owned(),
+                ),
                 None => (false, String::new()),
             };
-            (is_elsewhere || self.is_out_of_reach(&said)).then_some((id, said, at))
+            (is_elsewhere || self.is_local_only(&advertised)).then_some((id, advertised, actual))
         };
-        let is_settled = |view: &&View<'_>| {
-            self.known.iter().any(|known| Some(&known.id) == view.own.as_ref() && !self.is_back(known))
+        let is_settled = |view: &&ProcessView<'_>| {
+            self.instance
+                .iter()
+                .any(|instance| Some(&instance.id) == view.own_id.as_ref() && !self.is_rejoining(instance))
         };
-        let found = Vec::from_iter(self.views.iter().filter(is_settled).filter_map(own));
-        let (id, said, at) = found.first()?;
-        let is_so = |known: &Known| found.iter().any(|(id, ..)| *id == known.id);
-        let worst = self.worst_of(|view| {
-            process_outcome::if_gone(view, &self.assumed.ring, &self.known, |known| {
-                known.is_gone() || is_so(known)
+        let mismatches = Vec::from_iter(self.views.iter().filter(is_settled).filter_map(find_mismatch));
+        let (id, advertised, actual) = mismatches.first()?;
+        let has_wrong_address =
+            |instance: &InstanceEvidence| mismatches.iter().any(|(id, ..)| *id == instance.id);
+        let worst = self.worst_outcome(|view| {
+            process_outcome::if_down(view, &self.assumptions.ring, &self.instance, |instance| {
+                instance.is_down() || has_wrong_address(instance)
             })
         })?;
-        let ids = names_of(found.iter().map(|(id, ..)| id));
-        let (has, it) = if found.len() == 1 { ("has", "it") } else { ("have", "they") };
-        let seen = if at.is_empty() { String::new() } else { format!(" {id} answered at {at}.") };
+        let ids = format_names(mismatches.iter().map(|(id, ..)| id));
+        let (has, it) = if mismatches.len() == 1 { ("has", "it") } else { ("have", "they") };
+        let responded_at =
+            if actual.is_empty() { String::new() } else { format!(" {id} answered at {actual}.") };
         let finding = Finding::new(
             "address",
             Verdict::Act,
             Headline::new(
-                format!("{ids} {has} the address {said} in the ring."),
-                &format!("If {it} can\u{2019}t be reached there, {}.", worst.says()),
+                format!("{ids} {has} the address {advertised} in the ring."),
+                &format!("If {it} can\u{2019}t be reached there, {}.", worst.describe()),
             ),
             format!(
-                "Pushes and queries go to that address.{seen} Loki takes it from ingester.lifecycler.address, otherwise from the \
+                "Pushes and queries go to that address.{responded_at} Loki takes it from ingester.lifecycler.address, otherwise from the \
                  first network interface in common.instance_interface_names that exists."
             ),
-            First::look("Try that address from another pod", format!("nc -vz {} 9095", address(said))),
+            NextStep::with_command(
+                "Try that address from another pod",
+                format!("nc -vz {} 9095", shell_safe_host(advertised)),
+            ),
         );
-        Some(finding.about(found.iter().map(|(id, ..)| id)))
+        Some(finding.with_instances(mismatches.iter().map(|(id, ..)| id)))
     }
 
-    /// An address that means another machine for every other process.
-    fn is_out_of_reach(&self, said: &str) -> bool {
+    /// Whether `advertised` is a local address, such as 127.0.0.1, in a cluster that spans several machines.
+    fn is_local_only(&self, advertised: &str) -> bool {
         let is_local = |host: &str| matches!(host, "127.0.0.1" | "localhost" | "[::1]" | "0.0.0.0");
-        let mut addrs = self.known.iter().flat_map(|known| &known.addrs);
-        is_local(said) && addrs.any(|addr| !is_local(host_of(addr)))
+        let mut addrs = self.instance.iter().flat_map(|instance| &instance.addrs);
+        is_local(advertised) && addrs.any(|addr| !is_local(host_of(addr)))
     }
 }

@@ -1,119 +1,124 @@
-//! Processes that share a name, in the ring or in memberlist, or differ in their replication factor.
+//! Detects processes that share a name, in the ring or in memberlist, or that use different replication
+//! factors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::cluster::access::failure::host_of;
-use crate::doctor::rings::facts::overview::Overview;
-use crate::doctor::rings::facts::view::machine;
-use crate::doctor::rings::wording::names_of;
-use crate::doctor::rings::{Finding, First, Verdict, Witness};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::facts::view::machine_ip;
+use crate::doctor::rings::wording::format_names;
+use crate::doctor::rings::{Finding, NextStep, ProcessEvidence, Verdict};
 
-/// The key of [`one_name`].
-pub(crate) const ONE_NAME: &str = "duplicate-id";
+pub(crate) const DUPLICATE_ID_KEY: &str = "duplicate-id";
 
-/// Two processes write one entry.
-pub(crate) fn one_name<'a>(id: &str, addrs: impl IntoIterator<Item = &'a str>) -> Finding {
+/// The finding for two processes that write the same ring entry.
+pub(crate) fn duplicate_id_finding<'a>(id: &str, addrs: impl IntoIterator<Item = &'a str>) -> Finding {
     let addrs = BTreeSet::from_iter(addrs);
     let hosts = BTreeSet::from_iter(addrs.iter().map(|addr| host_of(addr)));
-    // Two on one machine differ in their ports.
-    let places = if hosts.len() < addrs.len() { addrs } else { hosts };
+    // Two processes on one machine only differ in their ports.
+    let locations = if hosts.len() < addrs.len() { addrs } else { hosts };
     Finding::new(
-        ONE_NAME,
+        DUPLICATE_ID_KEY,
         Verdict::Act,
-        format!("2 processes use the name {id}: {}.", names_of(places)),
+        format!("2 processes use the name {id}: {}.", format_names(locations)),
         format!(
             "They overwrite each other\u{2019}s entry in the ring, so each push and query reaches only one of them, and queries miss \
              logs. One of the addresses belongs to the pod {id}. Give the other process its own \
              ingester.lifecycler.instance_id. The default is the hostname."
         ),
-        First::look("Find out which one doesn\u{2019}t belong here", "kubectl get pods -A -o wide | grep -i loki"),
+        NextStep::with_command("Find out which one doesn\u{2019}t belong here", "kubectl get pods -A -o wide | grep -i loki"),
     )
-    .about([id])
+    .with_instances([id])
 }
 
-impl Overview<'_> {
-    /// One instance_id, two processes: both answer, or both write the entry.
-    pub(crate) fn twins(&self) -> Option<Finding> {
+impl ClusterEvidence<'_> {
+    /// Reports two processes with one `instance_id`: both respond, or both write the entry.
+    pub(crate) fn duplicate_instance_id(&self) -> Option<Finding> {
         let hosts = |id: &Arc<str>| {
-            let own = self.views.iter().filter(|view| view.own.as_ref() == Some(id));
-            BTreeSet::from_iter(own.filter_map(|view| machine(view.witness.host.as_deref()?)))
+            let own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(id));
+            BTreeSet::from_iter(own_views.filter_map(|view| machine_ip(view.process.host.as_deref()?)))
         };
-        let twin = self.known.iter().map(|known| (&known.id, hosts(&known.id)));
-        let twin = twin.into_iter().find(|(_, hosts)| hosts.len() > 1).or_else(|| self.rewritten());
-        // A page shows the entry of one of them. Over time there are both.
-        let mut earlier = self.witnesses.iter().flat_map(|witness| &witness.over_time);
-        match twin {
-            Some((id, addrs)) => Some(one_name(id, addrs)),
-            None => earlier.find(|finding| finding.key == ONE_NAME).cloned(),
+        let hosts_by_id = self.instance.iter().map(|instance| (&instance.id, hosts(&instance.id)));
+        let duplicate = hosts_by_id
+            .into_iter()
+            .find(|(_, hosts)| hosts.len() > 1)
+            .or_else(|| self.entry_with_two_writers());
+        // A single page shows the entry of only one of them, but the history shows both.
+        let mut history_findings = self.processes.iter().flat_map(|process| &process.over_time);
+        match duplicate {
+            Some((id, addrs)) => Some(duplicate_id_finding(id, addrs)),
+            None => history_findings.find(|finding| finding.key == DUPLICATE_ID_KEY).cloned(),
         }
     }
 
-    /// An entry that is fresh under two addresses.
-    fn rewritten(&self) -> Option<(&Arc<str>, BTreeSet<&str>)> {
-        let period = self.assumed.heartbeat_period.as_secs() as i64;
-        let twin = self.known.iter().find(|known| {
-            // After a restart the old address is old news; these are both fresh.
-            let entries = self.views.iter().filter_map(|view| view.page.desc.ingesters.get(&known.id));
-            let fresh = |addr: &Arc<str>| {
-                let beats =
+    /// Finds an entry that has recent heartbeats under two addresses.
+    fn entry_with_two_writers(&self) -> Option<(&Arc<str>, BTreeSet<&str>)> {
+        let period = self.assumptions.heartbeat_period.as_secs() as i64;
+        let duplicate = self.instance.iter().find(|instance| {
+            // After a restart, the old address has no recent heartbeat.
+            let entries = self.views.iter().filter_map(|view| view.page.desc.ingesters.get(&instance.id));
+            let is_fresh = |addr: &Arc<str>| {
+                let newest =
                     entries.clone().filter(|desc| desc.addr == *addr).map(|desc| desc.timestamp).max();
-                beats.is_some_and(|beat| known.heartbeat - beat < 2 * period)
+                newest.is_some_and(|heartbeat| instance.heartbeat - heartbeat < 2 * period)
             };
-            known.addrs.len() > 1 && known.addrs.iter().all(fresh)
+            instance.addrs.len() > 1 && instance.addrs.iter().all(is_fresh)
         })?;
-        Some((&twin.id, twin.addrs.iter().map(|addr| &**addr).collect()))
+        Some((&duplicate.id, duplicate.addrs.iter().map(|addr| &**addr).collect()))
     }
 
-    /// Processes that count with different replication factors.
-    pub(crate) fn factors(&self) -> Option<Finding> {
+    pub(crate) fn mismatched_factors(&self) -> Option<Finding> {
         let mut factors = BTreeMap::<usize, Vec<&str>>::new();
         for view in &self.views {
-            let names = view.factor().map(|factor| factors.entry(factor).or_default());
+            let names = view.replication_factor().map(|factor| factors.entry(factor).or_default());
             names.into_iter().for_each(|names| names.push(&view.name));
         }
-        let (least, names) = factors.pop_first()?;
-        let (most, others) = factors.pop_last()?;
+        let (lowest, names) = factors.pop_first()?;
+        let (highest, others) = factors.pop_last()?;
         let finding = Finding::new(
             "factors",
             Verdict::Act,
             format!(
-                "Replication factors differ: {least} on {}, {most} on {}.",
-                names_of(&names),
-                names_of(&others)
+                "Replication factors differ: {lowest} on {}, {highest} on {}.",
+                format_names(&names),
+                format_names(&others)
             ),
             "Each distributor writes as many copies as its own factor says, and each querier expects as many, so queries can miss \
              logs. During a rollout that ends when the last pod has restarted.",
-            First::look(
+            NextStep::with_command(
                 "See which pods have which configuration",
                 "kubectl -n loki get pods -o custom-columns=NAME:.metadata.name,STARTED:.status.startTime,CONFIG:.metadata.annotations",
             ),
         );
-        Some(finding.about(names.into_iter().chain(others)))
+        Some(finding.with_instances(names.into_iter().chain(others)))
     }
 
-    /// One memberlist name, two processes: each member knows only one of them by it.
-    pub(crate) fn namesakes(&self) -> Option<Finding> {
-        let lists = self.witnesses.iter().filter_map(Witness::memberlist);
+    /// Reports two processes with one memberlist name. Each member knows only one of them by that name.
+    pub(crate) fn duplicate_member_name(&self) -> Option<Finding> {
+        let lists = self.processes.iter().filter_map(ProcessEvidence::memberlist);
         let mut addrs = BTreeMap::<&str, BTreeSet<&str>>::new();
         for member in lists.flat_map(|list| &list.members).filter(|member| !member.addr.is_empty()) {
             addrs.entry(&member.name).or_default().insert(&member.addr);
         }
-        let answering = self.witnesses.iter().filter(|witness| witness.pages().is_some());
-        let answering =
-            BTreeSet::from_iter(answering.filter_map(|witness| machine(witness.host.as_deref()?)));
-        // After a restart the old address is old news, and no process answers there.
+        let responding = self.processes.iter().filter(|process| process.pages().is_some());
+        let responding_hosts =
+            BTreeSet::from_iter(responding.filter_map(|process| machine_ip(process.host.as_deref()?)));
+        // After a restart, no process responds at the old address.
         let (name, addrs) = addrs
             .into_iter()
-            .find(|(_, addrs)| addrs.len() > 1 && addrs.iter().all(|addr| answering.contains(addr)))?;
+            .find(|(_, addrs)| addrs.len() > 1 && addrs.iter().all(|addr| responding_hosts.contains(addr)))?;
         let finding = Finding::new(
             "duplicate-name",
             Verdict::Act,
-            format!("2 processes use the name {name} in memberlist: {}.", names_of(addrs)),
+            format!("2 processes use the name {name} in memberlist: {}.", format_names(addrs)),
             "The others accept only one of them under that name. The other one gets less gossip and is declared dead sooner. Give \
              each its own name: leave memberlist.randomize_node_name on, or set node_name.",
-            First::look("See which one is refused", "kubectl -n loki logs POD | grep 'Conflicting address'"),
+            NextStep::with_command(
+                "See which one is refused",
+                "kubectl -n loki logs POD | grep 'Conflicting address'",
+            ),
         );
-        Some(finding.about([name]))
+        Some(finding.with_instances([name]))
     }
 }

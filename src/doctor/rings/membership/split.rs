@@ -1,217 +1,240 @@
-//! Running processes that don't hear each other: each side has a ring of its own.
+//! Detects a split cluster: running processes that don't gossip with each other, so that each side has its
+//! own ring.
 
 use std::sync::Arc;
 
-use crate::base::text::{are, capital, list};
+use crate::base::text::{capitalize, format_list, is_or_are};
 use crate::cluster::access::failure::host_of;
-use crate::doctor::rings::facts::instances::{Known, latest};
-use crate::doctor::rings::facts::overview::Overview;
+use crate::doctor::rings::facts::instances::{InstanceEvidence, max_heartbeat_age};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
-use crate::doctor::rings::facts::recent_logs::{GOSSIP, Said};
-use crate::doctor::rings::facts::view::{View, machine};
-use crate::doctor::rings::wording::{NAMED, address, names_of, of_all_pods};
-use crate::doctor::rings::{Finding, First, Readiness, Verdict};
-use crate::dskit::ring::ShownState;
-use crate::loki::service::Service;
+use crate::doctor::rings::facts::recent_logs::{AddressSighting, GOSSIP_PORT};
+use crate::doctor::rings::facts::view::{ProcessView, machine_ip};
+use crate::doctor::rings::wording::{MAX_NAMES, all_pods_command, format_names, shell_safe_host};
+use crate::doctor::rings::{Finding, NextStep, Readiness, Verdict};
+use crate::dskit::ring::DisplayedState;
+use crate::loki::service::Availability;
 
-/// Seconds within which the others may not know a new ingester yet.
-pub(crate) const NEWS_TRAVELS: i64 = 60;
+/// For this many seconds after an ingester registers, the other processes may not know it yet.
+pub(crate) const PROPAGATION_SECS: i64 = 60;
 
-/// The usual reasons why processes don't hear each other.
-const CHECK: &str = "check that memberlist.cluster_label is the same everywhere, that port 7946 is open between them, and that \
+/// Advice that covers the usual reasons why gossip fails.
+const GOSSIP_CHECKLIST: &str = "check that memberlist.cluster_label is the same everywhere, that port 7946 is open between them, and that \
                      memberlist.join_members points to running pods.";
 
-impl Overview<'_> {
-    /// The sides of a cluster that is split, the largest first; one if it is whole.
-    pub(crate) fn sides(&self) -> Vec<Vec<&View<'_>>> {
-        let mut sides = Vec::<Vec<&View<'_>>>::new();
-        // The others may not know a new process yet, and it is no bridge between those that have lost each other.
-        let is_settled = |view: &&View<'_>| match view.witness.readiness {
+impl ClusterEvidence<'_> {
+    /// The sides of a split cluster, largest first. A cluster that isn't split has one side.
+    pub(crate) fn sides(&self) -> Vec<Vec<&ProcessView<'_>>> {
+        let mut sides = Vec::<Vec<&ProcessView<'_>>>::new();
+        // The others may not know a new process yet, and a new process must not merge two sides that have
+        // lost each other.
+        let is_settled = |view: &&ProcessView<'_>| match view.process.readiness {
             Some(Readiness::Ready) => true,
             Some(Readiness::Starting) => false,
             _ => !is_new(view),
         };
         let (settled, new) = self.views.iter().partition::<Vec<_>, _>(is_settled);
         for view in settled.iter().chain(&new).copied() {
-            let hear = |side: &Vec<&View<'_>>| {
-                side.iter().any(|other| self.hears(view, other) && self.hears(other, view))
+            let is_connected = |side: &Vec<&ProcessView<'_>>| {
+                side.iter()
+                    .any(|other| self.receives_gossip(view, other) && self.receives_gossip(other, view))
             };
-            let (mut near, far) = sides.into_iter().partition::<Vec<_>, _>(hear);
-            sides = far;
+            let (mut connected, disconnected) = sides.into_iter().partition::<Vec<_>, _>(is_connected);
+            sides = disconnected;
             if !is_settled(&view) {
-                near.sort_by_key(|side| !side.iter().any(|other| know_the_same(view, other)));
-                sides.extend(near.split_off(near.len().min(1)));
+                connected.sort_by_key(|side| !side.iter().any(|other| show_same_ring(view, other)));
+                sides.extend(connected.split_off(connected.len().min(1)));
             }
-            sides.push(near.into_iter().flatten().chain([view]).collect());
+            sides.push(connected.into_iter().flatten().chain([view]).collect());
         }
         sides.sort_by_key(|side| std::cmp::Reverse(side.len()));
         sides
     }
 
-    /// Whether news of another process reaches this one, as far as their pages tell.
-    fn hears(&self, view: &View<'_>, other: &View<'_>) -> bool {
-        let latest = latest(self.assumed).as_secs() as i64;
-        // A process that is starting or was paused hears the rest in a moment.
-        let starts = view.witness.readiness == Some(Readiness::Starting);
-        let is_awake =
-            !starts && view.own.as_ref().is_none_or(|own| view.age(own).is_none_or(|age| age <= latest));
-        let are_ready = [view, other].iter().all(|one| one.witness.readiness == Some(Readiness::Ready));
-        let Some(id) = other.own.as_ref().filter(|_| is_awake) else {
-            return view.own.is_some() || other.own.is_some() || know_the_same(view, other);
+    /// Whether gossip from `other` reaches `view`, judging by their pages.
+    fn receives_gossip(&self, view: &ProcessView<'_>, other: &ProcessView<'_>) -> bool {
+        let max_age = max_heartbeat_age(self.assumptions).as_secs() as i64;
+        // A process that is starting or was paused catches up in a moment.
+        let is_starting = view.process.readiness == Some(Readiness::Starting);
+        let is_awake = !is_starting
+            && view
+                .own_id
+                .as_ref()
+                .is_none_or(|own| view.heartbeat_age(own).is_none_or(|age| age <= max_age));
+        let are_ready =
+            [view, other].iter().all(|side_view| side_view.process.readiness == Some(Readiness::Ready));
+        let Some(id) = other.own_id.as_ref().filter(|_| is_awake) else {
+            return view.own_id.is_some() || other.own_id.is_some() || show_same_ring(view, other);
         };
-        // One that isn't ACTIVE in its own ring is on its way in or out.
-        let Some(own) = other.page.desc.ingesters.get(id) else { return true };
-        let is_settled = other.page.shown_state(id) == ShownState::ACTIVE && (are_ready || !is_new(other));
+        // An instance that isn't ACTIVE in its own ring is joining or leaving.
+        let Some(own_entry) = other.page.desc.ingesters.get(id) else { return true };
+        let is_settled =
+            other.page.shown_state(id) == DisplayedState::ACTIVE && (are_ready || !is_new(other));
         match view.page.desc.ingesters.get(id) {
             _ if !is_settled => true,
             None => false,
             Some(_) if are_ready && let Some(is_cut) = is_cut(view, other) => !is_cut,
-            // Pages may have been taken one after the other, and clocks may be off; not both.
-            Some(heard) => {
-                own.timestamp - heard.timestamp <= latest || view.age(id).is_some_and(|age| age <= latest)
+            // Allow for pages that were fetched at different times, or for clock skew, but not for both.
+            Some(received) => {
+                own_entry.timestamp - received.timestamp <= max_age
+                    || view.heartbeat_age(id).is_some_and(|age| age <= max_age)
             }
         }
     }
 
-    /// Whether pushes go on while all sides but the largest restart.
-    pub(crate) fn bears_restarts(&self, whole: &[&View<'_>]) -> bool {
-        let is_here = |known: &Known| whole.iter().any(|view| view.own.as_ref() == Some(&known.id));
-        let alone = |view: &&View<'_>| {
-            let outcome = process_outcome::if_gone(view, &self.assumed.ring, &self.known, |known| {
-                known.answers && !is_here(known)
-            });
-            outcome.push != Service::Fails
+    /// Whether pushes keep working while all sides except the largest restart.
+    pub(crate) fn tolerates_restarts(&self, largest_side: &[&ProcessView<'_>]) -> bool {
+        let is_on_largest_side = |instance: &InstanceEvidence| {
+            largest_side.iter().any(|view| view.own_id.as_ref() == Some(&instance.id))
         };
-        // With fewer copies, a restarting ingester is missed as soon as the sides are one again.
-        self.assumed.ring.replication_factor > 2 && whole.iter().all(alone)
+        let can_push = |view: &&ProcessView<'_>| {
+            let outcome =
+                process_outcome::if_down(view, &self.assumptions.ring, &self.instance, |instance| {
+                    instance.responds && !is_on_largest_side(instance)
+                });
+            outcome.push != Availability::Fails
+        };
+        // With fewer replicas, a restarting ingester breaks the quorum as soon as the sides merge.
+        self.assumptions.ring.replication_factor > 2 && largest_side.iter().all(can_push)
     }
 
-    /// A cluster that is split, with both its sides.
-    pub(crate) fn apart(&self) -> Option<Finding> {
+    /// Reports a split cluster and names its sides.
+    pub(crate) fn split_brain(&self) -> Option<Finding> {
         let sides = self.sides();
-        let (whole, others) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
-        let names = |side: &[&View<'_>]| names_of(side.iter().map(|view| &view.name));
-        let what = match others {
+        let (largest_side, others) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
+        let names = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
+        let headline = match others {
             [other] => format!(
                 "There are 2 rings: {} {} in one, {} in the other.",
-                names(whole),
-                are(whole.len()),
+                names(largest_side),
+                is_or_are(largest_side.len()),
                 names(other)
             ),
             _ => {
                 let (shared, alone) = sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
-                let mut all = Vec::from_iter(
-                    shared.iter().take(NAMED).map(|side| format!("{} share one", names(side))),
+                let mut clauses = Vec::from_iter(
+                    shared.iter().take(MAX_NAMES).map(|side| format!("{} share one", names(side))),
                 );
-                if shared.len() > NAMED {
-                    all.push(format!("{} more are shared", shared.len() - NAMED));
+                if shared.len() > MAX_NAMES {
+                    clauses.push(format!("{} more are shared", shared.len() - MAX_NAMES));
                 }
                 let each = if alone.len() == 1 { "is" } else { "are each" };
-                let ids = names_of(alone.iter().flat_map(|side| side.iter().map(|view| &view.name)));
-                all.extend((!alone.is_empty()).then(|| format!("{ids} {each} alone")));
-                format!("There are {} rings instead of 1: {}.", sides.len(), all.join("; "))
+                let ids = format_names(alone.iter().flat_map(|side| side.iter().map(|view| &view.name)));
+                clauses.extend((!alone.is_empty()).then(|| format!("{ids} {each} alone")));
+                format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
             }
         };
-        let is_young = self.views.iter().any(is_new);
-        let closed = self.closed_gossip();
+        let has_new_process = self.views.iter().any(is_new);
+        let blocked_port = self.blocked_gossip_port();
         let reason = match self.views.iter().find_map(|view| Some((view, misadvertised(view)?))) {
-            Some((view, (said, at))) => format!(
-                "{} advertises {said} but answers at {at}. Check memberlist.advertise_addr.",
+            Some((view, (advertised, actual))) => format!(
+                "{} advertises {advertised} but answers at {actual}. Check memberlist.advertise_addr.",
                 view.name
             ),
-            None if let Some((id, _)) = &closed => format!(
-                "The log shows that gossip can\u{2019}t reach {id} on port {GOSSIP}. Check network policies, firewalls and the service \
+            None if let Some((id, _)) = &blocked_port => format!(
+                "The log shows that gossip can\u{2019}t reach {id} on port {GOSSIP_PORT}. Check network policies, firewalls and the service \
                  mesh."
             ),
-            None if is_young => format!("If they don\u{2019}t, {CHECK}"),
-            None => capital(CHECK),
+            None if has_new_process => format!("If they don\u{2019}t, {GOSSIP_CHECKLIST}"),
+            None => capitalize(GOSSIP_CHECKLIST),
         };
-        let miss = "Each side only finds logs that were pushed to it.";
-        let (verdict, look, why) = match is_young {
+        let consequence = "Each side only finds logs that were pushed to it.";
+        let (verdict, step_text, explanation) = match has_new_process {
             true => (
                 Verdict::Wait,
                 "If it lasts longer than a minute, see whether all pods have the same cluster_label",
-                format!("They started a moment ago and may find each other within a minute. {reason} {miss}"),
+                format!(
+                    "They started a moment ago and may find each other within a minute. {reason} {consequence}"
+                ),
             ),
             false => {
                 let smaller = Vec::from_iter(others.iter().flatten().copied());
-                let restart = match (self.bears_restarts(whole), &smaller[..]) {
+                let restart = match (self.tolerates_restarts(largest_side), &smaller[..]) {
                     (true, _) if others.len() == 1 => "restart the pods in the smaller ring".to_owned(),
                     (true, _) => "restart the pods in the smaller rings".to_owned(),
-                    (false, [one]) => format!("restart {}. Pushes fail until it is back", one.name),
-                    (false, all) => {
-                        // To follow this, all names are needed.
-                        let all = Vec::from_iter(all.iter().map(|view| &view.name));
-                        format!("restart {}, one at a time. Pushes fail while one restarts", list(&all))
+                    (false, [only]) => format!("restart {}. Pushes fail until it is back", only.name),
+                    (false, views) => {
+                        // List every name, because the reader has to restart each pod.
+                        let pod_names = Vec::from_iter(views.iter().map(|view| &view.name));
+                        format!(
+                            "restart {}, one at a time. Pushes fail while one restarts",
+                            format_list(&pod_names)
+                        )
                     }
                 };
-                let why = format!(
-                    "The rings can\u{2019}t reach each other. {reason} {miss} The rings don\u{2019}t merge again by themselves \
+                let explanation = format!(
+                    "The rings can\u{2019}t reach each other. {reason} {consequence} The rings don\u{2019}t merge again by themselves \
                      unless memberlist.rejoin_interval is set. Fix the cause, then {restart}."
                 );
-                (Verdict::Act, "See whether all pods have the same cluster_label", why)
+                (Verdict::Act, "See whether all pods have the same cluster_label", explanation)
             }
         };
-        // A port that is known to be closed comes before a search for causes.
-        let first = closed.map(|(_, first)| first).unwrap_or_else(|| {
-            First::look(
-                look,
-                of_all_pods("echo $pod $(", "config", " | grep -E 'cluster_label:|^Error|^Unable')"),
+        // A port that is known to be closed takes priority over a search for causes.
+        let next_step = blocked_port.map(|(_, next_step)| next_step).unwrap_or_else(|| {
+            NextStep::with_command(
+                step_text,
+                all_pods_command("echo $pod $(", "config", " | grep -E 'cluster_label:|^Error|^Unable')"),
             )
         });
-        let all = sides.iter().flatten().map(|view| &view.name);
-        Some(Finding::new("split", verdict, what, why, first).about(all))
+        let all_names = sides.iter().flatten().map(|view| &view.name);
+        Some(Finding::new("split", verdict, headline, explanation, next_step).with_instances(all_names))
     }
 
-    /// A living ingester that gossip doesn't reach, according to a log, and a command that tries its port.
-    pub(crate) fn closed_gossip(&self) -> Option<(Arc<str>, First)> {
-        let living = || self.known.iter().filter(|known| known.answers);
-        let about = |said: &Said<'_>| {
-            living().find(|known| known.addrs.iter().any(|addr| said.is_about(addr))).map(|known| &known.id)
+    /// A running ingester whose gossip port is unreachable according to a log, and a command that tests the
+    /// port.
+    pub(crate) fn blocked_gossip_port(&self) -> Option<(Arc<str>, NextStep)> {
+        let running = || self.instance.iter().filter(|instance| instance.responds);
+        let find_id = |sighting: &AddressSighting<'_>| {
+            running()
+                .find(|instance| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
+                .map(|instance| &instance.id)
         };
-        let (said, id) = self.heard.gossip().find_map(|said| Some((said, about(said)?)))?;
-        let first = First::look(
-            format!("Try port {GOSSIP} of {id} from the node of another pod"),
-            format!("nc -vz {} {GOSSIP}", address(host_of(said.address))),
+        let (sighting, id) =
+            self.log_failures.gossip_failures().find_map(|sighting| Some((sighting, find_id(sighting)?)))?;
+        let next_step = NextStep::with_command(
+            format!("Try port {GOSSIP_PORT} of {id} from the node of another pod"),
+            format!("nc -vz {} {GOSSIP_PORT}", shell_safe_host(host_of(sighting.address))),
         );
-        Some((Arc::clone(id), first))
+        Some((Arc::clone(id), next_step))
     }
 }
 
-/// Whether two processes show the same ring. Those that aren't in it themselves, such as distributors, can't show more.
-fn know_the_same(view: &View<'_>, other: &View<'_>) -> bool {
+/// Whether two processes show the same ring. For processes without an entry, such as distributors, this is
+/// the only evidence.
+fn show_same_ring(view: &ProcessView<'_>, other: &ProcessView<'_>) -> bool {
     let (ids, others) = (&view.page.desc.ingesters, &other.page.desc.ingesters);
     ids.is_empty() && others.is_empty() || ids.keys().any(|id| others.contains_key(id))
 }
 
-/// Whether a process has registered so recently that the others may not have heard of it.
-fn is_new(view: &View<'_>) -> bool {
-    let own = view.own.as_ref().and_then(|id| view.page.desc.ingesters.get(id));
-    own.is_some_and(|own| view.now.unix_secs() - own.registered_timestamp <= NEWS_TRAVELS)
+/// Whether a process registered so recently that the others may not know it yet.
+fn is_new(view: &ProcessView<'_>) -> bool {
+    let own_entry = view.own_id.as_ref().and_then(|id| view.page.desc.ingesters.get(id));
+    own_entry.is_some_and(|entry| view.now.unix_secs() - entry.registered_timestamp <= PROPAGATION_SECS)
 }
 
-/// Whether a process has lost another, as memberlists say: both have lost each other, or it has lost all others. They notice that
-/// sooner than rings. A process that was paused still has the others in its list, and will be in theirs again in a moment. Nothing
-/// if both are in both.
-fn is_cut(view: &View<'_>, other: &View<'_>) -> Option<bool> {
-    let (has, is_had) = (lists(view, other)?, lists(other, view)?);
-    let list = view.witness.memberlist()?;
-    (!has || !is_had).then_some(!has && (!is_had || list.members.len() == 1))
+/// Whether `view` is cut off from `other` according to memberlist, which notices that sooner than the ring:
+/// each has dropped the other, or `view` has dropped all other members. A process that was paused isn't cut
+/// off: it still lists the others, and they will list it again in a moment. `None` if each lists the other.
+fn is_cut(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
+    let (lists_other, is_listed_by_other) = (has_member(view, other)?, has_member(other, view)?);
+    let list = view.process.memberlist()?;
+    (!lists_other || !is_listed_by_other)
+        .then_some(!lists_other && (!is_listed_by_other || list.members.len() == 1))
 }
 
-/// Whether a process has another in its memberlist, if it has shown that.
-fn lists(view: &View<'_>, other: &View<'_>) -> Option<bool> {
-    let list = view.witness.memberlist()?;
-    let id = other.own.as_ref()?;
-    let addr = other.page.desc.ingesters.get(id).map_or("", |own| &own.addr);
-    // With the ring in another store there is no gossip.
+/// Whether `view` has `other` in its memberlist. `None` if its members aren't known.
+fn has_member(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
+    let list = view.process.memberlist()?;
+    let id = other.own_id.as_ref()?;
+    let addr = other.page.desc.ingesters.get(id).map_or("", |entry| &entry.addr);
+    // If the ring is in another store, there is no gossip.
     (!list.members.is_empty()).then(|| list.member_of(id, addr).is_some())
 }
 
-/// The address that a process tells the others, and the one where it answers, if they differ.
-fn misadvertised<'v>(view: &'v View<'_>) -> Option<(&'v str, &'v str)> {
-    let at = machine(view.witness.host.as_deref()?)?;
-    let list = view.witness.memberlist()?;
-    let said = machine(&list.member_of(view.own.as_ref()?, "")?.addr)?;
-    (said != at).then_some((said, at))
+/// The address that a process advertises and the address at which it responded, if they differ.
+fn misadvertised<'v>(view: &'v ProcessView<'_>) -> Option<(&'v str, &'v str)> {
+    let actual = machine_ip(view.process.host.as_deref()?)?;
+    let list = view.process.memberlist()?;
+    let advertised = machine_ip(&list.member_of(view.own_id.as_ref()?, "")?.addr)?;
+    (advertised != actual).then_some((advertised, actual))
 }

@@ -1,40 +1,47 @@
-//! Faults of a ring's own entries: pods of another cluster, shared addresses, zones, tokens.
+//! Finds faults in a ring's entries: pods from another cluster, shared addresses, and problems with zones and
+//! tokens.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::read_only;
-use crate::base::text::{are, capital, plain_plural, plural, short_percent};
-use crate::base::time::{WallTime, age_text};
-use crate::doctor::rings::facts::view::View;
-use crate::doctor::rings::pods::next_step::progress;
-use crate::doctor::rings::wording::{ask, get, names_of, of_all_pods, plain};
-use crate::doctor::rings::{Assumed, Finding, First, Readiness, Verdict};
+use crate::base::text::{capitalize, format_short_percent, is_or_are, plain_plural, plural};
+use crate::base::time::{WallTime, format_age};
+use crate::doctor::rings::facts::view::ProcessView;
+use crate::doctor::rings::pods::next_step::check_progress;
+use crate::doctor::rings::wording::{
+    all_pods_command, fetch_page_command, fetch_ring_command, format_names, shell_safe_name,
+};
+use crate::doctor::rings::{Finding, NextStep, Readiness, RingAssumptions, Verdict};
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{InstanceDesc, InstanceState, Ring, ShownState, push_quorum};
+use crate::dskit::ring::{DisplayedState, InstanceDesc, InstanceState, Ring, push_quorum};
 use crate::loki::tally;
 
-/// Seconds within which a new ingester may still be settling its tokens with the others.
-const SETTLING: i64 = 60;
+/// A new ingester may need this long to resolve token conflicts with the others.
+const TOKEN_SETTLE_SECS: i64 = 60;
 
-/// Products that use the same ring code, by a part of their instances' names.
+/// Products that use the same ring code, as substrings of their instances' names.
 const PRODUCTS: [&str; 6] = ["loki", "mimir", "tempo", "cortex", "pyroscope", "enterprise-logs"];
 
-/// What there is to say instead of any verdict: the ring is empty, or it isn't known when the page was taken.
-pub(crate) fn instead(views: &[View<'_>], assumed: &Assumed) -> Option<Finding> {
+/// A finding that replaces any other verdict: the ring is empty, or the page may be old and doesn't say when
+/// it was fetched.
+pub(crate) fn empty_or_stale_ring(
+    views: &[ProcessView<'_>],
+    assumptions: &RingAssumptions,
+) -> Option<Finding> {
     let first = views.first()?;
     if views.iter().all(|view| view.page.desc.ingesters.is_empty()) {
         let name = &first.name;
-        if views.iter().all(|view| view.witness.readiness == Some(Readiness::Starting)) {
-            let names = names_of(views.iter().map(|view| &view.name));
+        if views.iter().all(|view| view.process.readiness == Some(Readiness::Starting)) {
+            let names = format_names(views.iter().map(|view| &view.name));
             return Some(Finding::new(
                 "nobody-ready",
                 Verdict::Wait,
-                format!("{names} {} starting, and no ingester is in the ring yet.", are(views.len())),
+                format!("{names} {} starting, and no ingester is in the ring yet.", is_or_are(views.len())),
                 "An ingester replays its write-ahead log before it registers, which can take minutes. Until then, pushes and queries \
                  fail.",
-                progress(name),
+                check_progress(name),
             ));
         }
         return Some(Finding::new(
@@ -43,106 +50,121 @@ pub(crate) fn instead(views: &[View<'_>], assumed: &Assumed) -> Option<Finding> 
             format!("{name} sees an empty ring, so pushes and queries through it fail."),
             "Either no ingester has registered yet, for example because all are replaying their write-ahead log, or this process \
              hasn\u{2019}t heard of them.",
-            First::look("See whether it has found the others", get(Some(first.witness), "memberlist", "")),
+            NextStep::with_command(
+                "See whether it has found the others",
+                fetch_page_command(Some(first.process), "memberlist", ""),
+            ),
         ));
     }
-    let newest = |view: &View<'_>| {
-        let beats = view.page.desc.ingesters.values().map(|desc| WallTime::from_unix_secs(desc.timestamp));
-        let age = view.now.since(beats.max()?)?;
-        (view.page.now.is_none() && age > assumed.ring.heartbeat_timeout).then_some(age)
+    let stale_age = |view: &ProcessView<'_>| {
+        let heartbeats =
+            view.page.desc.ingesters.values().map(|desc| WallTime::from_unix_secs(desc.timestamp));
+        let age = view.now.since(heartbeats.max()?)?;
+        (view.page.now.is_none() && age > assumptions.ring.heartbeat_timeout).then_some(age)
     };
-    let age = age_text(views.iter().map(newest).collect::<Option<Vec<_>>>()?.into_iter().min()?);
-    let old = Finding::new(
+    let age = format_age(views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?);
+    let finding = Finding::new(
         "old-copy",
         Verdict::CantTell,
         format!("The last heartbeat was {age} ago: all ingesters are down, or this page is that old."),
         "The page doesn\u{2019}t have its own time, so its heartbeats are compared with this machine\u{2019}s clock.",
-        First::look("Get the ring together with its time", ask(Some(first.witness))),
+        NextStep::with_command(
+            "Get the ring together with its time",
+            fetch_ring_command(Some(first.process)),
+        ),
     );
-    Some(old.warn("Leave all entries in the ring."))
+    Some(finding.with_warning("Leave all entries in the ring."))
 }
 
-/// Faults of the ring that most of the witnesses' copies have: causes first, then what is only good to know.
-pub(crate) fn faults(views: &[View<'_>], assumed: &Assumed) -> Vec<Finding> {
+/// The faults in the largest copy of the ring: causes first, then informational findings.
+pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptions) -> Vec<Finding> {
     let Some(view) = views.iter().max_by_key(|view| view.page.desc.ingesters.len()) else {
         return Vec::new();
     };
-    let ring = Ring::new(&view.page.desc, assumed.ring.clone());
+    let ring = Ring::new(&view.page.desc, assumptions.ring.clone());
     let mut findings = Vec::new();
-    findings.extend(foreign(view));
-    findings.extend(shared_address(view, assumed));
+    findings.extend(foreign_instances(view));
+    findings.extend(shared_address(view, assumptions));
     findings.extend(without_tokens(view));
     findings.extend(contested_tokens(view, &ring));
-    if assumed.ring.zone_awareness_enabled {
-        findings.extend(zones(view, &ring));
+    if assumptions.ring.zone_awareness_enabled {
+        findings.extend(zone_faults(view, &ring));
     }
-    findings.extend(uneven(view, &ring));
+    findings.extend(uneven_ownership(view, &ring));
     findings.extend(read_only::find(view.page, Some(RingKind::Ingester), view.now));
     findings
 }
 
-/// Instances that are named after another product than most.
-fn foreign(view: &View<'_>) -> Option<Finding> {
+/// Reports instances that are named after a different product than the majority.
+fn foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
     let ids = || view.page.desc.ingesters.keys();
     let product = |id: &str| PRODUCTS.into_iter().find(|product| id.to_ascii_lowercase().contains(product));
     let count = |wanted: &str| ids().filter(|id| product(id) == Some(wanted)).count();
-    let home =
-        PRODUCTS.into_iter().rev().max_by_key(|product| count(product)).filter(|home| count(home) > 0)?;
-    let strangers = ids().filter(|id| product(id).is_some_and(|other| other != home));
-    let strangers = Vec::from_iter(strangers.map(|id| &**id));
-    let of = product(strangers.first()?)?;
-    let (of, home) = (capital(of), capital(home));
-    let are_named = match strangers.len() {
-        1 => format!("is in {home}\u{2019}s ring but has the name of a {of} pod"),
-        _ => format!("are in {home}\u{2019}s ring but have the names of {of} pods"),
+    let main_product = PRODUCTS
+        .into_iter()
+        .rev()
+        .max_by_key(|product| count(product))
+        .filter(|product| count(product) > 0)?;
+    let foreign_ids = ids().filter(|id| product(id).is_some_and(|other| other != main_product));
+    let foreign_ids = Vec::from_iter(foreign_ids.map(|id| &**id));
+    let foreign_product = product(foreign_ids.first()?)?;
+    let (foreign_product, main_product) = (capitalize(foreign_product), capitalize(main_product));
+    let are_named = match foreign_ids.len() {
+        1 => format!("is in {main_product}\u{2019}s ring but has the name of a {foreign_product} pod"),
+        _ => format!("are in {main_product}\u{2019}s ring but have the names of {foreign_product} pods"),
     };
     let finding = Finding::new(
         "foreign",
         Verdict::Act,
-        format!("{} {are_named}.", names_of(&strangers)),
+        format!("{} {are_named}.", format_names(&foreign_ids)),
         "2 clusters have merged through gossip: a pod of one got an address that the other still knew, and neither has a \
          memberlist.cluster_label. Pushes to streams with copies on the foreign pods fail.",
-        First::look(
+        NextStep::with_command(
             "See which processes are in memberlist",
             format!(
                 "{} | jq -r '.SortedMembers[] | .Name, .Addr'",
-                get(Some(view.witness), "memberlist", "-H 'Accept: application/json' ")
+                fetch_page_command(Some(view.process), "memberlist", "-H 'Accept: application/json' ")
             ),
         ),
     );
-    Some(finding.about(strangers))
+    Some(finding.with_instances(foreign_ids))
 }
 
-/// Two entries with one address: a pod with a new name, an address that went to another pod, or a wrong setting.
-fn shared_address(view: &View<'_>, assumed: &Assumed) -> Option<Finding> {
-    /// Seconds that a process may take to move to another address.
-    const MOVES: u64 = 600;
+/// Reports two entries with one address. The cause is a renamed pod, a reused address or a wrong setting.
+fn shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Option<Finding> {
+    /// A process may take this long to move to another address.
+    const MAX_MOVE_SECS: u64 = 600;
 
     let addressed = view.page.desc.ingesters.iter().filter(|(_, desc)| !desc.addr.is_empty());
     let mut entries = Vec::from_iter(addressed);
     entries.sort_by_key(|(_, desc)| (&desc.addr, desc.timestamp));
     let pair = entries.windows(2).find(|pair| pair[0].1.addr == pair[1].1.addr)?;
-    let ((old, before), (new, after)) = (pair[0], pair[1]);
-    let look = First::look("List the pods with their addresses", "kubectl -n loki get pods -o wide");
-    // One that took over the address has registered since.
-    let both_write = before.timestamp > after.registered_timestamp
-        && after.timestamp - before.timestamp <= 2 * assumed.heartbeat_period.as_secs() as i64;
-    if both_write {
+    let ((old, old_entry), (new, new_entry)) = (pair[0], pair[1]);
+    let next_step =
+        NextStep::with_command("List the pods with their addresses", "kubectl -n loki get pods -o wide");
+    // An instance that took over the address registered after the old instance's last heartbeat.
+    let are_both_alive = old_entry.timestamp > new_entry.registered_timestamp
+        && new_entry.timestamp - old_entry.timestamp <= 2 * assumptions.heartbeat_period.as_secs() as i64;
+    if are_both_alive {
         let finding = Finding::new(
             "shared-address",
             Verdict::Act,
-            format!("{old} and {new} have the same address, {}.", before.addr),
+            format!("{old} and {new} have the same address, {}.", old_entry.addr),
             "Both send heartbeats, so requests for one reach the other. Give each its own address.",
-            look,
+            next_step,
         );
-        return Some(finding.about([old, new]));
+        return Some(finding.with_instances([old, new]));
     }
-    let is_given_up = view.page.shown_state(old) == ShownState::Unhealthy;
+    let is_unhealthy = view.page.shown_state(old) == DisplayedState::Unhealthy;
     // A process that moves corrects its entry within minutes.
-    let reason = match view.age(old).and_then(|age| u64::try_from(age).ok()).filter(|age| *age > MOVES) {
+    let reason = match view
+        .heartbeat_age(old)
+        .and_then(|age| u64::try_from(age).ok())
+        .filter(|age| *age > MAX_MOVE_SECS)
+    {
         Some(age) => format!(
             "{old} has been silent for {}, so its entry is probably a leftover: its pod came back as {new}.",
-            age_text(Duration::from_secs(age))
+            format_age(Duration::from_secs(age))
         ),
         None => format!(
             "Either {old} is moving to another address and will correct its entry, or its pod came back as {new} and the old entry \
@@ -151,94 +173,95 @@ fn shared_address(view: &View<'_>, assumed: &Assumed) -> Option<Finding> {
     };
     let finding = Finding::new(
         "shared-address",
-        // An entry that stays costs a copy, and can wait for daylight.
-        if is_given_up { Verdict::NoSpare } else { Verdict::Wait },
-        format!("{new} now has the old address of {old}, {}.", before.addr),
+        // A leftover entry costs one replica, which can wait until working hours.
+        if is_unhealthy { Verdict::NoSpare } else { Verdict::Wait },
+        format!("{new} now has the old address of {old}, {}.", old_entry.addr),
         format!("{reason} Forget the old entry only if you know that its process is gone for good."),
-        look,
+        next_step,
     );
-    Some(finding.about([old, new]))
+    Some(finding.with_instances([old, new]))
 }
 
-fn without_tokens(view: &View<'_>) -> Option<Finding> {
-    let is_so = |(id, desc): &(&Arc<str>, &InstanceDesc)| {
+fn without_tokens(view: &ProcessView<'_>) -> Option<Finding> {
+    let is_active_without_tokens = |(id, desc): &(&Arc<str>, &InstanceDesc)| {
         desc.tokens.is_empty()
             && desc.state == InstanceState::Active
-            && view.page.shown_state(id) != ShownState::Unhealthy
+            && view.page.shown_state(id) != DisplayedState::Unhealthy
     };
-    let (id, _) = view.page.desc.ingesters.iter().find(is_so)?;
+    let (id, _) = view.page.desc.ingesters.iter().find(is_active_without_tokens)?;
     let finding = Finding::new(
         "without-tokens",
         Verdict::NoSpare,
         format!("{id} is ACTIVE but has no tokens."),
         "It gets no streams, so the other ingesters have more to do. Queries ask it like any other. That happens if it starts with a \
          copy of another ingester\u{2019}s token file.",
-        First::look(
+        NextStep::with_command(
             "See what happened to its tokens",
-            format!("kubectl -n loki logs {} | grep -iE 'token|ring' | tail -50", plain(id)),
+            format!("kubectl -n loki logs {} | grep -iE 'token|ring' | tail -50", shell_safe_name(id)),
         ),
     );
-    Some(finding.about([id]))
+    Some(finding.with_instances([id]))
 }
 
-/// Tokens that several entries claim.
-fn contested_tokens(view: &View<'_>, ring: &Ring) -> Option<Finding> {
+/// Reports tokens that several entries claim.
+fn contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let entries = || view.page.desc.ingesters.iter();
     let claimed: usize = entries().map(|(_, desc)| desc.tokens.len()).sum();
     let contested = claimed - ring.topology().tokens().len();
     if contested == 0 {
         return None;
     }
-    let owner =
-        |token: u32| ring.topology().tokens().binary_search(&token).map(|at| ring.topology().owners()[at]);
+    let owner = |token: u32| {
+        ring.topology().tokens().binary_search(&token).map(|index| ring.topology().owners()[index])
+    };
     let loser = entries().find_map(|(id, desc)| {
         let winner = desc.tokens.iter().filter_map(|token| owner(*token).ok()).map(|owner| ring.id(owner));
         winner.into_iter().find(|winner| *winner != id).map(|winner| (id, desc, winner))
     });
     let (id, desc, other) = loser?;
-    let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < SETTLING;
-    let settles = is_new(desc) || view.page.desc.ingesters.get(other).is_some_and(is_new);
+    let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < TOKEN_SETTLE_SECS;
+    let is_settling = is_new(desc) || view.page.desc.ingesters.get(other).is_some_and(is_new);
     let finding = Finding::new(
         "contested-tokens",
-        if settles { Verdict::Wait } else { Verdict::Harmless },
+        if is_settling { Verdict::Wait } else { Verdict::Harmless },
         format!("{id} and {other} claim the same {}.", if contested == 1 { "token" } else { "tokens" }),
         format!(
             "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That\u{2019}s normal for seconds \
              after 2 ingesters start at once. If it stays, they started with copies of one token file.",
             plural(contested as u64, "token"),
-            are(contested)
+            is_or_are(contested)
         ),
-        First::look("Look again in a minute", ask(Some(view.witness))),
+        NextStep::with_command("Look again in a minute", fetch_ring_command(Some(view.process))),
     );
-    Some(finding.about([&**id, &**other]))
+    Some(finding.with_instances([&**id, &**other]))
 }
 
-/// Zones that are missing, or differ in size; only worth a word if copies are spread over them.
-fn zones(view: &View<'_>, ring: &Ring) -> Option<Finding> {
+/// Reports zones that are missing or differ in size. Only relevant with zone awareness.
+fn zone_faults(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let mut zones = BTreeMap::<&str, Vec<&str>>::new();
     for (id, desc) in view.page.desc.ingesters.iter() {
         zones.entry(&desc.zone).or_default().push(id);
     }
     let factor = ring.config().replication_factor;
-    let look = First::look(
+    let next_step = NextStep::with_command(
         "See which zone each ingester has been given",
-        // Each process only knows its own.
-        of_all_pods("echo $pod $(", "config", " | grep -E '^ +availability_zone:|^Error|^Unable')"),
+        // Each process only knows its own zone.
+        all_pods_command("echo $pod $(", "config", " | grep -E '^ +availability_zone:|^Error|^Unable')"),
     );
-    if let Some(without) = zones.get("") {
+    if let Some(zoneless) = zones.get("") {
         let finding = Finding::new(
             "zones",
             Verdict::Act,
             format!(
                 "Zone awareness is on, but {} {} no zone.",
-                names_of(without),
-                if without.len() == 1 { "has" } else { "have" }
+                format_names(zoneless),
+                if zoneless.len() == 1 { "has" } else { "have" }
             ),
             "For queries, all ingesters without a zone are one zone, and the first loss takes it out. All copies of a stream may be in \
              one place.",
-            look,
+            next_step,
         );
-        return Some(finding.about(without));
+        return Some(finding.with_instances(zoneless));
     }
     if zones.len() < factor {
         let (verdict, pushes) = match zones.len().checked_sub(push_quorum(factor)) {
@@ -251,67 +274,74 @@ fn zones(view: &View<'_>, ring: &Ring) -> Option<Finding> {
             verdict,
             format!(
                 "There {} only {} for replication factor {factor}: pushes {pushes}.",
-                are(zones.len()),
+                is_or_are(zones.len()),
                 plain_plural(zones.len(), "zone")
             ),
             "With zone awareness, a stream gets only 1 copy in each zone, so it has fewer copies than configured. Either a whole \
              zone is down, or there should be more zones.",
-            look,
+            next_step,
         ));
     }
-    // With more zones than copies, the load goes by tokens alone.
+    // With more zones than replicas, the load depends on the tokens alone.
     if zones.len() > factor {
         return None;
     }
-    let sized = |(zone, ids): (&&str, &Vec<&str>)| (ids.len(), (*zone).to_owned());
-    let (least, most) = (zones.iter().map(sized).min()?, zones.iter().map(sized).max()?);
-    (most.0 * 2 > least.0 * 3).then(|| {
+    let size_and_name = |(zone, ids): (&&str, &Vec<&str>)| (ids.len(), (*zone).to_owned());
+    let (smallest, largest) =
+        (zones.iter().map(size_and_name).min()?, zones.iter().map(size_and_name).max()?);
+    (largest.0 * 2 > smallest.0 * 3).then(|| {
         Finding::new(
             "uneven-zones",
             Verdict::Healthy,
-            format!("{} has {}, {} has {}.", least.1, plain_plural(least.0, "ingester"), most.1, most.0),
+            format!(
+                "{} has {}, {} has {}.",
+                smallest.1,
+                plain_plural(smallest.0, "ingester"),
+                largest.1,
+                largest.0
+            ),
             format!(
                 "Every zone holds a copy of all streams, so an ingester in {} has {:.1} times as much to do.",
-                least.1,
-                most.0 as f64 / least.0 as f64
+                smallest.1,
+                largest.0 as f64 / smallest.0 as f64
             ),
-            First::default(),
+            NextStep::default(),
         )
     })
 }
 
-/// An ingester with far more than its share.
-fn uneven(view: &View<'_>, ring: &Ring) -> Option<Finding> {
-    let shares = tally::shares(ring, view.now);
-    let times = |share: &tally::Share| share.percent / share.expected_percent;
-    let fair = shares.iter().filter(|share| share.expected_percent > 0.0);
-    let most = fair.max_by(|a, b| times(a).total_cmp(&times(b)))?;
-    (times(most) > 1.5).then(|| {
+/// Reports an ingester that owns far more than its fair share of the ring.
+fn uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
+    let shares = tally::instance_stats(ring, view.now);
+    let ratio = |share: &tally::InstanceStats| share.percent / share.expected_percent;
+    let candidates = shares.iter().filter(|share| share.expected_percent > 0.0);
+    let largest = candidates.max_by(|a, b| ratio(a).total_cmp(&ratio(b)))?;
+    (ratio(largest) > 1.5).then(|| {
         Finding::new(
             "uneven",
             Verdict::Healthy,
             format!(
                 "{} owns {} of the ring, {:.1} times its fair share.",
-                ring.id(most.index),
-                short_percent(most.percent),
-                times(most)
+                ring.id(largest.index),
+                format_short_percent(largest.percent),
+                ratio(largest)
             ),
             "Tokens are random, and with few of them the shares differ more. The load depends more on how big the streams are.",
-            First::default(),
+            NextStep::default(),
         )
-        .about([ring.id(most.index)])
+        .with_instances([ring.id(largest.index)])
     })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::doctor::rings::diagnose;
     use crate::doctor::rings::facts::{gather, view};
-    use crate::doctor::rings::judge;
 
     const NOW: i64 = 1_000_000;
 
-    /// An entry: name, address, zone, seconds since its heartbeat, tokens.
+    /// A ring entry: name, address, zone, heartbeat age in seconds, and tokens.
     type Row = (&'static str, &'static str, &'static str, i64, &'static [u32]);
 
     fn page(rows: &[Row]) -> String {
@@ -326,96 +356,113 @@ mod tests {
         format!(r#"{{"shards":[{shards}],"now":{NOW}}}"#)
     }
 
-    fn found(rows: &[Row], assumed: &Assumed) -> Vec<(Verdict, &'static str, Vec<String>)> {
-        let mut witnesses = Vec::new();
-        assert!(gather::add(&mut witnesses, "loki-0", &page(rows)));
-        let findings = faults(&view::views(&witnesses), assumed);
+    fn faults_in(rows: &[Row], assumptions: &RingAssumptions) -> Vec<(Verdict, &'static str, Vec<String>)> {
+        let mut processes = Vec::new();
+        assert!(gather::add_pages(&mut processes, "loki-0", &page(rows)));
+        let findings = find_faults(&view::collect_views(&processes), assumptions);
         findings.into_iter().map(|finding| (finding.verdict, finding.key, finding.about)).collect()
     }
 
-    const THREE: [Row; 3] = [
+    const HEALTHY_ROWS: [Row; 3] = [
         ("loki-0", "a:1", "", 1, &[1_000_000_000, 2_500_000_000]),
         ("loki-1", "b:1", "", 2, &[1_500_000_000, 3_000_000_000]),
         ("loki-2", "c:1", "", 3, &[500_000_000, 2_000_000_000, 4_000_000_000]),
     ];
 
-    fn one(verdict: Verdict, key: &'static str, about: &[&str]) -> (Verdict, &'static str, Vec<String>) {
+    fn expected(verdict: Verdict, key: &'static str, about: &[&str]) -> (Verdict, &'static str, Vec<String>) {
         (verdict, key, about.iter().map(|id| (*id).to_owned()).collect())
     }
 
-    /// The three with something else in place of the last.
-    fn with(last: Row) -> [Row; 3] {
-        [THREE[0], THREE[1], last]
+    /// `HEALTHY_ROWS` with the last row replaced.
+    fn with_last(last: Row) -> [Row; 3] {
+        [HEALTHY_ROWS[0], HEALTHY_ROWS[1], last]
     }
 
     #[test]
-    fn a_ring_without_faults_has_none() {
-        assert_eq!(found(&THREE, &Assumed::default()), []);
+    fn healthy_ring_has_no_faults() {
+        assert_eq!(faults_in(&HEALTHY_ROWS, &RingAssumptions::default()), []);
     }
 
     #[test]
     fn a_pod_of_another_product_is_named() {
-        let stranger =
-            found(&with(("mimir-ingester-0", "c:1", "", 1, &[7, 2_000_000_000])), &Assumed::default());
-        assert_eq!(stranger[0], one(Verdict::Act, "foreign", &["mimir-ingester-0"]));
+        let findings = faults_in(
+            &with_last(("mimir-ingester-0", "c:1", "", 1, &[7, 2_000_000_000])),
+            &RingAssumptions::default(),
+        );
+        assert_eq!(findings[0], expected(Verdict::Act, "foreign", &["mimir-ingester-0"]));
     }
 
     #[test]
-    fn an_address_of_two_ingesters_was_taken_over_or_is_a_mistake() {
-        let first = |age| {
-            found(&with(("loki-2", "a:1", "", age, &[7, 2_000_000_000])), &Assumed::default())[0].clone()
+    fn shared_address_is_a_takeover_or_a_misconfiguration() {
+        let first_fault = |age| {
+            faults_in(
+                &with_last(("loki-2", "a:1", "", age, &[7, 2_000_000_000])),
+                &RingAssumptions::default(),
+            )[0]
+            .clone()
         };
-        assert_eq!(first(1), one(Verdict::Act, "shared-address", &["loki-0", "loki-2"]));
-        assert_eq!(first(50), one(Verdict::Wait, "shared-address", &["loki-2", "loki-0"]));
-        assert_eq!(first(90).0, Verdict::NoSpare, "an old entry can wait");
+        assert_eq!(first_fault(1), expected(Verdict::Act, "shared-address", &["loki-0", "loki-2"]));
+        assert_eq!(first_fault(50), expected(Verdict::Wait, "shared-address", &["loki-2", "loki-0"]));
+        assert_eq!(first_fault(90).0, Verdict::NoSpare, "an old entry can wait");
     }
 
     #[test]
-    fn tokens_are_missed_and_those_claimed_twice_are_told() {
-        let none = found(&with(("loki-2", "c:1", "", 1, &[])), &Assumed::default());
-        assert_eq!(none[0], one(Verdict::NoSpare, "without-tokens", &["loki-2"]));
-        let twice = found(&with(("loki-2", "c:1", "", 1, &[1_500_000_000, 7])), &Assumed::default());
-        assert_eq!(twice[0], one(Verdict::Harmless, "contested-tokens", &["loki-2", "loki-1"]));
+    fn missing_and_contested_tokens_are_reported() {
+        let tokenless = faults_in(&with_last(("loki-2", "c:1", "", 1, &[])), &RingAssumptions::default());
+        assert_eq!(tokenless[0], expected(Verdict::NoSpare, "without-tokens", &["loki-2"]));
+        let contested =
+            faults_in(&with_last(("loki-2", "c:1", "", 1, &[1_500_000_000, 7])), &RingAssumptions::default());
+        assert_eq!(contested[0], expected(Verdict::Harmless, "contested-tokens", &["loki-2", "loki-1"]));
     }
 
     #[test]
-    fn zones_only_matter_where_they_count() {
-        let zoned = [("loki-0", "a:1", "x", 1, THREE[0].4), ("loki-1", "b:1", "y", 1, THREE[1].4), THREE[2]];
-        let mut assumed = Assumed::default();
-        assert_eq!(found(&zoned, &assumed), []);
-        assumed.ring.zone_awareness_enabled = true;
-        assert_eq!(found(&zoned, &assumed)[0], one(Verdict::Act, "zones", &["loki-2"]));
-        let two = [zoned[0], zoned[1], ("loki-2", "c:1", "y", 1, THREE[2].4)];
-        assert_eq!(found(&two, &assumed)[0], one(Verdict::NoSpare, "zones", &[]));
-        assumed.ring.replication_factor = 5;
-        let more: [Row; 2] =
-            [("loki-2", "c:1", "z", 1, THREE[2].4), ("loki-3", "d:1", "w", 1, &[7, 3_500_000_000])];
-        let rows = [zoned[0], zoned[1], more[0], more[1]];
+    fn zones_only_matter_with_zone_awareness() {
+        let zoned = [
+            ("loki-0", "a:1", "x", 1, HEALTHY_ROWS[0].4),
+            ("loki-1", "b:1", "y", 1, HEALTHY_ROWS[1].4),
+            HEALTHY_ROWS[2],
+        ];
+        let mut assumptions = RingAssumptions::default();
+        assert_eq!(faults_in(&zoned, &assumptions), []);
+        assumptions.ring.zone_awareness_enabled = true;
+        assert_eq!(faults_in(&zoned, &assumptions)[0], expected(Verdict::Act, "zones", &["loki-2"]));
+        let two_zones = [zoned[0], zoned[1], ("loki-2", "c:1", "y", 1, HEALTHY_ROWS[2].4)];
+        assert_eq!(faults_in(&two_zones, &assumptions)[0], expected(Verdict::NoSpare, "zones", &[]));
+        assumptions.ring.replication_factor = 5;
+        let extra_rows: [Row; 2] =
+            [("loki-2", "c:1", "z", 1, HEALTHY_ROWS[2].4), ("loki-3", "d:1", "w", 1, &[7, 3_500_000_000])];
+        let rows = [zoned[0], zoned[1], extra_rows[0], extra_rows[1]];
         for (count, verdict) in [(2, Verdict::Act), (3, Verdict::NoSpare), (4, Verdict::Healthy)] {
-            assert_eq!(found(&rows[..count], &assumed)[0], one(verdict, "zones", &[]), "{count} zones");
+            assert_eq!(
+                faults_in(&rows[..count], &assumptions)[0],
+                expected(verdict, "zones", &[]),
+                "{count} zones"
+            );
         }
     }
 
     #[test]
-    fn a_share_far_above_the_others_is_only_good_to_know() {
-        let uneven =
-            found(&with(("loki-2", "c:1", "", 1, &[3_900_000_000, 999_000_000])), &Assumed::default());
-        assert_eq!(uneven, [one(Verdict::Healthy, "uneven", &["loki-2"])]);
+    fn uneven_ownership_is_only_informational() {
+        let findings = faults_in(
+            &with_last(("loki-2", "c:1", "", 1, &[3_900_000_000, 999_000_000])),
+            &RingAssumptions::default(),
+        );
+        assert_eq!(findings, [expected(Verdict::Healthy, "uneven", &["loki-2"])]);
     }
 
     #[test]
     fn a_page_without_a_time_may_be_old_and_an_empty_one_is_a_fault() {
-        let judged = |page: &str| {
-            let mut witnesses = Vec::new();
-            gather::add(&mut witnesses, "loki-0", page);
-            if let Ok(pages) = &mut witnesses[0].answer {
+        let verdict_for = |page: &str| {
+            let mut processes = Vec::new();
+            gather::add_pages(&mut processes, "loki-0", page);
+            if let Ok(pages) = &mut processes[0].answer {
                 pages.at = Some(WallTime::from_unix_secs(NOW + 7_200));
             }
-            let judged = judge(&witnesses, &Assumed::default());
-            (judged.verdict, judged.findings[0].key)
+            let diagnosis = diagnose(&processes, &RingAssumptions::default());
+            (diagnosis.verdict, diagnosis.findings[0].key)
         };
-        let old = page(&THREE).replace(&format!(",\"now\":{NOW}"), "");
-        assert_eq!(judged(&old), (Verdict::CantTell, "old-copy"));
-        assert_eq!(judged(&page(&[])), (Verdict::Act, "empty-ring"));
+        let old = page(&HEALTHY_ROWS).replace(&format!(",\"now\":{NOW}"), "");
+        assert_eq!(verdict_for(&old), (Verdict::CantTell, "old-copy"));
+        assert_eq!(verdict_for(&page(&[])), (Verdict::Act, "empty-ring"));
     }
 }

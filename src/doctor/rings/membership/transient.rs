@@ -1,35 +1,36 @@
-//! States that pass by themselves: processes that are starting, joining and leaving.
+//! Findings about states that end by themselves: processes that are starting, joining or leaving.
 
-use super::split::NEWS_TRAVELS;
-use crate::base::text::{are, sentences};
+use super::split::PROPAGATION_SECS;
+use crate::base::text::{is_or_are, join_sentences};
 use crate::base::time::WallTime;
-use crate::doctor::rings::facts::instances::Known;
-use crate::doctor::rings::facts::overview::Overview;
-use crate::doctor::rings::facts::view::View;
-use crate::doctor::rings::pods::next_step::{look_for, progress};
-use crate::doctor::rings::wording::{get, names_of};
-use crate::doctor::rings::{Finding, First, Readiness, Verdict};
-use crate::dskit::ring::{InstanceState, ShownState};
+use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::facts::view::ProcessView;
+use crate::doctor::rings::pods::next_step::{check_progress, step_for_lost_instance};
+use crate::doctor::rings::wording::{fetch_page_command, format_names};
+use crate::doctor::rings::{Finding, NextStep, Readiness, Verdict};
+use crate::dskit::ring::{DisplayedState, InstanceState};
 
-/// What is said of ingesters that are shutting down.
-pub(crate) const LEAVES: &str = "A leaving ingester takes no pushes, but answers queries until it has flushed its logs and exited. If its \
+pub(crate) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes, but answers queries until it has flushed its logs and exited. If its \
                                  process is already gone and unregister_on_shutdown is off, the entry stays LEAVING until the pod \
                                  is back.";
 
-impl Overview<'_> {
-    /// All that were asked are starting, so they get no requests.
+impl ClusterEvidence<'_> {
+    /// Reports that all queried processes are still starting, and so get no requests.
     pub(crate) fn none_ready(&self) -> Option<Finding> {
-        const STARTS: i64 = 180;
+        const MAX_STARTUP_SECS: i64 = 180;
 
-        let is_waiting =
-            |view: &View<'_>| matches!(view.witness.readiness, Some(Readiness::NotYet | Readiness::Starting));
-        let is_lost = self.known.iter().any(|known| known.silence().is_some());
-        if is_lost || !self.views.iter().all(is_waiting) || self.held_up().is_some() {
+        let is_waiting = |view: &ProcessView<'_>| {
+            matches!(view.process.readiness, Some(Readiness::NotYet | Readiness::Starting))
+        };
+        let is_any_unresponsive =
+            self.instance.iter().any(|instance| instance.connection_failure().is_some());
+        if is_any_unresponsive || !self.views.iter().all(is_waiting) || self.readiness_blocked().is_some() {
             return None;
         }
-        let age = |view: &View<'_>| {
-            let own = view.page.desc.ingesters.get(view.own.as_ref()?)?;
-            Some(view.now.unix_secs() - own.registered_timestamp)
+        let age = |view: &ProcessView<'_>| {
+            let own_entry = view.page.desc.ingesters.get(view.own_id.as_ref()?)?;
+            Some(view.now.unix_secs() - own_entry.registered_timestamp)
         };
         let oldest = self.views.iter().filter_map(age).max();
         let names = || self.views.iter().map(|view| view.name.as_str());
@@ -39,142 +40,150 @@ impl Overview<'_> {
         };
         let finding = Finding::new(
             "nobody-ready",
-            if oldest.is_some_and(|age| age > STARTS) { Verdict::Act } else { Verdict::Wait },
-            format!("{} {ready} no requests until {until}.", names_of(names())),
+            if oldest.is_some_and(|age| age > MAX_STARTUP_SECS) { Verdict::Act } else { Verdict::Wait },
+            format!("{} {ready} no requests until {until}.", format_names(names())),
             "An ingester first replays its write-ahead log and joins the ring. It is ready once all ingesters in the ring are healthy \
              and another 15 seconds have passed.",
-            First::look(
+            NextStep::with_command(
                 format!("See what {} is waiting for", self.views[0].name),
-                get(Some(self.views[0].witness), "ready", ""),
+                fetch_page_command(Some(self.views[0].process), "ready", ""),
             ),
         );
-        Some(finding.about(names()))
+        Some(finding.with_instances(names()))
     }
 
-    /// Processes that don't get ready while another one's entry is UNHEALTHY. Waiting doesn't change that.
-    pub(crate) fn held_up(&self) -> Option<Finding> {
-        let is_waiting = |view: &&View<'_>| view.witness.readiness == Some(Readiness::NotYet);
+    /// Reports processes that can't become ready while another ingester's entry is UNHEALTHY. Waiting doesn't
+    /// help.
+    pub(crate) fn readiness_blocked(&self) -> Option<Finding> {
+        let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
         let waiting = Vec::from_iter(self.views.iter().filter(is_waiting));
-        let time_out = self.assumed.ring.heartbeat_timeout;
-        let holds =
-            |known: &Known| known.is_gone() && waiting.iter().any(|view| view.gives_up(&known.id, time_out));
-        let ghosts = self.those(holds);
-        let first = ghosts.first()?;
+        let timeout = self.assumptions.ring.heartbeat_timeout;
+        let is_blocking = |instance: &InstanceEvidence| {
+            instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id, timeout))
+        };
+        let blockers = self.instances_where(is_blocking);
+        let first = blockers.first()?;
         let names = || waiting.iter().map(|view| view.name.as_str());
         let finding = Finding::new(
             "held-up",
             Verdict::Act,
             format!(
                 "{} can\u{2019}t become ready while {} {} UNHEALTHY in the ring.",
-                names_of(names()),
-                names_of(&ghosts),
-                are(ghosts.len())
+                format_names(names()),
+                format_names(&blockers),
+                is_or_are(blockers.len())
             ),
             format!(
                 "A starting ingester waits until all others are healthy (readiness_check_ring_health), so a rollout stops here. \
                  It continues once {0} is back. If {0} is gone for good, forget its entry on /ring.",
                 first.id
             ),
-            look_for(first),
+            step_for_lost_instance(first),
         );
-        Some(finding.about(names()))
+        Some(finding.with_instances(names()))
     }
 
-    /// Those in a state that passes by itself.
-    pub(crate) fn passing_through(&self) -> Vec<&Known> {
-        let shown = |known: &Known| {
-            let having = self.views.iter().filter(|view| view.page.desc.ingesters.contains_key(&known.id));
-            let states = having.map(|view| view.page.shown_state(&known.id));
-            states.min_by_key(|state| *state == ShownState::Unhealthy)
+    /// The instances that are PENDING, JOINING or LEAVING, and aren't down.
+    pub(crate) fn transient_instances(&self) -> Vec<&InstanceEvidence> {
+        let shown_state = |instance: &InstanceEvidence| {
+            let views_with_entry =
+                self.views.iter().filter(|view| view.page.desc.ingesters.contains_key(&instance.id));
+            let states = views_with_entry.map(|view| view.page.shown_state(&instance.id));
+            states.min_by_key(|state| *state == DisplayedState::Unhealthy)
         };
-        let is_passing = |known: &Known| {
-            let state = shown(known).unwrap_or(ShownState::Unhealthy);
-            let is_past = known.state == InstanceState::Active;
-            !matches!(state, ShownState::ACTIVE | ShownState::Unhealthy) && !is_past && !known.is_gone()
+        let is_transient = |instance: &InstanceEvidence| {
+            let state = shown_state(instance).unwrap_or(DisplayedState::Unhealthy);
+            let is_already_active = instance.state == InstanceState::Active;
+            !matches!(state, DisplayedState::ACTIVE | DisplayedState::Unhealthy)
+                && !is_already_active
+                && !instance.is_down()
         };
-        self.those(is_passing)
+        self.instances_where(is_transient)
     }
 
-    /// Those that have just joined, and that another process doesn't know yet.
-    pub(crate) fn newcomers(&self) -> Vec<&Known> {
+    /// The instances that have just joined and that another process doesn't know yet.
+    pub(crate) fn newcomers(&self) -> Vec<&InstanceEvidence> {
         let now = self.now().map_or(0, WallTime::unix_secs);
-        let is_unheard = |known: &Known| {
-            let lacks = |view: &View<'_>| {
-                view.witness.readiness != Some(Readiness::Starting)
-                    && !view.page.desc.ingesters.contains_key(&known.id)
+        let is_missing_somewhere = |instance: &InstanceEvidence| {
+            let lacks_entry = |view: &ProcessView<'_>| {
+                view.process.readiness != Some(Readiness::Starting)
+                    && !view.page.desc.ingesters.contains_key(&instance.id)
             };
-            self.views.iter().any(lacks)
+            self.views.iter().any(lacks_entry)
         };
-        let is_new = |known: &Known| {
-            known.answers
-                && known.state == InstanceState::Active
-                && now - known.registered <= NEWS_TRAVELS
-                && is_unheard(known)
+        let is_new = |instance: &InstanceEvidence| {
+            instance.responds
+                && instance.state == InstanceState::Active
+                && now - instance.registered <= PROPAGATION_SECS
+                && is_missing_somewhere(instance)
         };
-        self.those(is_new)
+        self.instances_where(is_new)
     }
 
-    /// Whether all that isn't ACTIVE has only just registered.
+    /// Whether there are instances in a transient state, and all of them have only just registered.
     pub(crate) fn is_joining(&self) -> bool {
-        const TAKES: i64 = 60;
+        const MAX_JOIN_SECS: i64 = 60;
 
         let now = self.now().map_or(0, WallTime::unix_secs);
-        let joins = |known: &&Known| {
-            matches!(known.state, InstanceState::Pending | InstanceState::Joining)
-                && now - known.registered <= TAKES
+        let has_just_registered = |instance: &&InstanceEvidence| {
+            matches!(instance.state, InstanceState::Pending | InstanceState::Joining)
+                && now - instance.registered <= MAX_JOIN_SECS
         };
-        let passing = self.passing_through();
-        !passing.is_empty() && passing.iter().all(joins)
+        let transient = self.transient_instances();
+        !transient.is_empty() && transient.iter().all(has_just_registered)
     }
 
-    /// States that pass by themselves.
-    pub(crate) fn passing(&self) -> Option<Finding> {
-        let these = self.passing_through();
-        let first = these.first()?;
+    /// Reports instances that are joining or leaving.
+    pub(crate) fn transient_states(&self) -> Option<Finding> {
+        let instances = self.transient_instances();
+        let first = instances.first()?;
         let reason = |state| match state {
-            InstanceState::Leaving => LEAVES,
+            InstanceState::Leaving => LEAVING_EXPLANATION,
             InstanceState::Joining | InstanceState::Pending => {
                 "A joining ingester becomes ACTIVE within seconds, or once it has replayed its write-ahead log."
             }
             _ => "",
         };
-        let mut reasons = Vec::from_iter(these.iter().map(|known| reason(known.state)));
+        let mut reasons = Vec::from_iter(instances.iter().map(|instance| reason(instance.state)));
         reasons.sort_unstable();
         reasons.dedup();
-        let why = Some(sentences(reasons)).filter(|why| !why.is_empty())?;
-        let what = format!("{}.", in_states(&these));
-        Some(Finding::new("passing", Verdict::Wait, what, why, progress(&first.id)).about(&these))
+        let explanation = Some(join_sentences(reasons)).filter(|explanation| !explanation.is_empty())?;
+        let headline = format!("{}.", describe_states(&instances));
+        Some(
+            Finding::new("passing", Verdict::Wait, headline, explanation, check_progress(&first.id))
+                .with_instances(&instances),
+        )
     }
 }
 
 /// `loki-1 and loki-2 are LEAVING, and loki-3 is JOINING`
-pub(crate) fn in_states(these: &[&Known]) -> String {
-    clauses(&each_state(these))
+pub(crate) fn describe_states(instances: &[&InstanceEvidence]) -> String {
+    join_clauses(&state_clauses(instances))
 }
 
-/// The same with another clause behind it.
-pub(crate) fn in_states_and(these: &[&Known], last: String) -> String {
-    let mut all = each_state(these);
-    all.push(last);
-    clauses(&all)
+/// Like `describe_states`, with `last` as an additional clause.
+pub(crate) fn describe_states_and(instances: &[&InstanceEvidence], last: String) -> String {
+    let mut parts = state_clauses(instances);
+    parts.push(last);
+    join_clauses(&parts)
 }
 
 /// `a, and b`, `a, b, and c`
-fn clauses(all: &[String]) -> String {
-    match all {
+fn join_clauses(clauses: &[String]) -> String {
+    match clauses {
         [first @ .., last] if !first.is_empty() => format!("{}, and {last}", first.join(", ")),
-        _ => all.concat(),
+        _ => clauses.concat(),
     }
 }
 
-/// For each state, who is in it.
-fn each_state(these: &[&Known]) -> Vec<String> {
-    let mut states = Vec::from_iter(these.iter().map(|known| known.state));
+/// One clause for each state, naming the instances that are in it.
+fn state_clauses(instances: &[&InstanceEvidence]) -> Vec<String> {
+    let mut states = Vec::from_iter(instances.iter().map(|instance| instance.state));
     states.sort_unstable();
     states.dedup();
     let clauses = states.iter().map(|state| {
-        let alike = Vec::from_iter(these.iter().filter(|known| known.state == *state));
-        format!("{} {} {state}", names_of(&alike), are(alike.len()))
+        let in_state = Vec::from_iter(instances.iter().filter(|instance| instance.state == *state));
+        format!("{} {} {state}", format_names(&in_state), is_or_are(in_state.len()))
     });
     clauses.collect()
 }

@@ -1,136 +1,160 @@
-//! What a list of pods says while no process has shown a ring.
+//! Diagnoses a cluster from a pod list, when there is no ring page.
 
 pub(super) mod next_step;
 mod reasons;
 
-use next_step::{after, progress};
-use reasons::At;
+use next_step::{check_progress, step_for_pod};
+use reasons::CauseLocation;
 
 use super::facts::role;
-use super::wording::{NAMED, ask_all, names_of, plain};
-use super::{Finding, First, Verdict, Witness};
-use crate::base::text::{are, short_list};
+use super::wording::{MAX_NAMES, fetch_all_rings_step, format_names, shell_safe_name};
+use super::{Finding, NextStep, ProcessEvidence, Verdict};
+use crate::base::text::{format_short_list, is_or_are};
 use crate::cluster::pod_list::ListedPod;
 use crate::doctor::finding::Headline;
 
-/// A pod, and the witness that stands for it.
-type Listed<'w> = (&'w Witness, &'w ListedPod);
+/// A pod together with the evidence about its process.
+type PodEvidence<'w> = (&'w ProcessEvidence, &'w ListedPod);
 
-const ONLY_RINGS: &str = "Only ring pages show whether pushes and queries work.";
+const NEEDS_RING_PAGES: &str = "Only ring pages show whether pushes and queries work.";
 
-fn listed(witnesses: &[Witness]) -> impl Iterator<Item = Listed<'_>> {
-    witnesses.iter().filter_map(|witness| Some((witness, witness.pod()?)))
+fn listed_pods(processes: &[ProcessEvidence]) -> impl Iterator<Item = PodEvidence<'_>> {
+    processes.iter().filter_map(|process| Some((process, process.pod()?)))
 }
 
-fn ids<'w>(pods: &'w [Listed<'w>]) -> impl Iterator<Item = &'w str> {
-    pods.iter().map(|(witness, _)| witness.name.as_str())
+fn pod_names<'w>(pods: &'w [PodEvidence<'w>]) -> impl Iterator<Item = &'w str> {
+    pods.iter().map(|(process, _)| process.name.as_str())
 }
 
-/// Pods that aren't running, and why.
-pub(super) fn not_running(witnesses: &[Witness]) -> Option<Finding> {
-    let (down, others) = listed(witnesses).partition::<Vec<_>, _>(|(_, pod)| pod.is_down.is_some());
-    // One that starts may be up in a moment, and a cache is not missed.
-    let weight = |(witness, pod): &Listed<'_>| {
-        let is_needed = role::without(&witness.name).is_none_or(|(is_needed, _)| is_needed);
-        (reasons::of(pod).at == At::Start, !is_needed)
+/// Reports the pods that aren't running, and why.
+pub(super) fn not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
+    let (down, others) = listed_pods(processes).partition::<Vec<_>, _>(|(_, pod)| pod.is_down.is_some());
+    // Rank starting pods last, because they may be up in a moment, and optional pods such as caches after
+    // required ones.
+    let rank = |(process, pod): &PodEvidence<'_>| {
+        let is_needed = role::impact_of_loss(&process.name).is_none_or(|(is_needed, _)| is_needed);
+        (reasons::lookup(pod).at == CauseLocation::Start, !is_needed)
     };
-    let (first, pod) = down.iter().min_by_key(|one| weight(one))?;
-    let is_alike = |other: &ListedPod| {
+    let (first, pod) = down.iter().min_by_key(|entry| rank(entry))?;
+    let has_same_reason = |other: &ListedPod| {
         (&other.is_down, other.is_killed_by_probe) == (&pod.is_down, pod.is_killed_by_probe)
     };
     let not_running = if down.len() == 1 { "isn\u{2019}t running" } else { "aren\u{2019}t running" };
-    let what = match down.iter().all(|(_, other)| is_alike(other)) {
-        true => format!("{} {not_running}: {}.", names_of(ids(&down)), why_down(pod)),
+    let headline = match down.iter().all(|(_, other)| has_same_reason(other)) {
+        true => format!("{} {not_running}: {}.", format_names(pod_names(&down)), down_reason(pod)),
         false => {
-            let each = down.iter().map(|(witness, pod)| format!("{} ({})", witness.name, why_down(pod)));
-            format!("{} {not_running}.", short_list(&Vec::from_iter(each), NAMED))
+            let descriptions =
+                down.iter().map(|(process, pod)| format!("{} ({})", process.name, down_reason(pod)));
+            format!("{} {not_running}.", format_short_list(&Vec::from_iter(descriptions), MAX_NAMES))
         }
     };
-    let reason = reasons::of(pod);
-    let (verdict, then) = match role::without(&first.name) {
-        Some((is_needed, then)) => (if is_needed { Verdict::Act } else { Verdict::CantTell }, then),
-        None if reason.at == At::Start => (Verdict::Wait, ONLY_RINGS),
+    let reason = reasons::lookup(pod);
+    let (verdict, consequence) = match role::impact_of_loss(&first.name) {
+        Some((is_needed, consequence)) => {
+            (if is_needed { Verdict::Act } else { Verdict::CantTell }, consequence)
+        }
+        None if reason.at == CauseLocation::Start => (Verdict::Wait, NEEDS_RING_PAGES),
         None if others.is_empty() => {
             (Verdict::Act, "If no other Loki pod is running, pushes and queries fail.")
         }
-        None => (Verdict::Act, ONLY_RINGS),
+        None => (Verdict::Act, NEEDS_RING_PAGES),
     };
-    let step = after(pod, &first.name).unwrap_or_else(ask_all);
-    let finding =
-        Finding::new("not-running", verdict, what, format!("{} {then}", reason.of(&first.name)), step);
-    Some(finding.about(ids(&down)))
+    let step = step_for_pod(pod, &first.name).unwrap_or_else(fetch_all_rings_step);
+    let finding = Finding::new(
+        "not-running",
+        verdict,
+        headline,
+        format!("{} {consequence}", reason.explain(&first.name)),
+        step,
+    );
+    Some(finding.with_instances(pod_names(&down)))
 }
 
-/// Why a pod is down, in a few words.
-pub(super) fn why_down(pod: &ListedPod) -> &str {
+/// The reason why a pod is down, as a short phrase.
+pub(super) fn down_reason(pod: &ListedPod) -> &str {
     match &pod.is_down {
         _ if pod.is_killed_by_probe => "killed by its liveness probe",
-        Some(why) => why,
+        Some(status) => status,
         None => "",
     }
 }
 
-/// All pods run, which says nothing of requests.
-pub(super) fn running(witnesses: &[Witness]) -> Option<Finding> {
-    let pods = Vec::from_iter(listed(witnesses));
+/// Reports that all pods are running, which doesn't show whether requests work.
+pub(super) fn all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
+    let pods = Vec::from_iter(listed_pods(processes));
     let (_, first) = pods.first()?;
-    let only =
-        |is_one: fn(&ListedPod) -> bool| Vec::from_iter(pods.iter().copied().filter(|(_, pod)| is_one(pod)));
-    let starting = only(|pod| pod.is_back() && pod.is_unready && !pod.is_killed_by_probe);
-    if let Some((one, _)) = starting.first() {
-        let these = names_of(ids(&starting));
-        let what = match starting.len() {
-            1 => format!("{these} restarted and isn\u{2019}t ready yet."),
-            _ => format!("{these} restarted and aren\u{2019}t ready yet."),
+    let pods_where = |predicate: fn(&ListedPod) -> bool| {
+        Vec::from_iter(pods.iter().copied().filter(|(_, pod)| predicate(pod)))
+    };
+    let starting = pods_where(|pod| pod.has_restarted() && pod.is_unready && !pod.is_killed_by_probe);
+    if let Some((process, _)) = starting.first() {
+        let names = format_names(pod_names(&starting));
+        let headline = match starting.len() {
+            1 => format!("{names} restarted and isn\u{2019}t ready yet."),
+            _ => format!("{names} restarted and aren\u{2019}t ready yet."),
         };
-        let why = format!(
+        let explanation = format!(
             "An ingester first replays its write-ahead log, which can take many minutes. Until it is ready, it takes no requests. `{}` \
              shows why it restarted.",
-            format_args!("kubectl -n loki logs {} --previous --tail=50", plain(&one.name))
+            format_args!("kubectl -n loki logs {} --previous --tail=50", shell_safe_name(&process.name))
         );
-        let what = Headline::new(what, ONLY_RINGS);
-        let finding = Finding::new("listed", Verdict::CantTell, what, why, progress(&one.name));
-        return Some(finding.about(ids(&starting)));
+        let headline = Headline::new(headline, NEEDS_RING_PAGES);
+        let finding =
+            Finding::new("listed", Verdict::CantTell, headline, explanation, check_progress(&process.name));
+        return Some(finding.with_instances(pod_names(&starting)));
     }
-    let back = only(ListedPod::is_back);
-    if let Some((one, pod)) = back.first() {
-        let (name, run) = (&one.name, are(back.len()));
-        let what = match (&pod.ended, &pod.restarted) {
-            _ if back.len() > 1 => format!("{} {run} running again.", names_of(ids(&back))),
+    let restarted_pods = pods_where(ListedPod::has_restarted);
+    if let Some((process, pod)) = restarted_pods.first() {
+        let (name, verb) = (&process.name, is_or_are(restarted_pods.len()));
+        let headline = match (&pod.ended, &pod.restarted) {
+            _ if restarted_pods.len() > 1 => {
+                format!("{} {verb} running again.", format_names(pod_names(&restarted_pods)))
+            }
             _ if pod.is_killed_by_probe => {
                 format!("{name} is running again after its liveness probe killed it.")
             }
-            (Some(why), _) if why == "OOMKilled" => format!("{name} was OOMKilled and is running again."),
-            (Some(why), _) => format!("{name} is running again after {why}."),
+            (Some(exit_reason), _) if exit_reason == "OOMKilled" => {
+                format!("{name} was OOMKilled and is running again.")
+            }
+            (Some(exit_reason), _) => format!("{name} is running again after {exit_reason}."),
             (None, Some(ago)) => format!("{name} restarted {ago} ago and is running again."),
             (None, None) => format!("{name} is running again."),
         };
-        let step = after(pod, name).unwrap_or_else(ask_all);
-        let what = Headline::new(what, ONLY_RINGS);
-        let finding = Finding::new("listed", Verdict::CantTell, what, reasons::of(pod).of(name), step);
-        return Some(finding.about(ids(&back)));
+        let step = step_for_pod(pod, name).unwrap_or_else(fetch_all_rings_step);
+        let headline = Headline::new(headline, NEEDS_RING_PAGES);
+        let finding =
+            Finding::new("listed", Verdict::CantTell, headline, reasons::lookup(pod).explain(name), step);
+        return Some(finding.with_instances(pod_names(&restarted_pods)));
     }
-    let unready = only(|pod| pod.is_unready);
-    if let Some((waits, pod)) = unready.first() {
-        let command =
-            format!("kubectl get --raw /api/v1/namespaces/loki/pods/{}:3100/proxy/ready", plain(&waits.name));
-        let these = names_of(ids(&unready));
+    let unready = pods_where(|pod| pod.is_unready);
+    if let Some((process, pod)) = unready.first() {
+        let command = format!(
+            "kubectl get --raw /api/v1/namespaces/loki/pods/{}:3100/proxy/ready",
+            shell_safe_name(&process.name)
+        );
+        let names = format_names(pod_names(&unready));
         let finding = Finding::new(
             "listed",
             Verdict::CantTell,
-            Headline::new(format!("{these} {} running but not ready.", are(unready.len())), ONLY_RINGS),
+            Headline::new(
+                format!("{names} {} running but not ready.", is_or_are(unready.len())),
+                NEEDS_RING_PAGES,
+            ),
             "That\u{2019}s normal while a process starts or replays its write-ahead log.",
-            First::look(format!("See what {} is waiting for", waits.name), pod.place().fit(&command)),
+            NextStep::with_command(
+                format!("See what {} is waiting for", process.name),
+                pod.platform().localize_commands(&command),
+            ),
         );
-        return Some(finding.about(ids(&unready)));
+        return Some(finding.with_instances(pod_names(&unready)));
     }
-    let so_many = if pods.len() == 1 { "The pod is" } else { "All pods are" };
-    let what = format!("{so_many} running, according to {}.", first.tool().source());
+    let subject = if pods.len() == 1 { "The pod is" } else { "All pods are" };
+    let headline = format!("{subject} running, according to {}.", first.tool().platform_name());
     Some(Finding::new(
         "listed",
         Verdict::CantTell,
-        Headline::new(what, ONLY_RINGS),
+        Headline::new(headline, NEEDS_RING_PAGES),
         "A running pod may be hung, cut off from the others, or refusing requests.",
-        ask_all(),
+        fetch_all_rings_step(),
     ))
 }

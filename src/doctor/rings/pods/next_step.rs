@@ -1,69 +1,77 @@
-//! What to look at next, once Kubernetes has said why a pod isn't running.
+//! Suggests the next step for a pod that is down, starting or missing from the ring.
 
-use super::reasons::{self, At, Reason};
+use super::reasons::{self, CauseLocation, PodReason};
 use crate::cluster::pod_list::ListedPod;
-use crate::doctor::rings::facts::instances::Known;
-use crate::doctor::rings::facts::overview::Overview;
-use crate::doctor::rings::wording::{ask_all, plain};
-use crate::doctor::rings::{First, Witness};
+use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::wording::{fetch_all_rings_step, shell_safe_name};
+use crate::doctor::rings::{NextStep, ProcessEvidence};
 
-/// What tells more than Kubernetes has said of a pod; `None` if the pod was not down.
-pub(crate) fn after(pod: &ListedPod, name: &str) -> Option<First> {
-    if pod.is_down.is_none() && !pod.is_back() {
+/// The step that reveals more than the pod's status in Kubernetes. `None` if the pod wasn't down.
+pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
+    if pod.is_down.is_none() && !pod.has_restarted() {
         return None;
     }
-    let Reason { look, at, .. } = reasons::of(pod);
-    let what = look.replace("{}", name);
-    if pod.is_described && *at == At::Events {
-        return Some(First {
-            what: format!("{what}. The events at the end of its description say so"),
+    let PodReason { look, at, .. } = reasons::lookup(pod);
+    let description = look.replace("{}", name);
+    if pod.is_described && *at == CauseLocation::Events {
+        return Some(NextStep {
+            what: format!("{description}. The events at the end of its description say so"),
             command: None,
         });
     }
-    // A list does not name the container that prepares a pod.
-    let is_preparing = || pod.is_down.as_ref().is_some_and(|why| why.starts_with(reasons::PREPARING));
+    // A pod list doesn't name the init container.
+    let is_in_init = || pod.is_down.as_ref().is_some_and(|status| status.starts_with(reasons::INIT_PREFIX));
     let container = match &pod.container {
-        Some(container) => format!(" -c {}", plain(container)),
-        None if is_preparing() => " --all-containers".to_owned(),
+        Some(container) => format!(" -c {}", shell_safe_name(container)),
+        None if is_in_init() => " --all-containers".to_owned(),
         None => String::new(),
     };
-    let log = format!("kubectl -n loki logs {}{container} --previous --tail=50", plain(name));
+    let logs_command =
+        format!("kubectl -n loki logs {}{container} --previous --tail=50", shell_safe_name(name));
     let command = match at {
-        At::Log => log,
-        At::LogAndLimits => format!("{log}; {} | grep -A 2 Limits", describe(name)),
-        At::Events | At::Start => describe(name),
-        At::Node => format!("kubectl -n loki get pod {} -o wide; kubectl get nodes", plain(name)),
-        At::List => "kubectl -n loki get pods -o wide".to_owned(),
-    };
-    Some(First::look(what, pod.place().fit(&command)))
-}
-
-/// Shows the state of a pod, and what has happened to it.
-pub(crate) fn describe(name: &str) -> String {
-    format!("kubectl -n loki describe pod {}", plain(name))
-}
-
-impl Overview<'_> {
-    /// Shows whether an ingester is missing that no page names.
-    pub(crate) fn all_run(&self) -> First {
-        if !self.witnesses.iter().any(Witness::is_listed) {
-            return First::look("See whether all ingesters are running", "kubectl -n loki get pods -o wide");
+        CauseLocation::Log => logs_command,
+        CauseLocation::LogAndLimits => {
+            format!("{logs_command}; {} | grep -A 2 Limits", describe_pod_command(name))
         }
-        // The list of pods was given: the log of a pod that runs and is in no ring says why.
-        let is_in_ring = |witness: &Witness| self.known.iter().any(|known| *known.id == *witness.name);
-        let is_like_others =
-            |witness: &Witness| self.known.iter().any(|known| is_sibling(&known.id, &witness.name));
-        let absent = self
-            .witnesses
-            .iter()
-            .find(|witness| witness.is_listed() && !is_in_ring(witness) && is_like_others(witness));
+        CauseLocation::Events | CauseLocation::Start => describe_pod_command(name),
+        CauseLocation::Node => {
+            format!("kubectl -n loki get pod {} -o wide; kubectl get nodes", shell_safe_name(name))
+        }
+        CauseLocation::List => "kubectl -n loki get pods -o wide".to_owned(),
+    };
+    Some(NextStep::with_command(description, pod.platform().localize_commands(&command)))
+}
+
+pub(crate) fn describe_pod_command(name: &str) -> String {
+    format!("kubectl -n loki describe pod {}", shell_safe_name(name))
+}
+
+impl ClusterEvidence<'_> {
+    /// A step that checks for a missing ingester that no page names.
+    pub(crate) fn check_for_missing_pods(&self) -> NextStep {
+        if !self.processes.iter().any(ProcessEvidence::is_only_listed) {
+            return NextStep::with_command(
+                "See whether all ingesters are running",
+                "kubectl -n loki get pods -o wide",
+            );
+        }
+        // The user already gave a pod list. If a pod is running but isn't in any ring, its log says why.
+        let is_in_ring =
+            |process: &ProcessEvidence| self.instance.iter().any(|instance| *instance.id == *process.name);
+        let is_named_like_ingester = |process: &ProcessEvidence| {
+            self.instance.iter().any(|instance| is_sibling(&instance.id, &process.name))
+        };
+        let absent = self.processes.iter().find(|process| {
+            process.is_only_listed() && !is_in_ring(process) && is_named_like_ingester(process)
+        });
         match absent {
-            Some(absent) => First::look(
+            Some(absent) => NextStep::with_command(
                 format!("See why {} isn\u{2019}t in the ring", absent.name),
-                format!("kubectl -n loki logs {} --tail=100", plain(&absent.name)),
+                format!("kubectl -n loki logs {} --tail=100", shell_safe_name(&absent.name)),
             ),
-            None if self.known.iter().any(|known| known.is_unasked()) => ask_all(),
-            None => First::look(
+            None if self.instance.iter().any(|instance| instance.is_unverified()) => fetch_all_rings_step(),
+            None => NextStep::with_command(
                 "See whether there should be more ingesters",
                 "kubectl -n loki get statefulsets -o wide",
             ),
@@ -71,30 +79,33 @@ impl Overview<'_> {
     }
 }
 
-/// Whether two pods are of one set: `loki-write-0` and `loki-write-1`.
-pub(crate) fn is_sibling(one: &str, other: &str) -> bool {
-    one.rsplit_once('-').zip(other.rsplit_once('-')).is_some_and(|((one, _), (other, _))| one == other)
+/// Whether two pods belong to one StatefulSet, like `loki-write-0` and `loki-write-1`.
+pub(crate) fn is_sibling(a: &str, b: &str) -> bool {
+    a.rsplit_once('-')
+        .zip(b.rsplit_once('-'))
+        .is_some_and(|((a_prefix, _), (b_prefix, _))| a_prefix == b_prefix)
 }
 
-/// A lost ingester has a reason, which comes before any cure. One that was not asked may not be lost.
-pub(crate) fn look_for(known: &Known) -> First {
-    if !known.is_gone() && known.silence().is_none() && !known.starts() {
-        return ask_all();
+/// The next step for a lost ingester: find the cause before trying a fix. If the ingester wasn't queried, it
+/// may not be lost, so query it first.
+pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> NextStep {
+    if !instance.is_down() && instance.connection_failure().is_none() && !instance.is_starting() {
+        return fetch_all_rings_step();
     }
-    if let Some(next) = known.down.as_ref().and_then(|pod| after(pod, &known.id)) {
-        return next;
+    if let Some(step) = instance.down_pod.as_ref().and_then(|pod| step_for_pod(pod, &instance.id)) {
+        return step;
     }
-    if known.is_stopping() {
-        return progress(&known.id);
+    if instance.is_stopping() {
+        return check_progress(&instance.id);
     }
-    let what = if known.starts() { "isn\u{2019}t ready yet" } else { "isn\u{2019}t coming back" };
-    First::look(format!("See why {} {what}", known.id), describe(&known.id))
+    let problem = if instance.is_starting() { "isn\u{2019}t ready yet" } else { "isn\u{2019}t coming back" };
+    NextStep::with_command(format!("See why {} {problem}", instance.id), describe_pod_command(&instance.id))
 }
 
-/// Shows whether a process that is starting or stopping makes progress.
-pub(crate) fn progress(name: &str) -> First {
-    First::look(
+/// A step that shows whether a starting or stopping process is making progress.
+pub(crate) fn check_progress(name: &str) -> NextStep {
+    NextStep::with_command(
         format!("See whether {name} is making progress"),
-        format!("kubectl -n loki logs {} --tail=50", plain(name)),
+        format!("kubectl -n loki logs {} --tail=50", shell_safe_name(name)),
     )
 }

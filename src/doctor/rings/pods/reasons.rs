@@ -1,5 +1,5 @@
-//! The words of Kubernetes and Docker for why a pod isn't running, from `reasons.json`, which can be extended without Rust: what each
-//! means, and what to look at first.
+//! The statuses that Kubernetes and Docker give to a pod that isn't running, each with its meaning and a
+//! first step. They are in `reasons.json`, so that they can be extended without touching Rust.
 
 use std::sync::LazyLock;
 
@@ -7,74 +7,74 @@ use serde::Deserialize;
 
 use crate::cluster::pod_list::ListedPod;
 
-const EMBEDDED: &str = include_str!("reasons.json");
+const REASONS_JSON: &str = include_str!("reasons.json");
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct File {
-    /// The first one that fits counts.
-    reasons: Vec<Reason>,
+struct ReasonTable {
+    /// The first match wins.
+    reasons: Vec<PodReason>,
     /// For a pod that its liveness probe keeps killing.
-    killed_by_probe: Reason,
-    /// For a restart of which a list gives no reason.
-    restarted: Reason,
-    other: Reason,
+    killed_by_probe: PodReason,
+    /// For a restart whose reason isn't in the pod list.
+    restarted: PodReason,
+    other: PodReason,
 }
 
-/// What is known about a word.
+/// The meaning of a group of pod statuses, and what to do about them.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Reason {
-    /// How such words begin.
+pub(crate) struct PodReason {
+    /// The prefixes of the statuses that this entry matches.
     #[serde(default)]
     words: Vec<String>,
-    pub(crate) at: At,
-    /// What it means for the pod, `{}`, in a sentence or two.
+    pub(crate) at: CauseLocation,
+    /// An explanation in one or two sentences. `{}` stands for the pod's name.
     means: String,
-    /// The first step; `{}` is the pod.
+    /// The first step. `{}` stands for the pod's name.
     pub(crate) look: String,
 }
 
-/// Where the answer is.
+/// Where to look for the cause.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum At {
-    /// In what it logged before it exited.
+pub(crate) enum CauseLocation {
+    /// In the container's log from before it exited.
     Log,
-    /// In that log, and in its limits.
+    /// In that log and in the container's resource limits.
     LogAndLimits,
-    /// In its events: no container has run.
+    /// In the pod's events, because no container has run.
     #[default]
     Events,
-    /// Also in its events, but it may pass by itself.
+    /// In the pod's events, but the pod may just be starting.
     Start,
-    /// At its node.
+    /// On the pod's node.
     Node,
-    /// Nowhere: the name is wrong.
+    /// In the list of pods, because the name is wrong.
     List,
 }
 
-static FILE: LazyLock<File> = LazyLock::new(|| serde_json::from_str(EMBEDDED).unwrap_or_default());
+static REASONS: LazyLock<ReasonTable> =
+    LazyLock::new(|| serde_json::from_str(REASONS_JSON).unwrap_or_default());
 
-impl Reason {
-    /// What it means for a pod.
-    pub(crate) fn of(&self, pod: &str) -> String {
+impl PodReason {
+    pub(crate) fn explain(&self, pod: &str) -> String {
         self.means.replace("{}", pod)
     }
 }
 
-/// What Kubernetes puts before the reason of a container that prepares the pod.
-pub(crate) const PREPARING: &str = "Init:";
+/// The prefix that Kubernetes adds to the status of an init container.
+pub(crate) const INIT_PREFIX: &str = "Init:";
 
-/// What is known about why a pod isn't running, or wasn't before.
-pub(crate) fn of(pod: &ListedPod) -> &'static Reason {
+/// The entry that explains why a pod isn't running, or why it restarted.
+pub(crate) fn lookup(pod: &ListedPod) -> &'static PodReason {
     if pod.is_killed_by_probe {
-        return &FILE.killed_by_probe;
+        return &REASONS.killed_by_probe;
     }
-    let Some(why) = pod.is_down.as_ref().or(pod.ended.as_ref()) else { return &FILE.restarted };
-    let why = why.strip_prefix(PREPARING).unwrap_or(why);
-    let fits = |reason: &&Reason| reason.words.iter().any(|word| why.starts_with(word));
-    FILE.reasons.iter().find(fits).unwrap_or(&FILE.other)
+    let Some(status) = pod.is_down.as_ref().or(pod.ended.as_ref()) else { return &REASONS.restarted };
+    let status = status.strip_prefix(INIT_PREFIX).unwrap_or(status);
+    let is_match = |reason: &&PodReason| reason.words.iter().any(|prefix| status.starts_with(prefix));
+    REASONS.reasons.iter().find(is_match).unwrap_or(&REASONS.other)
 }
 
 #[cfg(test)]
@@ -82,12 +82,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_built_in_reasons_are_each_reached() {
-        let File { reasons, .. } = serde_json::from_str(EMBEDDED).unwrap();
-        let words = Vec::from_iter(reasons.iter().flat_map(|reason| &reason.words));
-        for (place, word) in words.iter().enumerate() {
-            let hides = words[..place].iter().find(|before| word.starts_with(before.as_str()));
-            assert_eq!(hides, None, "{word} is never reached");
+    fn no_built_in_reason_is_shadowed() {
+        let ReasonTable { reasons, .. } = serde_json::from_str(REASONS_JSON).unwrap();
+        let prefixes = Vec::from_iter(reasons.iter().flat_map(|reason| &reason.words));
+        for (index, prefix) in prefixes.iter().enumerate() {
+            let shadowed_by = prefixes[..index].iter().find(|earlier| prefix.starts_with(earlier.as_str()));
+            assert_eq!(shadowed_by, None, "{prefix} is never reached");
         }
     }
 }

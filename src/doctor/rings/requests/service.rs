@@ -1,210 +1,250 @@
-//! Whether pushes and queries work, and which losses are behind it.
+//! Builds the service finding: whether pushes and queries work, and which lost ingesters explain it.
 
-use crate::base::text::{are, capital, list, sentences};
-use crate::base::time::{WallTime, age_text};
+use crate::base::text::{capitalize, format_list, is_or_are, join_sentences};
+use crate::base::time::{WallTime, format_age};
 use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::{Known, Sign, Silence};
-use crate::doctor::rings::facts::overview::{Overview, Worst};
+use crate::doctor::rings::facts::instances::{ConnectionFailure, DownSign, InstanceEvidence};
+use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::process_outcome;
-use crate::doctor::rings::facts::process_outcome::Outcome;
-use crate::doctor::rings::facts::recent_logs::Heard;
-use crate::doctor::rings::facts::view::View;
-use crate::doctor::rings::heartbeats::clock::Alone;
-use crate::doctor::rings::heartbeats::stale::SHORT;
-use crate::doctor::rings::membership::transient::{LEAVES, in_states, in_states_and};
-use crate::doctor::rings::pods::next_step::{look_for, progress};
-use crate::doctor::rings::pods::why_down;
-use crate::doctor::rings::wording::{
-    NAMED, all_of, ask_all, fragile, names_of, no_answer, requests, span, until,
+use crate::doctor::rings::facts::process_outcome::RequestOutcome;
+use crate::doctor::rings::facts::recent_logs::RecentLogFailures;
+use crate::doctor::rings::facts::view::ProcessView;
+use crate::doctor::rings::heartbeats::clock::Isolation;
+use crate::doctor::rings::heartbeats::stale::SHORT_TIMEOUT_KEY;
+use crate::doctor::rings::membership::transient::{
+    LEAVING_EXPLANATION, describe_states, describe_states_and,
 };
-use crate::doctor::rings::{Finding, First, Verdict};
+use crate::doctor::rings::pods::down_reason;
+use crate::doctor::rings::pods::next_step::{check_progress, step_for_lost_instance};
+use crate::doctor::rings::wording::{
+    MAX_NAMES, all_of, describe_requests, fetch_all_rings_step, format_names, format_span, format_until,
+    not_responding_text, requests_at_risk,
+};
+use crate::doctor::rings::{Finding, NextStep, Verdict};
 use crate::dskit::ring::{InstanceState, RingConfig, push_quorum};
-use crate::loki::service::{Service, failing};
+use crate::loki::service::{Availability, describe_failures};
 
-/// What is said of every entry whose process may be gone.
-pub(crate) const FORGETTING: &str = "Forgetting an entry doesn\u{2019}t bring the pod back. Forget an entry only if its pod is gone for good.";
+/// The warning for every entry whose process may be down.
+pub(crate) const FORGET_WARNING: &str = "Forgetting an entry doesn\u{2019}t bring the pod back. Forget an entry only if its pod is gone for good.";
 
-/// What is said while one more loss would break requests.
-const RESTARTING: &str = "Don\u{2019}t restart other ingesters until this is fixed.";
-/// The same while nothing has to be fixed.
-const MEANWHILE: &str = "Don\u{2019}t restart other ingesters meanwhile.";
+/// The warning while one more loss would break requests.
+const RESTART_WARNING: &str = "Don\u{2019}t restart other ingesters until this is fixed.";
+/// Replaces `RESTART_WARNING` if nothing needs fixing, as during an orderly shutdown.
+const WAIT_WARNING: &str = "Don\u{2019}t restart other ingesters meanwhile.";
 
-impl Overview<'_> {
-    /// Whether pushes and queries work. `cause` is what was found before. Without a lost ingester it explains why requests fail, and
-    /// is told together with them.
-    pub(crate) fn service(&self, cause: Option<&mut Finding>) -> Option<Finding> {
-        // Once a log says that requests fail, settings don't matter any more.
-        let unsettled = || self.too_few().or_else(|| self.zones()).filter(|_| !self.heard.fails());
-        let instead = self.none_ready().or_else(|| self.by_partition()).or_else(unsettled);
-        if instead.is_some() {
-            return instead;
+impl ClusterEvidence<'_> {
+    /// Reports whether pushes and queries work. `cause` is the most urgent finding so far. If no ingester is
+    /// lost, `cause` explains the failing requests, so their description is appended to it and the result is
+    /// `None`.
+    pub(crate) fn service_finding(&self, cause: Option<&mut Finding>) -> Option<Finding> {
+        // Once a log shows failing requests, unknown settings are irrelevant.
+        let depends_on_settings = || {
+            self.depends_on_factor()
+                .or_else(|| self.depends_on_zones())
+                .filter(|_| !self.log_failures.do_requests_fail())
+        };
+        let special_case =
+            self.none_ready().or_else(|| self.partition_service()).or_else(depends_on_settings);
+        if special_case.is_some() {
+            return special_case;
         }
-        let sure = self.worst(Known::is_missed)?;
-        let has_doubts = self.known.iter().any(|known| known.is_doubtful() && !known.is_gone());
-        let maybe = if has_doubts { self.worst(Known::may_be_missed) } else { None };
-        let maybe = maybe.filter(|maybe| maybe.outcome.worst() < sure.outcome.worst());
-        let is_doubt = maybe.is_some();
-        let worst = maybe.unwrap_or(sure);
-        let refuted = self.refuted(&worst.outcome);
-        let service = if refuted.is_some() { Service::Fails } else { worst.outcome.worst() };
-        if service != Service::Fails
-            && let Some(finding) = self.unasked(service)
+        let certain = self.worst_if_down(InstanceEvidence::is_unreachable)?;
+        let has_suspects = self.instance.iter().any(|instance| instance.may_be_down() && !instance.is_down());
+        let possible =
+            if has_suspects { self.worst_if_down(InstanceEvidence::may_be_unreachable) } else { None };
+        let possible = possible.filter(|possible| possible.outcome.worst() < certain.outcome.worst());
+        let is_uncertain = possible.is_some();
+        let worst = possible.unwrap_or(certain);
+        let logged_failure = self.failure_only_in_log(&worst.outcome);
+        let service = if logged_failure.is_some() { Availability::Fails } else { worst.outcome.worst() };
+        if service != Availability::Fails
+            && let Some(finding) = self.unverified_ingesters(service)
         {
             return Some(finding);
         }
-        let gone = self.those(Known::is_gone);
-        let maybe = self.those(|known| !known.is_gone() && known.is_doubtful());
-        let says = refuted.map_or_else(|| worst.says(), str::to_owned);
-        // Other ingesters that may be down.
-        let more = |named: &[String]| {
-            let more = maybe.iter().copied().filter(|known| named.iter().all(|name| **name != *known.id));
-            let (silent, more) = more.partition::<Vec<&Known>, _>(|known| known.silence().is_some());
-            let also = if gone.is_empty() { "" } else { "also " };
-            let silent =
-                (!silent.is_empty()).then(|| format!("{} {}.", names_of(&silent), no_answer(silent.len())));
-            let more = (!more.is_empty()).then(|| format!("{} may {also}be down.", names_of(&more)));
-            sentences([silent, more].iter().flatten().map(String::as_str))
+        let down = self.instances_where(InstanceEvidence::is_down);
+        let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
+        let request_text = logged_failure.map_or_else(|| worst.describe(), str::to_owned);
+        // Describes the ingesters that may be down and aren't named yet.
+        let describe_others = |named: &[String]| {
+            let unnamed =
+                maybe_down.iter().copied().filter(|instance| named.iter().all(|name| **name != *instance.id));
+            let (unresponsive, suspected) = unnamed
+                .partition::<Vec<&InstanceEvidence>, _>(|instance| instance.connection_failure().is_some());
+            let also = if down.is_empty() { "" } else { "also " };
+            let unresponsive_text = (!unresponsive.is_empty()).then(|| {
+                format!("{} {}.", format_names(&unresponsive), not_responding_text(unresponsive.len()))
+            });
+            let suspected_text =
+                (!suspected.is_empty()).then(|| format!("{} may {also}be down.", format_names(&suspected)));
+            join_sentences([unresponsive_text, suspected_text].iter().flatten().map(String::as_str))
         };
-        let what = match (is_doubt, gone.is_empty()) {
-            (true, _) => self.doubt(&gone, &maybe, &says),
+        let headline = match (is_uncertain, down.is_empty()) {
+            (true, _) => self.uncertain_headline(&down, &maybe_down, &request_text),
             (false, false) => {
-                let starting = Vec::from_iter(gone.iter().filter(|known| known.starts()));
-                let ids = names_of(&starting);
-                // What stays when those are ready.
-                let lasts =
-                    || self.worst(|known| known.is_gone() && !known.starts()).map(|worst| worst.says());
-                let says = match (starting.len(), gone.len()) {
-                    (1, 1) => until(&format!("{ids} is ready"), &says),
-                    (starting, gone) if starting == gone => until("they are ready", &says),
-                    (1.., _) if let Some(lasts) = lasts().filter(|lasts| *lasts != says) => {
-                        format!("{}. Until {ids} {} ready, {says}", capital(&lasts), are(starting.len()))
-                    }
-                    _ => capital(&says),
+                let starting = Vec::from_iter(down.iter().filter(|instance| instance.is_starting()));
+                let ids = format_names(&starting);
+                // The outcome that remains once the starting ingesters are ready.
+                let lasting_outcome = || {
+                    self.worst_if_down(|instance| instance.is_down() && !instance.is_starting())
+                        .map(|worst| worst.describe())
                 };
-                let besides = if service == Service::Fails { self.besides() } else { String::new() };
-                Headline::new(self.lost(&gone), &sentences([&*besides, &more(&[]), &format!("{says}.")]))
+                let request_text = match (starting.len(), down.len()) {
+                    (1, 1) => format_until(&format!("{ids} is ready"), &request_text),
+                    (starting_count, down_count) if starting_count == down_count => {
+                        format_until("they are ready", &request_text)
+                    }
+                    (1.., _)
+                        if let Some(lasting) =
+                            lasting_outcome().filter(|lasting| *lasting != request_text) =>
+                    {
+                        format!(
+                            "{}. Until {ids} {} ready, {request_text}",
+                            capitalize(&lasting),
+                            is_or_are(starting.len())
+                        )
+                    }
+                    _ => capitalize(&request_text),
+                };
+                let obstacles =
+                    if service == Availability::Fails { self.other_obstacles() } else { String::new() };
+                Headline::new(
+                    self.describe_lost(&down),
+                    &join_sentences([&*obstacles, &describe_others(&[]), &format!("{request_text}.")]),
+                )
             }
             (false, true) => match cause {
-                Some(cause) if service != Service::Works => {
-                    // Each ring answers queries, with what was pushed to it.
-                    let misses = cause.key == "split" && service != Service::Fails;
-                    cause.add(&match cause.verdict {
-                        Verdict::Wait if misses => {
+                Some(cause) if service != Availability::Works => {
+                    // Each ring answers queries, but only with the logs that were pushed to it.
+                    let misses_logs = cause.key == "split" && service != Availability::Fails;
+                    cause.append_consequence(&match cause.verdict {
+                        Verdict::Wait if misses_logs => {
                             "Pushes work, but until the rings merge, each query misses the logs of the other rings.".to_owned()
                         }
-                        _ if misses => "Pushes work, but each query misses the logs of the other rings.".to_owned(),
-                        Verdict::Wait => format!("{}.", until("the rings merge", &says)),
-                        // One process alone tells nothing of requests through the others.
-                        _ if service == Service::Fails
-                            && self.skews.iter().any(|skew| skew.alone != Alone::No) =>
+                        _ if misses_logs => "Pushes work, but each query misses the logs of the other rings.".to_owned(),
+                        Verdict::Wait => format!("{}.", format_until("the rings merge", &request_text)),
+                        // An isolated process shows nothing about requests through the others.
+                        _ if service == Availability::Fails
+                            && self.skews.iter().any(|skew| skew.isolation != Isolation::Connected) =>
                         {
                             "Pushes and queries through it fail.".to_owned()
                         }
-                        // Its ingesters take turns with each heartbeat.
-                        _ if service == Service::Fails && cause.key == SHORT => {
-                            sentences([&*more(&cause.about), &format!("While it does, {says}.")])
+                        // With a short timeout, ingesters alternate between ACTIVE and UNHEALTHY with each
+                        // heartbeat.
+                        _ if service == Availability::Fails && cause.key == SHORT_TIMEOUT_KEY => {
+                            join_sentences([&*describe_others(&cause.about), &format!("While it does, {request_text}.")])
                         }
-                        // One whose clock is far ahead refuses pushes, so this is about the others.
-                        _ if service != Service::Fails && self.is_one_far_ahead() => {
-                            let says = says.replacen(" work", " through other pods work", 1);
-                            sentences([&*more(&cause.about), &format!("{}.", self.with_few(service, &says))])
+                        // A process whose clock is far ahead refuses pushes, so this sentence is about the
+                        // others.
+                        _ if service != Availability::Fails && self.is_any_clock_far_ahead() => {
+                            let request_text = request_text.replacen(" work", " through other pods work", 1);
+                            join_sentences([&*describe_others(&cause.about), &format!("{}.", self.with_shortage_note(service, &request_text))])
                         }
-                        _ => sentences([&*more(&cause.about), &format!("{}.", self.with_few(service, &says))]),
+                        _ => join_sentences([&*describe_others(&cause.about), &format!("{}.", self.with_shortage_note(service, &request_text))]),
                     });
-                    cause.avoid.extend(self.cautions(service, false));
+                    cause.avoid.extend(self.warnings(service, false));
                     return None;
                 }
-                _ if let Some(fail) = refuted => {
-                    format!("{}, although the ring shows no ingester as down.", capital(fail)).into()
+                _ if let Some(failure) = logged_failure => {
+                    format!("{}, although the ring shows no ingester as down.", capitalize(failure)).into()
                 }
-                _ => self.none_lost(&worst, &says),
+                _ => self.headline_without_losses(&worst, &request_text),
             },
         };
-        // Whether a process is down or only hung makes the difference between working and not.
-        let may_hang = is_doubt && maybe.iter().any(|known| known.silence().is_none());
-        let lost = Vec::from_iter(gone.into_iter().chain(maybe.into_iter().filter(|_| is_doubt)));
-        let since = lost.iter().map(|known| known.heartbeat).max().filter(|_| self.skews.is_empty());
-        let are_stopping = are_stopping(&lost);
-        let (why, avoid) = match refuted.filter(|_| lost.is_empty()) {
-            Some(_) => (self.why_refuted(), Vec::new()),
+        // Requests survive a process that is down, but time out on one that is hung.
+        let may_hang =
+            is_uncertain && maybe_down.iter().any(|instance| instance.connection_failure().is_none());
+        let lost = Vec::from_iter(down.into_iter().chain(maybe_down.into_iter().filter(|_| is_uncertain)));
+        let since = lost.iter().map(|instance| instance.heartbeat).max().filter(|_| self.skews.is_empty());
+        let are_stopping = are_all_stopping(&lost);
+        let (explanation, warnings) = match logged_failure.filter(|_| lost.is_empty()) {
+            Some(_) => (self.explain_logged_failure(), Vec::new()),
             None if are_stopping => {
-                let is_fragile = service == Service::NoSpare;
-                (LEAVES.to_owned(), is_fragile.then(|| MEANWHILE.to_owned()).into_iter().collect())
+                let is_fragile = service == Availability::NoSpare;
+                (
+                    LEAVING_EXPLANATION.to_owned(),
+                    is_fragile.then(|| WAIT_WARNING.to_owned()).into_iter().collect(),
+                )
             }
-            None => (self.why(&lost), self.cautions(service, !lost.is_empty()).collect()),
+            None => (self.explain_losses(&lost), self.warnings(service, !lost.is_empty()).collect()),
         };
-        // A process that is starting is up in a moment.
-        let verdict = match lost.iter().all(|known| known.starts()) {
-            true if is_doubt => Verdict::Wait,
-            true if service == Service::Fails
-                && (self.is_joining() || !self.returned().is_empty() || !self.newcomers().is_empty()) =>
+        // A starting process will be up in a moment.
+        let verdict = match lost.iter().all(|instance| instance.is_starting()) {
+            true if is_uncertain => Verdict::Wait,
+            true if service == Availability::Fails
+                && (self.is_joining()
+                    || !self.rejoining_instances().is_empty()
+                    || !self.newcomers().is_empty()) =>
             {
                 Verdict::Wait
             }
-            _ if may_hang && service != Service::Fails => Verdict::CantTell,
-            _ if are_stopping && service != Service::Fails => Verdict::Wait,
+            _ if may_hang && service != Availability::Fails => Verdict::CantTell,
+            _ if are_stopping && service != Availability::Fails => Verdict::Wait,
             _ => service.into(),
         };
-        let passing = self.passing_through();
-        let first = match lost.first() {
-            Some(known) => look_for(known),
-            None if refuted.is_some() => self.ask_again(),
-            None if service == Service::Fails
-                && let Some(first) = passing.first() =>
+        let transient = self.transient_instances();
+        let next_step = match lost.first() {
+            Some(instance) => step_for_lost_instance(instance),
+            None if logged_failure.is_some() => self.unexplained_failure_step(),
+            None if service == Availability::Fails
+                && let Some(first) = transient.first() =>
             {
-                progress(&first.id)
+                check_progress(&first.id)
             }
-            None if service == Service::Fails => self.all_run(),
-            None => First::default(),
+            None if service == Availability::Fails => self.check_for_missing_pods(),
+            None => NextStep::default(),
         };
         let since = since.map(WallTime::from_unix_secs);
-        let finding = Finding::new("service", verdict, what, why, first);
-        let is_short = lost.is_empty() && verdict == Verdict::Act && self.known.len() == 1;
+        let finding = Finding::new("service", verdict, headline, explanation, next_step);
+        let is_single_replica = lost.is_empty() && verdict == Verdict::Act && self.instance.len() == 1;
         let is_outage = lost.len() > 1 && verdict == Verdict::Act;
         let scenario = match is_outage {
-            false => is_short.then_some("single-replica-rf3"),
-            true if lost.iter().all(|known| known.starts()) => Some("wal-replay-blackout"),
-            true => (worst.outcome.refused >= 1.0).then_some("two-of-three-killed"),
+            false => is_single_replica.then_some("single-replica-rf3"),
+            true if lost.iter().all(|instance| instance.is_starting()) => Some("wal-replay-blackout"),
+            true => (worst.outcome.failing_share >= 1.0).then_some("two-of-three-killed"),
         };
         let scenario = scenario.map(str::to_owned);
-        Some(Finding { since, avoid, scenario, ..finding.about(&lost) })
+        Some(Finding { since, avoid: warnings, scenario, ..finding.with_instances(&lost) })
     }
 
-    /// What to look at if requests fail and no ring shows why.
-    fn ask_again(&self) -> First {
-        let Heard { last, asked, .. } = self.heard;
-        let ask = ask_all();
+    /// The next step if requests fail and no ring shows why.
+    fn unexplained_failure_step(&self) -> NextStep {
+        let RecentLogFailures { last, newest_page_at: asked, .. } = self.log_failures;
+        let query_all = fetch_all_rings_step();
         match last > asked {
-            true => First {
+            true => NextStep {
                 what: format!(
                     "Ask all pods again and paste the output. The {} older than the log, so what fails now may not show there",
                     if self.views.len() == 1 { "ring page is" } else { "ring pages are" }
                 ),
-                ..ask
+                ..query_all
             },
-            false if self.known.iter().any(Known::is_unasked) => ask,
-            false => First::look(
+            false if self.instance.iter().any(InstanceEvidence::is_unverified) => query_all,
+            false => NextStep::with_command(
                 "Find the error in the logs of the pods that take pushes",
                 "kubectl -n loki logs -l app.kubernetes.io/name=loki --prefix --since=2m | grep 'push (500)' | tail",
             ),
         }
     }
 
-    /// What fails by a log though it should work by the rings.
-    fn refuted(&self, outcome: &Outcome) -> Option<&'static str> {
-        let (pushes, queries) = (outcome.push == Service::Fails, outcome.query == Service::Fails);
-        let Heard { pushes_fail, queries_fail, .. } = self.heard;
-        let is_news = pushes_fail && !pushes || queries_fail && !queries;
-        is_news.then(|| failing(pushes || pushes_fail, queries || queries_fail))
+    /// Describes the requests that a log shows failing although the rings say that they should work.
+    fn failure_only_in_log(&self, outcome: &RequestOutcome) -> Option<&'static str> {
+        let (pushes, queries) = (outcome.push == Availability::Fails, outcome.query == Availability::Fails);
+        let RecentLogFailures { pushes_fail, queries_fail, .. } = self.log_failures;
+        let contradicts_rings = pushes_fail && !pushes || queries_fail && !queries;
+        contradicts_rings.then(|| describe_failures(pushes || pushes_fail, queries || queries_fail))
     }
 
-    /// Why a ring may show an ingester as healthy that takes no requests.
-    fn why_refuted(&self) -> String {
-        let unhealthy = self.known.iter().filter(|known| {
-            self.heard.unhealthy.iter().any(|said| known.addrs.iter().any(|addr| said.is_about(addr)))
+    /// Explains why a ring may show an ingester as healthy although it takes no requests.
+    fn explain_logged_failure(&self) -> String {
+        let unhealthy = self.instance.iter().filter(|instance| {
+            self.log_failures
+                .unhealthy
+                .iter()
+                .any(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
         });
-        let unhealthy = names_of(unhealthy);
-        let other = match unhealthy.is_empty() {
+        let unhealthy = format_names(unhealthy);
+        let unhealthy_note = match unhealthy.is_empty() {
             true => String::new(),
             false => format!(
                 " The process that logged them sees {unhealthy} as UNHEALTHY. Its clock may be ahead, or it may be cut off."
@@ -212,308 +252,358 @@ impl Overview<'_> {
         };
         format!(
             "The log shows failing requests. The ring only sees heartbeats. An ingester that died still shows as ACTIVE for {}; one \
-             whose port 9095 is closed shows as ACTIVE all the time.{other}",
-            span(self.assumed.ring.heartbeat_timeout)
+             whose port 9095 is closed shows as ACTIVE all the time.{unhealthy_note}",
+            format_span(self.assumptions.ring.heartbeat_timeout)
         )
     }
 
-    /// Ingesters that may be down, if that would matter.
-    pub(crate) fn doubt(&self, gone: &[&Known], maybe: &[&Known], says: &str) -> Headline {
-        let ids = names_of(maybe);
-        let is_one = maybe.len() == 1;
-        let lost = (!gone.is_empty()).then(|| self.lost(gone));
-        if maybe.iter().all(|known| known.starts()) {
-            let they = if is_one { "it takes" } else { "they take" };
-            let then = [
-                format!("{ids} {} starting.", are(maybe.len())),
-                format!("If {they} no requests yet, {says}."),
+    /// The headline if some ingesters may be down and that would change the outcome.
+    pub(crate) fn uncertain_headline(
+        &self,
+        down: &[&InstanceEvidence],
+        maybe_down: &[&InstanceEvidence],
+        request_text: &str,
+    ) -> Headline {
+        let ids = format_names(maybe_down);
+        let is_single = maybe_down.len() == 1;
+        let loss_text = (!down.is_empty()).then(|| self.describe_lost(down));
+        if maybe_down.iter().all(|instance| instance.is_starting()) {
+            let they = if is_single { "it takes" } else { "they take" };
+            let rest = [
+                format!("{ids} {} starting.", is_or_are(maybe_down.len())),
+                format!("If {they} no requests yet, {request_text}."),
             ];
-            return Headline::of_sentences(lost.into_iter().chain(then));
+            return Headline::from_sentences(loss_text.into_iter().chain(rest));
         }
-        let are_silent = maybe.iter().all(|known| known.silence().is_some());
-        let silent = if are_silent { no_answer(maybe.len()) } else { "may be down" };
-        if self.heard.fails() {
-            let then = [self.some(maybe, silent), format!("{}.", capital(says))];
-            return Headline::of_sentences(lost.into_iter().chain(then));
+        let are_unresponsive = maybe_down.iter().all(|instance| instance.connection_failure().is_some());
+        let state_text = if are_unresponsive { not_responding_text(maybe_down.len()) } else { "may be down" };
+        if self.log_failures.do_requests_fail() {
+            let rest =
+                [self.describe_subset(maybe_down, state_text), format!("{}.", capitalize(request_text))];
+            return Headline::from_sentences(loss_text.into_iter().chain(rest));
         }
-        let they = if is_one { "it is" } else { "they are" };
-        let is_harm = ["fail", "time out"].iter().any(|harm| says.contains(*harm));
-        let even_if = if is_harm { "If" } else { "Even if" };
-        // One that was not asked may also be hung, which only its own process could show.
-        let or_hung = if are_silent { String::new() } else { format!(" If {they} hung, queries time out.") };
-        match lost {
+        let they = if is_single { "it is" } else { "they are" };
+        let is_harmful = ["fail", "time out"].iter().any(|phrase| request_text.contains(*phrase));
+        let even_if = if is_harmful { "If" } else { "Even if" };
+        // An ingester that wasn't queried may also be hung, which only a request to it would show.
+        let or_hung =
+            if are_unresponsive { String::new() } else { format!(" If {they} hung, queries time out.") };
+        match loss_text {
             None => {
-                let follows = format!("{even_if} {they} down, {says}.{or_hung}");
-                Headline::new(self.some(maybe, silent), &follows)
+                let consequence = format!("{even_if} {they} down, {request_text}.{or_hung}");
+                Headline::new(self.describe_subset(maybe_down, state_text), &consequence)
             }
-            Some(lost) => {
-                Headline::new(lost, &format!("{ids} {silent}. {even_if} {they} also down, {says}.{or_hung}"))
-            }
+            Some(loss_text) => Headline::new(
+                loss_text,
+                &format!("{ids} {state_text}. {even_if} {they} also down, {request_text}.{or_hung}"),
+            ),
         }
     }
 
-    /// What would turn a loss into an outage, and what wouldn't end it.
-    fn cautions(&self, service: Service, is_lost: bool) -> impl Iterator<Item = String> + use<> {
-        let factor = self.assumed.ring.replication_factor;
+    /// Warnings against actions that would turn a loss into an outage, or that wouldn't help.
+    fn warnings(&self, service: Availability, is_any_lost: bool) -> impl Iterator<Item = String> + use<> {
+        let factor = self.assumptions.ring.replication_factor;
         let has_no_spare =
-            service == Service::NoSpare && factor > 2 && (is_lost || self.known.len() < factor);
-        let cautions = [has_no_spare.then_some(RESTARTING), is_lost.then_some(FORGETTING)];
-        cautions.into_iter().flatten().map(str::to_owned)
+            service == Availability::NoSpare && factor > 2 && (is_any_lost || self.instance.len() < factor);
+        let candidates = [has_no_spare.then_some(RESTART_WARNING), is_any_lost.then_some(FORGET_WARNING)];
+        candidates.into_iter().flatten().map(str::to_owned)
     }
 
-    /// Says whether requests work, and why that is if no ingester is known to be missing.
-    fn with_few(&self, service: Service, says: &str) -> String {
-        if self.known.len() >= self.assumed.ring.replication_factor || service == Service::Fails {
-            return capital(says);
+    /// Capitalizes `request_text`, and adds a note if requests work with fewer ingesters than the replication
+    /// factor.
+    fn with_shortage_note(&self, service: Availability, request_text: &str) -> String {
+        if self.instance.len() >= self.assumptions.ring.replication_factor || service == Availability::Fails {
+            return capitalize(request_text);
         }
-        format!("{}. There {} {}", capital(says), are(self.known.len()), self.few())
+        format!(
+            "{}. There {} {}",
+            capitalize(request_text),
+            is_or_are(self.instance.len()),
+            self.shortage_text()
+        )
     }
 
     /// Whether a process sees all others as UNHEALTHY because its clock is ahead.
-    fn is_one_far_ahead(&self) -> bool {
-        let time_out = self.assumed.ring.heartbeat_timeout.as_secs() as i64;
-        self.skews.iter().any(|skew| skew.alone == Alone::No && skew.seconds > time_out)
+    fn is_any_clock_far_ahead(&self) -> bool {
+        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        self.skews.iter().any(|skew| skew.isolation == Isolation::Connected && skew.seconds > timeout)
     }
 
-    /// What else stops requests that would work if only the lost ingesters were missing: `loki-3 is JOINING.`
-    fn besides(&self) -> String {
-        // What lasts until those are ready is said of them alone.
-        if self.known.iter().any(Known::starts) {
+    /// Describes what, apart from the lost ingesters, makes requests fail: `loki-3 is JOINING.`
+    fn other_obstacles(&self) -> String {
+        // While ingesters are starting, the headline attributes the failure to them alone.
+        if self.instance.iter().any(InstanceEvidence::is_starting) {
             return String::new();
         }
-        let time_out = self.assumed.ring.heartbeat_timeout;
-        let is_given_up =
-            |known: &Known| self.views.iter().all(|view| view.gives_up_after(&known.id, time_out).is_some());
-        let unheard = self.those(|known| known.answers && (known.is_given_up() || is_given_up(known)));
-        let ids = names_of(&unheard);
-        let unheard = match unheard.len() {
+        let timeout = self.assumptions.ring.heartbeat_timeout;
+        let is_expired_everywhere = |instance: &InstanceEvidence| {
+            self.views.iter().all(|view| view.unhealthy_after(&instance.id, timeout).is_some())
+        };
+        let running_unhealthy = self.instances_where(|instance| {
+            instance.responds && (instance.is_marked_unhealthy() || is_expired_everywhere(instance))
+        });
+        let ids = format_names(&running_unhealthy);
+        let unhealthy_text = match running_unhealthy.len() {
             0 => String::new(),
             1 => format!("{ids} is running, but shows as UNHEALTHY."),
             _ => format!("{ids} are running, but show as UNHEALTHY."),
         };
-        let passing = self.passing_through();
-        let is_short = self.known.len() < self.assumed.ring.replication_factor;
-        let few = format!("{} {}", are(self.known.len()), self.few());
-        let rest = match (passing.is_empty(), is_short) {
+        let transient = self.transient_instances();
+        let has_too_few = self.instance.len() < self.assumptions.ring.replication_factor;
+        let shortage = format!("{} {}", is_or_are(self.instance.len()), self.shortage_text());
+        let rest = match (transient.is_empty(), has_too_few) {
             (true, false) => String::new(),
-            (true, true) => format!("There {few}."),
-            (false, false) => format!("{}.", in_states(&passing)),
-            (false, true) => format!("{}.", in_states_and(&passing, format!("there {few}"))),
+            (true, true) => format!("There {shortage}."),
+            (false, false) => format!("{}.", describe_states(&transient)),
+            (false, true) => format!("{}.", describe_states_and(&transient, format!("there {shortage}"))),
         };
-        sentences([&*unheard, &rest])
+        join_sentences([&*unhealthy_text, &rest])
     }
 
     /// `only 2 ingesters for replication factor 3`
-    fn few(&self) -> String {
-        let (total, factor) = (self.known.len(), self.assumed.ring.replication_factor);
+    fn shortage_text(&self) -> String {
+        let (total, factor) = (self.instance.len(), self.assumptions.ring.replication_factor);
         let ingesters = if total == 1 { "ingester" } else { "ingesters" };
         format!("only {total} {ingesters} for replication factor {factor}")
     }
 
-    /// Those that have just started, after a death that the ring has noticed.
-    fn returned(&self) -> Vec<&Known> {
-        self.those(|known| self.is_back(known))
+    /// The instances that have just restarted after the ring marked them UNHEALTHY.
+    fn rejoining_instances(&self) -> Vec<&InstanceEvidence> {
+        self.instances_where(|instance| self.is_rejoining(instance))
     }
 
-    /// All answer, or none was lost.
-    fn none_lost(&self, worst: &Worst<'_>, says: &str) -> Headline {
-        let (total, factor) = (self.known.len(), self.assumed.ring.replication_factor);
-        let all_active = || format!("{} {} ACTIVE.", all_of(total, "ingester", "ingesters"), are(total));
-        if worst.outcome.worst() == Service::Works {
+    /// The headline if no ingester is known to be down.
+    fn headline_without_losses(&self, worst: &WorstOutcome<'_>, request_text: &str) -> Headline {
+        let (total, factor) = (self.instance.len(), self.assumptions.ring.replication_factor);
+        let all_active =
+            || format!("{} {} ACTIVE.", all_of(total, "ingester", "ingesters"), is_or_are(total));
+        if worst.outcome.worst() == Availability::Works {
             return Headline::new(all_active(), "Pushes and queries work.");
         }
-        let new = self.newcomers();
-        if worst.outcome.worst() == Service::Fails && !new.is_empty() {
-            let ids = names_of(&new);
-            let them = if new.len() == 1 { "it" } else { "them" };
-            let follows = format!("{}.", until(&format!("all processes have heard of {them}"), says));
-            return Headline::new(format!("{ids} joined a moment ago."), &follows);
+        let newcomers = self.newcomers();
+        if worst.outcome.worst() == Availability::Fails && !newcomers.is_empty() {
+            let ids = format_names(&newcomers);
+            let them = if newcomers.len() == 1 { "it" } else { "them" };
+            let consequence =
+                format!("{}.", format_until(&format!("all processes have heard of {them}"), request_text));
+            return Headline::new(format!("{ids} joined a moment ago."), &consequence);
         }
-        let passing = self.passing_through();
-        let some = || format!("{}.", in_states(&passing));
-        if !passing.is_empty()
-            && worst.outcome.worst() == Service::Fails
+        let transient = self.transient_instances();
+        let states_text = || format!("{}.", describe_states(&transient));
+        if !transient.is_empty()
+            && worst.outcome.worst() == Availability::Fails
             && self.is_joining()
             && total >= push_quorum(factor)
         {
-            let they = if passing.len() == 1 { "it is" } else { "they are" };
-            return Headline::new(some(), &format!("{}.", until(&format!("{they} ACTIVE"), says)));
+            let they = if transient.len() == 1 { "it is" } else { "they are" };
+            return Headline::new(
+                states_text(),
+                &format!("{}.", format_until(&format!("{they} ACTIVE"), request_text)),
+            );
         }
-        let besides = if worst.outcome.worst() == Service::Fails { self.besides() } else { String::new() };
-        if !besides.is_empty() {
-            return Headline::new(besides, &format!("{}.", capital(says)));
+        let obstacles =
+            if worst.outcome.worst() == Availability::Fails { self.other_obstacles() } else { String::new() };
+        if !obstacles.is_empty() {
+            return Headline::new(obstacles, &format!("{}.", capitalize(request_text)));
         }
         if total < factor {
             return Headline::new(
-                format!("There {} {}.", are(total), self.few()),
-                &format!("{}.", capital(says)),
+                format!("There {} {}.", is_or_are(total), self.shortage_text()),
+                &format!("{}.", capitalize(request_text)),
             );
         }
-        let back = self.returned();
-        if !back.is_empty() {
-            let ids = names_of(&back);
-            let (it_shows, its) = if back.len() == 1 { ("It shows", "its") } else { ("They show", "their") };
-            let until = until("then", says);
-            let follows = format!("{it_shows} as UNHEALTHY until {its} first heartbeat. {until}.");
-            return Headline::new(format!("{ids} {} back.", are(back.len())), &follows);
+        let rejoining = self.rejoining_instances();
+        if !rejoining.is_empty() {
+            let ids = format_names(&rejoining);
+            let (it_shows, its) =
+                if rejoining.len() == 1 { ("It shows", "its") } else { ("They show", "their") };
+            let until_text = format_until("then", request_text);
+            let consequence = format!("{it_shows} as UNHEALTHY until {its} first heartbeat. {until_text}.");
+            return Headline::new(format!("{ids} {} back.", is_or_are(rejoining.len())), &consequence);
         }
-        if !passing.is_empty() {
-            return Headline::new(some(), &format!("{}.", capital(says)));
+        if !transient.is_empty() {
+            return Headline::new(states_text(), &format!("{}.", capitalize(request_text)));
         }
-        if factor < 3 && worst.is_everywhere() && worst.outcome.worst() == Service::NoSpare {
+        if factor < 3 && worst.is_everywhere() && worst.outcome.worst() == Availability::NoSpare {
             let any = match total {
                 1 => "it",
                 2 => "either of them",
                 _ => "any of them",
             };
-            let what = fragile(&worst.outcome, "pushes and queries");
-            let follows = format!("With replication factor {factor}, losing {any} breaks {what}.");
-            return Headline::new(all_active(), &follows);
+            let affected = requests_at_risk(&worst.outcome, "pushes and queries");
+            let consequence = format!("With replication factor {factor}, losing {any} breaks {affected}.");
+            return Headline::new(all_active(), &consequence);
         }
-        format!("{}.", capital(says)).into()
+        format!("{}.", capitalize(request_text)).into()
     }
 
-    /// The signs behind a loss, and what comes next.
-    pub(crate) fn why(&self, lost: &[&Known]) -> String {
+    /// Describes the evidence that these ingesters are lost, and what happens next.
+    pub(crate) fn explain_losses(&self, lost: &[&InstanceEvidence]) -> String {
         if lost.is_empty() {
-            let factor = self.assumed.ring.replication_factor;
-            let missing = match self.known.len() < factor {
+            let factor = self.assumptions.ring.replication_factor;
+            let missing_note = match self.instance.len() < factor {
                 true => "An ingester that was shut down or forgotten is no longer in the ring. ",
                 false => "",
             };
             return format!(
-                "{missing}A ring doesn\u{2019}t show whether the ingesters\u{2019} gRPC port, 9095, can be reached. If pushes fail \
+                "{missing_note}A ring doesn\u{2019}t show whether the ingesters\u{2019} gRPC port, 9095, can be reached. If pushes fail \
                  anyway, read the log of a distributor."
             );
         }
-        let signs = lost.iter().take(NAMED).map(|known| {
-            let left = self.left(known).map(|left| format!("; the ring marks it UNHEALTHY in {left}"));
-            let stays = match known.signs.contains(&Sign::Leaving) {
+        let signs = lost.iter().take(MAX_NAMES).map(|instance| {
+            let remaining = self
+                .time_until_unhealthy(instance)
+                .map(|remaining| format!("; the ring marks it UNHEALTHY in {remaining}"));
+            let entry_note = match instance.signs.contains(&DownSign::Leaving) {
                 true => " With unregister_on_shutdown off, its entry stays.",
                 false => "",
             };
-            format!("{}{}.{stays}", told(known), left.unwrap_or_default())
+            format!("{}{}.{entry_note}", describe_signs(instance), remaining.unwrap_or_default())
         });
         let signs = Vec::from_iter(signs).join(" ");
-        let is_shown_active = |known: &&&Known| known.is_closed().is_some() && !known.is_given_up();
+        let is_shown_active = |instance: &&&InstanceEvidence| {
+            instance.closed_port().is_some() && !instance.is_marked_unhealthy()
+        };
         let until_then = match lost.iter().filter(is_shown_active).count() {
             0 => "",
             1 => " Until then it still shows as ACTIVE, because the ring only sees heartbeats.",
             _ => " Until then they still show as ACTIVE, because the ring only sees heartbeats.",
         };
-        // Kubernetes shows a hung pod as running. One that only can't be reached from here is not to be restarted.
-        let hangs = |known: &&&Known| known.silence() == Some(Silence::Hangs) && known.is_given_up();
-        let hung = Vec::from_iter(lost.iter().filter(hangs).map(|known| &*known.id));
-        let hung = match &hung[..] {
+        // Kubernetes shows a hung pod as running. A pod that merely can't be reached from here must not be
+        // restarted.
+        let is_hung = |instance: &&&InstanceEvidence| {
+            instance.connection_failure() == Some(ConnectionFailure::TimedOut)
+                && instance.is_marked_unhealthy()
+        };
+        let hung = Vec::from_iter(lost.iter().filter(is_hung).map(|instance| &*instance.id));
+        let hung_note = match &hung[..] {
             [] => String::new(),
-            [one] => format!(
-                " If Kubernetes shows {one} as running, it\u{2019}s probably hung or cut off: check the network first, then \
+            [id] => format!(
+                " If Kubernetes shows {id} as running, it\u{2019}s probably hung or cut off: check the network first, then \
                  restart only that pod."
             ),
             _ => format!(
                 " If Kubernetes shows {} as running, they\u{2019}re probably hung or cut off: check the network first, then \
                  restart only those pods, one at a time.",
-                names_of(&hung)
+                format_names(&hung)
             ),
         };
-        format!("{signs}{until_then}{hung}")
+        format!("{signs}{until_then}{hung_note}")
     }
 
-    /// Entries whose processes are known to be gone, and which stop requests that would work without them.
-    pub(crate) fn forget(&self) -> Option<Finding> {
-        let is_dead = |known: &Known| {
-            known.silence() == Some(Silence::Refused) && known.is_gone() && known.is_given_up()
+    /// Suggests forgetting entries whose processes are known to be down, if requests would work without them.
+    pub(crate) fn suggest_forget(&self) -> Option<Finding> {
+        let is_dead = |instance: &InstanceEvidence| {
+            instance.connection_failure() == Some(ConnectionFailure::Refused)
+                && instance.is_down()
+                && instance.is_marked_unhealthy()
         };
-        let dead = self.those(is_dead);
+        let dead = self.instances_where(is_dead);
         let is_needless = dead.is_empty() || self.shows_partitions();
-        if is_needless || self.worst(Known::is_gone)?.outcome.worst() != Service::Fails {
+        if is_needless
+            || self.worst_if_down(InstanceEvidence::is_down)?.outcome.worst() != Availability::Fails
+        {
             return None;
         }
-        // Those that were not asked may have died as well.
-        let then = |zone_awareness_enabled: bool| {
-            let ring = RingConfig { zone_awareness_enabled, ..self.assumed.ring.clone() };
-            let of = |view: &View<'_>| {
-                process_outcome::after_forgetting(view, &ring, &self.known, |known| !known.answers, is_dead)
+        // Ingesters that weren't queried may also have died.
+        let outcome_after = |zone_awareness_enabled: bool| {
+            let ring = RingConfig { zone_awareness_enabled, ..self.assumptions.ring.clone() };
+            let view_outcome = |view: &ProcessView<'_>| {
+                process_outcome::after_forgetting(
+                    view,
+                    &ring,
+                    &self.instance,
+                    |instance| !instance.responds,
+                    is_dead,
+                )
             };
-            self.worst_of(of).map(|worst| worst.outcome)
+            self.worst_outcome(view_outcome).map(|worst| worst.outcome)
         };
-        let own = then(self.assumed.ring.zone_awareness_enabled)?;
-        let other = if self.zones_may_count() { then(true)? } else { own };
-        let then = if other.worst() < own.worst() { other } else { own };
-        if then.worst() == Service::Fails {
+        let as_configured = outcome_after(self.assumptions.ring.zone_awareness_enabled)?;
+        let with_zones = if self.zones_may_matter() { outcome_after(true)? } else { as_configured };
+        let worse = if with_zones.worst() < as_configured.worst() { with_zones } else { as_configured };
+        if worse.worst() == Availability::Fails {
             return None;
         }
-        let ids = names_of(&dead);
-        let (entry, pods, why) = match dead.len() {
+        let ids = format_names(&dead);
+        let (entry, pods, explanation) = match dead.len() {
             1 => (
                 "entry",
                 "its pod is",
                 "Nothing is listening on its address, and its heartbeats have stopped. The other ingesters take over its streams. \
                  Logs that only this ingester held are lost unless its disk comes back.",
             ),
-            all => (
+            count => (
                 "entries",
-                if all == 2 { "both pods are" } else { "all of these pods are" },
+                if count == 2 { "both pods are" } else { "all of these pods are" },
                 "Nothing is listening on their addresses, and their heartbeats have stopped. The other ingesters take over their \
                  streams. Logs that only these ingesters held are lost unless their disks come back.",
             ),
         };
-        let is_leaving = dead.iter().any(|known| known.state == InstanceState::Leaving);
-        let leaving = if is_leaving { " During a rollout, leave LEAVING entries alone." } else { "" };
+        let is_leaving = dead.iter().any(|instance| instance.state == InstanceState::Leaving);
+        let leaving_note = if is_leaving { " During a rollout, leave LEAVING entries alone." } else { "" };
         let finding = Finding::new(
             "forget",
             Verdict::Act,
             format!(
                 "Forget the {entry} of {ids} on /ring only if {pods} gone for good. After that, {}.",
-                requests(&then)
+                describe_requests(&worse)
             ),
-            format!("{why}{leaving}"),
-            First::look("Make sure that no pod is about to come back", "kubectl -n loki get pods -o wide"),
+            format!("{explanation}{leaving_note}"),
+            NextStep::with_command(
+                "Make sure that no pod is about to come back",
+                "kubectl -n loki get pods -o wide",
+            ),
         );
-        Some(finding.about(&dead))
+        Some(finding.with_instances(&dead))
     }
 }
 
-/// Whether all that are missed are shutting down, as they were told to.
-pub(crate) fn are_stopping(lost: &[&Known]) -> bool {
-    !lost.is_empty() && lost.iter().all(|known| known.is_stopping())
+/// Whether all lost ingesters are shutting down in an orderly way.
+pub(crate) fn are_all_stopping(lost: &[&InstanceEvidence]) -> bool {
+    !lost.is_empty() && lost.iter().all(|instance| instance.is_stopping())
 }
 
-/// What shows that an ingester is gone: `loki-3 refuses connections and is gone from memberlist`.
-fn told(known: &Known) -> String {
-    let late = known.signs.iter().find_map(|sign| match sign {
-        Sign::Late(age) => Some(age_text(*age)),
+/// Describes the evidence that an ingester is down: `loki-3 refuses connections and is gone from memberlist`.
+fn describe_signs(instance: &InstanceEvidence) -> String {
+    let heartbeat_age = instance.signs.iter().find_map(|sign| match sign {
+        DownSign::LateHeartbeat(age) => Some(format_age(*age)),
         _ => None,
     });
-    let signs = known.signs.iter().filter(|sign| !matches!(sign, Sign::Late(_) | Sign::Leaving));
-    let signs = list(&Vec::from_iter(signs.map(|sign| told_by(sign, known))));
-    let id = &known.id;
-    let so = match known.signs.contains(&Sign::Leaving) {
+    let signs =
+        instance.signs.iter().filter(|sign| !matches!(sign, DownSign::LateHeartbeat(_) | DownSign::Leaving));
+    let signs = format_list(&Vec::from_iter(signs.map(|sign| describe_sign(sign, instance))));
+    let id = &instance.id;
+    let sentence = match instance.signs.contains(&DownSign::Leaving) {
         true if signs.is_empty() => format!("{id} was shutting down"),
         true => format!("{id} was shutting down. Now it {signs}"),
         false => format!("{id} {signs}"),
     };
-    match late {
-        Some(age) if signs.is_empty() && so.ends_with(' ') => {
+    match heartbeat_age {
+        Some(age) if signs.is_empty() && sentence.ends_with(' ') => {
             format!("{id} sent its last heartbeat {age} ago, so the next one is overdue")
         }
-        Some(age) => format!("{so}. Its last heartbeat was {age} ago, so the next one is overdue"),
-        None => so,
+        Some(age) => format!("{sentence}. Its last heartbeat was {age} ago, so the next one is overdue"),
+        None => sentence,
     }
 }
 
-/// A sign as the second half of a sentence.
-fn told_by(sign: &Sign, known: &Known) -> String {
+/// Describes a sign as the predicate of a sentence, such as `refuses connections`.
+fn describe_sign(sign: &DownSign, instance: &InstanceEvidence) -> String {
     match sign {
-        Sign::Silent(_) if let Some(pod) = &known.down => format!("is down ({})", why_down(pod)),
-        Sign::Silent(Silence::Refused) => "refuses connections".to_owned(),
-        Sign::Silent(_) => "isn\u{2019}t responding".to_owned(),
-        Sign::Closed(true) => "refuses connections (see the log)".to_owned(),
-        Sign::Closed(false) => "doesn\u{2019}t accept connections (see the log)".to_owned(),
-        Sign::Stopping => "is stopping".to_owned(),
-        Sign::Starting => "is starting".to_owned(),
-        Sign::Leaving => "was shutting down".to_owned(),
-        Sign::Missing => "is gone from memberlist".to_owned(),
-        Sign::Late(age) | Sign::Unhealthy(age) => format!("sent its last heartbeat {} ago", age_text(*age)),
+        DownSign::Unresponsive(_) if let Some(pod) = &instance.down_pod => {
+            format!("is down ({})", down_reason(pod))
+        }
+        DownSign::Unresponsive(ConnectionFailure::Refused) => "refuses connections".to_owned(),
+        DownSign::Unresponsive(_) => "isn\u{2019}t responding".to_owned(),
+        DownSign::PortClosed(true) => "refuses connections (see the log)".to_owned(),
+        DownSign::PortClosed(false) => "doesn\u{2019}t accept connections (see the log)".to_owned(),
+        DownSign::Stopping => "is stopping".to_owned(),
+        DownSign::Starting => "is starting".to_owned(),
+        DownSign::Leaving => "was shutting down".to_owned(),
+        DownSign::NotInMemberlist => "is gone from memberlist".to_owned(),
+        DownSign::LateHeartbeat(age) | DownSign::Unhealthy(age) => {
+            format!("sent its last heartbeat {} ago", format_age(*age))
+        }
     }
 }

@@ -1,13 +1,13 @@
-//! The command that asks all pods for their rings, run as people run it.
+//! Runs the suggested command that fetches the rings of all pods, in a real shell.
 
 use std::path::Path;
 use std::process::Command;
 
 use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{Witness, ask_all};
+use crate::doctor::rings::{ProcessEvidence, fetch_all_rings_step};
 
-/// A `kubectl` that knows three pods: one answers, one refuses, and one hangs.
-const KUBECTL: &str = r#"#!/bin/sh
+/// A fake `kubectl` with three pods: one responds, one refuses connections, and one times out.
+const FAKE_KUBECTL: &str = r#"#!/bin/sh
 case "$*" in
 *"get pods -o name"*) printf 'pod/loki-0\npod/loki-1\npod/loki-2\n' ;;
 *loki-0:3100/proxy/ring*) printf '{"shards":[{"id":"loki-0","state":"ACTIVE","tokens":[1]}],"now":"2026-11-22T10:11:36Z"}' ;;
@@ -20,10 +20,10 @@ case "$*" in
 esac
 "#;
 
-/// What a shell writes into a file for this command.
+/// Runs `command` in bash with its output redirected to a file, and returns the file's content.
 fn run(folder: &Path, command: &str) -> String {
-    let program = folder.join("kubectl");
-    std::fs::write(&program, KUBECTL).unwrap();
+    let executable = folder.join("kubectl");
+    std::fs::write(&executable, FAKE_KUBECTL).unwrap();
     let output = folder.join("rings.txt");
     let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap_or_default());
     let script = format!("chmod +x kubectl; {command} > {}", output.display());
@@ -37,27 +37,29 @@ fn run(folder: &Path, command: &str) -> String {
 fn the_command_for_all_rings_keeps_its_errors_in_a_file() {
     let folder = std::env::temp_dir().join(format!("ringside-asked-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
-    let printed = run(&folder, &ask_all().command.unwrap());
+    let output = run(&folder, &fetch_all_rings_step().command.unwrap());
     std::fs::remove_dir_all(&folder).unwrap();
-    let mut witnesses = Vec::new();
-    assert!(gather::add(&mut witnesses, "rings.txt", &printed));
-    let told = |one: Witness| (one.name, one.answer.map_or_else(|why| why, |_| "a ring".to_owned()));
-    let told = Vec::from_iter(witnesses.into_iter().map(told));
-    let told = Vec::from_iter(told.iter().map(|(name, what)| (name.as_str(), what.as_str())));
+    let mut processes = Vec::new();
+    assert!(gather::add_pages(&mut processes, "rings.txt", &output));
+    let summarize = |process: ProcessEvidence| {
+        (process.name, process.answer.map_or_else(|error| error, |_| "a ring".to_owned()))
+    };
+    let summaries = Vec::from_iter(processes.into_iter().map(summarize));
+    let results = Vec::from_iter(summaries.iter().map(|(name, result)| (name.as_str(), result.as_str())));
     let refused = "dial tcp 10.0.0.2:3100: connect: connection refused";
-    assert_eq!(told, [("loki-0", "a ring"), ("loki-1", refused), ("loki-2", "timed out")], "{printed}");
+    assert_eq!(results, [("loki-0", "a ring"), ("loki-1", refused), ("loki-2", "timed out")], "{output}");
 }
 
 #[test]
-fn a_pod_whose_error_is_lost_is_silent_and_one_that_was_not_asked_is_no_witness() {
+fn empty_output_counts_as_down_only_if_another_pod_responded() {
     let ring = "{\"shards\":[{\"id\":\"loki-0\",\"state\":\"ACTIVE\",\"tokens\":[1]}],\"now\":\"2026-11-22T10:11:36Z\"}";
-    let answers = |text: &str| {
-        let mut witnesses = Vec::new();
-        assert!(gather::add(&mut witnesses, "rings.txt", text));
-        Vec::from_iter(witnesses.iter().map(|one| (one.name.clone(), one.answer.is_ok())))
+    let responses = |text: &str| {
+        let mut processes = Vec::new();
+        assert!(gather::add_pages(&mut processes, "rings.txt", text));
+        Vec::from_iter(processes.iter().map(|process| (process.name.clone(), process.answer.is_ok())))
     };
-    let one = format!("==> pod/loki-0 <==\n{ring}\n\n==> pod/loki-1 <==\n\n");
-    assert_eq!(answers(&one), [("loki-0".to_owned(), true), ("loki-1".to_owned(), false)]);
-    // If no pod shows a page, the user may not be allowed to ask.
-    assert_eq!(answers("==> pod/loki-0 <==\n\n==> pod/loki-1 <==\n\n"), []);
+    let one_empty = format!("==> pod/loki-0 <==\n{ring}\n\n==> pod/loki-1 <==\n\n");
+    assert_eq!(responses(&one_empty), [("loki-0".to_owned(), true), ("loki-1".to_owned(), false)]);
+    // If no pod returns a page, the user may lack permission.
+    assert_eq!(responses("==> pod/loki-0 <==\n\n==> pod/loki-1 <==\n\n"), []);
 }

@@ -1,123 +1,135 @@
-//! What is said of three ingesters in every mix of troubles, of other rings, and of every count in metrics: tables to read,
-//! where an error in the arithmetic shows.
+//! Snapshots of the diagnosis for three ingesters in every combination of conditions, for the auxiliary
+//! rings, and for every count in metrics. The tables are meant to be read, so that errors in the arithmetic
+//! stand out.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use super::situations::{Row, WELL, answer, shows, shows_at, shows_ring, silent, with_members};
-use super::snapshots::{assert_said, plain, reason};
-use crate::doctor::rings::{Assumed, Situation, Verdict, Witness, judge};
+use super::situations::{
+    HEALTHY_RING, Row, process_with_response, process_with_ring, process_with_ring_at, process_with_skew,
+    unresponsive_process, with_members,
+};
+use super::snapshots::{assert_diagnosis_snapshot, format_reason, without_digits};
+use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 
-/// A state in which an ingester can be.
-struct Trouble {
+struct IngesterCondition {
     name: &'static str,
-    /// Why it does not answer, if it does not.
-    silence: Option<&'static str>,
-    /// Its state in the ring; `None` if it has no entry.
+    /// The error for requests to the ingester, if it doesn't respond.
+    error: Option<&'static str>,
+    /// The state in the ring, or `None` if the ingester has no entry.
     state: Option<&'static str>,
-    /// Seconds since its last heartbeat, and by how many its clock is ahead.
+    /// Seconds since the last heartbeat.
     age: i64,
-    ahead: i64,
+    skew_secs: i64,
     is_member: bool,
 }
 
-impl Trouble {
-    const fn new(name: &'static str, silence: Option<&'static str>, state: &'static str, age: i64) -> Self {
-        Self { name, silence, state: Some(state), age, ahead: 0, is_member: silence.is_none() }
+impl IngesterCondition {
+    const fn new(name: &'static str, error: Option<&'static str>, state: &'static str, age: i64) -> Self {
+        Self { name, error, state: Some(state), age, skew_secs: 0, is_member: error.is_none() }
     }
 }
 
 const REFUSED: Option<&str> = Some("connection refused");
 const HANGS: Option<&str> = Some("timed out");
 
-const TROUBLES: [Trouble; 12] = [
-    Trouble::new("well", None, "ACTIVE", 4),
-    Trouble { is_member: true, ..Trouble::new("just killed", REFUSED, "ACTIVE", 9) },
-    Trouble::new("dead for 40 s", REFUSED, "ACTIVE", 40),
-    Trouble::new("dead for 5 min", REFUSED, "ACTIVE", 300),
-    Trouble { is_member: true, ..Trouble::new("hanging", HANGS, "ACTIVE", 25) },
-    Trouble::new("unheard", None, "ACTIVE", 70),
-    Trouble::new("leaving", None, "LEAVING", 4),
-    Trouble::new("gone while leaving", REFUSED, "LEAVING", 50),
-    Trouble::new("joining", None, "JOINING", 2),
-    Trouble { ahead: 90, ..Trouble::new("90 s ahead", None, "ACTIVE", 4) },
-    Trouble { ahead: -50, ..Trouble::new("50 s behind", None, "ACTIVE", 4) },
-    Trouble { state: None, ..Trouble::new("in no ring", REFUSED, "", 0) },
+const CONDITIONS: [IngesterCondition; 12] = [
+    IngesterCondition::new("well", None, "ACTIVE", 4),
+    IngesterCondition { is_member: true, ..IngesterCondition::new("just killed", REFUSED, "ACTIVE", 9) },
+    IngesterCondition::new("dead for 40 s", REFUSED, "ACTIVE", 40),
+    IngesterCondition::new("dead for 5 min", REFUSED, "ACTIVE", 300),
+    IngesterCondition { is_member: true, ..IngesterCondition::new("hanging", HANGS, "ACTIVE", 25) },
+    IngesterCondition::new("unheard", None, "ACTIVE", 70),
+    IngesterCondition::new("leaving", None, "LEAVING", 4),
+    IngesterCondition::new("gone while leaving", REFUSED, "LEAVING", 50),
+    IngesterCondition::new("joining", None, "JOINING", 2),
+    IngesterCondition { skew_secs: 90, ..IngesterCondition::new("90 s ahead", None, "ACTIVE", 4) },
+    IngesterCondition { skew_secs: -50, ..IngesterCondition::new("50 s behind", None, "ACTIVE", 4) },
+    IngesterCondition { state: None, ..IngesterCondition::new("in no ring", REFUSED, "", 0) },
 ];
 
 const NAMES: [&str; 3] = ["loki-1", "loki-2", "loki-3"];
 
-/// What the three answer when the first `asked` of them are asked.
-fn ask(three: [&Trouble; 3], asked: usize) -> Vec<Witness> {
-    let witness = |(name, own): (&str, &Trouble)| {
-        if let Some(why) = own.silence {
-            return silent(name, why);
+/// The responses of the first `count` of the three ingesters.
+fn query_ingesters(conditions: [&IngesterCondition; 3], count: usize) -> Vec<ProcessEvidence> {
+    let to_process = |(name, own): (&str, &IngesterCondition)| {
+        if let Some(error) = own.error {
+            return unresponsive_process(name, error);
         }
-        let rows = NAMES.into_iter().zip(three).filter_map(|(id, one)| {
-            let (state, age) = (one.state?, one.age + own.ahead - one.ahead);
+        let rows = NAMES.into_iter().zip(conditions).filter_map(|(id, other)| {
+            let (state, age) = (other.state?, other.age + own.skew_secs - other.skew_secs);
             Some((id, if age > 60 { "UNHEALTHY" } else { state }, age))
         });
-        let members = NAMES.into_iter().zip(three).filter(|(_, one)| one.is_member).map(|(name, _)| name);
-        with_members(shows_at(name, own.ahead, &Vec::<Row>::from_iter(rows)), &Vec::from_iter(members))
+        let members =
+            NAMES.into_iter().zip(conditions).filter(|(_, other)| other.is_member).map(|(name, _)| name);
+        with_members(
+            process_with_skew(name, own.skew_secs, &Vec::<Row>::from_iter(rows)),
+            &Vec::from_iter(members),
+        )
     };
-    NAMES.into_iter().zip(three).take(asked).map(witness).collect()
+    NAMES.into_iter().zip(conditions).take(count).map(to_process).collect()
 }
 
-/// A table with the reasons below it, which many of its lines share.
+/// A table of diagnoses. The explanations are listed once below it, because many rows share them.
 #[derive(Default)]
-struct Table {
+struct SnapshotTable {
     text: String,
     reasons: BTreeSet<String>,
 }
 
-impl Table {
+impl SnapshotTable {
     fn title(&mut self, title: impl std::fmt::Display) {
         let _ = writeln!(self.text, "\n{title}");
     }
 
-    fn add(&mut self, what: impl std::fmt::Display, told: &Situation) {
-        let keys = Vec::from_iter(told.findings.iter().map(|finding| finding.key)).join(" ");
-        let _ = writeln!(self.text, "  {what}: {}, {} [{keys}]", told.verdict.key(), told.headline);
-        // What not to do is no part of a reason.
-        let warns = |why: &str| ["Don\u{2019}t ", "Forgetting "].iter().any(|word| why.contains(word));
-        assert!(!told.findings.iter().any(|found| warns(&found.why)), "{told:?}");
-        let reasons = told.findings.iter().map(|found| (found.key, reason(found)));
-        self.reasons.extend(reasons.map(|(key, reason)| plain(&format!("[{key}] {reason}"))));
+    fn add(&mut self, label: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
+        let keys = Vec::from_iter(diagnosis.findings.iter().map(|finding| finding.key)).join(" ");
+        let _ =
+            writeln!(self.text, "  {label}: {}, {} [{keys}]", diagnosis.verdict.key(), diagnosis.headline);
+        // Warnings belong in `avoid`, not in the explanation.
+        let has_warning = |explanation: &str| {
+            ["Don\u{2019}t ", "Forgetting "].iter().any(|prefix| explanation.contains(prefix))
+        };
+        assert!(!diagnosis.findings.iter().any(|finding| has_warning(&finding.why)), "{diagnosis:?}");
+        let reasons = diagnosis.findings.iter().map(|finding| (finding.key, format_reason(finding)));
+        self.reasons.extend(reasons.map(|(key, reason)| without_digits(&format!("[{key}] {reason}"))));
     }
 
     #[track_caller]
-    fn compare(mut self, name: &str) {
+    fn assert_matches(mut self, name: &str) {
         self.title("Reasons and first steps, without their numbers");
         self.reasons.iter().for_each(|reason| self.text.extend(["  ", reason, "\n"]));
-        assert_said(name, &self.text);
+        assert_diagnosis_snapshot(name, &self.text);
     }
 }
 
 #[test]
 fn of_three_ingesters_in_every_mix_of_troubles_the_same_is_said_as_before() {
-    let mut table = Table::default();
-    for (place, one) in TROUBLES.iter().enumerate() {
-        for (next, other) in TROUBLES.iter().enumerate().skip(place) {
-            for third in &TROUBLES[next..] {
-                let three = [one, other, third];
-                table.title(format_args!("{}, {}, {}", one.name, other.name, third.name));
-                for asked in [3, 2, 1] {
-                    let witnesses = ask(three, asked);
-                    let told = judge(&witnesses, &Assumed::of([].iter(), &witnesses));
-                    table.add(format_args!("{asked} asked"), &told);
+    let mut table = SnapshotTable::default();
+    for (index, first) in CONDITIONS.iter().enumerate() {
+        for (second_index, second) in CONDITIONS.iter().enumerate().skip(index) {
+            for third in &CONDITIONS[second_index..] {
+                let conditions = [first, second, third];
+                table.title(format_args!("{}, {}, {}", first.name, second.name, third.name));
+                for count in [3, 2, 1] {
+                    let processes = query_ingesters(conditions, count);
+                    let diagnosis =
+                        diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes));
+                    table.add(format_args!("{count} asked"), &diagnosis);
                 }
             }
         }
     }
-    table.compare("mixes");
+    table.assert_matches("mixes");
 }
 
 #[test]
 fn of_every_count_in_metrics_the_same_is_said_as_before() {
-    let mut table = Table::default();
+    let mut table = SnapshotTable::default();
     for (factor, is_aware) in [(1, false), (2, false), (3, false), (3, true), (5, false)] {
-        let mut assumed = Assumed { is_factor_known: true, is_awareness_known: true, ..Assumed::default() };
-        (assumed.ring.replication_factor, assumed.ring.zone_awareness_enabled) = (factor, is_aware);
+        let mut assumptions =
+            RingAssumptions { is_factor_known: true, is_awareness_known: true, ..RingAssumptions::default() };
+        (assumptions.ring.replication_factor, assumptions.ring.zone_awareness_enabled) = (factor, is_aware);
         table
             .title(format_args!("replication factor {factor}{}", if is_aware { ", with zones" } else { "" }));
         for active in 0..=4 {
@@ -126,42 +138,47 @@ fn of_every_count_in_metrics_the_same_is_said_as_before() {
                 let counts = counts.map(|(state, count)| {
                     format!("loki_ring_members{{name=\"ingester\",state=\"{state}\"}} {count}\n")
                 });
-                let told = judge(&[answer("loki-1", "/metrics", "200 OK", &counts.concat())], &assumed);
-                if told.verdict != Verdict::CantTell {
+                let diagnosis = diagnose(
+                    &[process_with_response("loki-1", "/metrics", "200 OK", &counts.concat())],
+                    &assumptions,
+                );
+                if diagnosis.verdict != Verdict::CantTell {
                     table.add(
                         format_args!("{active} ACTIVE, {unhealthy} Unhealthy, {joining} JOINING"),
-                        &told,
+                        &diagnosis,
                     );
                 }
             }
         }
     }
-    table.compare("metrics");
+    table.assert_matches("metrics");
 }
 
 #[test]
 fn of_other_rings_alone_and_beside_ingesters_the_same_is_said_as_before() {
     const NAMES: [&str; 4] = ["other-1", "other-2", "other-3", "other-4"];
 
-    let mut table = Table::default();
+    let mut table = SnapshotTable::default();
     let rings = ["compactor", "scheduler", "indexgateway", "ruler", "distributor", "pattern"];
     for (ring, factor) in rings.map(|ring| (ring, 3)).into_iter().chain([("indexgateway", 1)]) {
         table.title(format_args!("{ring}, replication factor {factor}"));
-        let mut assumed = Assumed { is_factor_known: true, ..Assumed::default() };
-        assumed.ring.replication_factor = factor;
+        let mut assumptions = RingAssumptions { is_factor_known: true, ..RingAssumptions::default() };
+        assumptions.ring.replication_factor = factor;
         for (alive, dead) in [(0, 0), (1, 0), (3, 0), (0, 1), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2)] {
-            let rows = (0..alive + dead).map(|place| match place < dead {
-                true => (NAMES[place], "UNHEALTHY", 300),
-                false => (NAMES[place], "ACTIVE", 5),
+            let rows = (0..alive + dead).map(|index| match index < dead {
+                true => (NAMES[index], "UNHEALTHY", 300),
+                false => (NAMES[index], "ACTIVE", 5),
             });
-            let other = shows_ring("loki-1", &format!("/{ring}/ring"), 0, &Vec::<Row>::from_iter(rows));
-            let mut beside = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL));
-            beside[0].answer.as_mut().unwrap().others = other.answer.clone().unwrap().others;
-            for (witnesses, what) in [(&[other][..], "alone"), (&beside, "beside ingesters")] {
-                let told = judge(witnesses, &assumed);
-                table.add(format_args!("{alive} alive, {dead} dead, {what}"), &told);
+            let auxiliary =
+                process_with_ring_at("loki-1", &format!("/{ring}/ring"), 0, &Vec::<Row>::from_iter(rows));
+            let mut with_ingesters =
+                ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+            with_ingesters[0].answer.as_mut().unwrap().others = auxiliary.answer.clone().unwrap().others;
+            for (processes, label) in [(&[auxiliary][..], "alone"), (&with_ingesters, "beside ingesters")] {
+                let diagnosis = diagnose(processes, &assumptions);
+                table.add(format_args!("{alive} alive, {dead} dead, {label}"), &diagnosis);
             }
         }
     }
-    table.compare("other-rings");
+    table.assert_matches("other-rings");
 }

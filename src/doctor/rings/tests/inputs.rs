@@ -1,67 +1,68 @@
-//! Small inputs, a few lines each, as people paste them. Those in `tests/fixtures/inputs` begin with what must be in their answers:
-//! the verdict, the key of a finding, names or commands, and after `never:` what must not be there.
+//! Tests small inputs of a few lines each, as people paste them. Each case in `tests/fixtures/inputs` starts
+//! with what its output must contain: the verdict, the key of a finding, names or commands. Text after
+//! `never:` must not appear.
 
 use std::fmt::Write as _;
 use std::fs;
 
-use super::recorded::incidents::whole;
-use super::situations::{NOW, keys};
-use super::snapshots::{assert_said, fixtures, name, sorted};
+use super::recorded::incidents::render_diagnosis;
+use super::situations::{NOW, keys_of};
+use super::snapshots::{assert_diagnosis_snapshot, file_name, fixtures, sorted_entries};
 use crate::base::time::WallTime;
-use crate::doctor::case::Case;
+use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::Verdict;
 
-/// An input, and what is said of it.
-struct Answered {
+/// A test case together with its diagnosis.
+struct DiagnosedInput {
     title: String,
     expected: String,
     verdict: Verdict,
     keys: Vec<&'static str>,
-    answer: String,
+    output: String,
 }
 
-fn answered() -> Vec<Answered> {
-    let mut all = Vec::new();
-    for file in sorted(&fixtures().join("inputs")) {
+fn diagnose_inputs() -> Vec<DiagnosedInput> {
+    let mut cases = Vec::new();
+    for file in sorted_entries(&fixtures().join("inputs")) {
         let text = fs::read_to_string(&file).unwrap();
         for input in text.split("## ").skip(1) {
             let (title, rest) = input.split_once('\n').unwrap();
             let (expected, input) = rest.split_once('\n').unwrap();
-            let mut case = Case::default();
-            case.take("pasted text", input.trim_end().as_bytes()).unwrap();
-            let told = case.judge(WallTime::from_unix_secs(NOW)).situation;
-            all.push(Answered {
-                title: format!("{} {title}", name(&file)),
+            let mut case = ClusterInputs::default();
+            case.add_input("pasted text", input.trim_end().as_bytes()).unwrap();
+            let diagnosis = case.diagnose(WallTime::from_unix_secs(NOW)).situation;
+            cases.push(DiagnosedInput {
+                title: format!("{} {title}", file_name(&file)),
                 expected: expected.trim_start_matches("> ").to_owned(),
-                verdict: told.verdict,
-                keys: keys(&told),
-                answer: whole(&told),
+                verdict: diagnosis.verdict,
+                keys: keys_of(&diagnosis),
+                output: render_diagnosis(&diagnosis),
             });
         }
     }
-    all
+    cases
 }
 
 #[test]
 fn of_small_inputs_the_same_is_said_as_before() {
-    let mut told = String::new();
-    for Answered { title, answer, .. } in answered() {
-        let _ = writeln!(told, "\n## {title}\n{answer}");
+    let mut snapshot = String::new();
+    for DiagnosedInput { title, output, .. } in diagnose_inputs() {
+        let _ = writeln!(snapshot, "\n## {title}\n{output}");
     }
-    assert_said("inputs", &told);
+    assert_diagnosis_snapshot("inputs", &snapshot);
 }
 
 #[test]
 fn small_inputs_get_the_right_answer() {
-    let mut wrong = String::new();
-    for Answered { title, expected, verdict, keys, answer } in answered() {
-        let is_right = |part: &&str| match part.strip_prefix("never: ") {
-            Some(word) => !answer.contains(word),
-            None => *part == verdict.key() || keys.contains(part) || answer.contains(*part),
+    let mut failures = String::new();
+    for DiagnosedInput { title, expected, verdict, keys, output } in diagnose_inputs() {
+        let is_satisfied = |part: &&str| match part.strip_prefix("never: ") {
+            Some(forbidden) => !output.contains(forbidden),
+            None => *part == verdict.key() || keys.contains(part) || output.contains(*part),
         };
-        for part in expected.split(" | ").filter(|part| !is_right(part)) {
-            let _ = writeln!(wrong, "## {title}: {part}\n{answer}");
+        for part in expected.split(" | ").filter(|part| !is_satisfied(part)) {
+            let _ = writeln!(failures, "## {title}: {part}\n{output}");
         }
     }
-    assert!(wrong.is_empty(), "\n{wrong}");
+    assert!(failures.is_empty(), "\n{failures}");
 }

@@ -1,98 +1,106 @@
-//! Processes, clocks, addresses and tokens that are mistaken for something else, and when that is only old news.
+//! Tests cases in which processes, clocks, addresses and tokens can be mistaken for each other, or for stale
+//! data.
 
-use super::situations::{FORGET, NOW, WELL, expect, instances, keys, shows, with_members};
-use crate::doctor::rings::{Assumed, Verdict, Witness, judge};
+use super::situations::{
+    FORGET, HEALTHY_RING, NOW, assert_diagnosis, keys_of, process_with_ring, ring_entries_mut, with_members,
+};
+use crate::doctor::rings::{ProcessEvidence, RingAssumptions, Verdict, diagnose};
 use crate::dskit::ring::InstanceMap;
 
-/// The keys of all findings.
-fn found(witnesses: &[Witness]) -> Vec<&'static str> {
-    keys(&judge(witnesses, &Assumed::default()))
+fn finding_keys(processes: &[ProcessEvidence]) -> Vec<&'static str> {
+    keys_of(&diagnose(processes, &RingAssumptions::default()))
 }
 
-/// `loki-1` and `loki-2`, on both of whose pages this has been done to the instances.
-fn both(change: impl Fn(usize, &mut InstanceMap)) -> Vec<Witness> {
-    let mut two = ["loki-1", "loki-2"].map(|name| shows(name, &WELL));
-    two.iter_mut().enumerate().for_each(|(place, witness)| change(place, instances(witness)));
-    two.into()
+/// `loki-1` and `loki-2`, with `change` applied to the ring of each.
+fn two_processes(change: impl Fn(usize, &mut InstanceMap)) -> Vec<ProcessEvidence> {
+    let mut pair = ["loki-1", "loki-2"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    pair.iter_mut().enumerate().for_each(|(index, process)| change(index, ring_entries_mut(process)));
+    pair.into()
 }
 
 #[test]
-fn a_process_that_has_lost_all_others_is_ahead_or_alone_and_its_memberlist_tells_which() {
+fn memberlist_distinguishes_clock_skew_from_isolation() {
     let page = || {
-        shows("loki-3", &[("loki-1", "UNHEALTHY", 95), ("loki-2", "UNHEALTHY", 98), ("loki-3", "ACTIVE", 1)])
+        process_with_ring(
+            "loki-3",
+            &[("loki-1", "UNHEALTHY", 95), ("loki-2", "UNHEALTHY", 98), ("loki-3", "ACTIVE", 1)],
+        )
     };
-    let told = expect(&[page()], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
-    assert!(told.headline.contains("1m35s"), "{told:#?}");
-    let unnamed = Witness { name: "your paste".into(), host: None, ..page() };
-    expect(&[unnamed], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
-    let all = with_members(page(), &["loki-1", "loki-2", "loki-3"]);
-    expect(&[all], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
+    let diagnosis = assert_diagnosis(&[page()], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
+    assert!(diagnosis.headline.contains("1m35s"), "{diagnosis:#?}");
+    let unnamed = ProcessEvidence { name: "your paste".into(), host: None, ..page() };
+    assert_diagnosis(&[unnamed], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
+    let with_all_members = with_members(page(), &["loki-1", "loki-2", "loki-3"]);
+    assert_diagnosis(&[with_all_members], Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
     let alone = with_members(page(), &["loki-3"]);
-    expect(&[alone], Verdict::Act, ("alone", &["loki-3"]), &["clock", FORGET]);
+    assert_diagnosis(&[alone], Verdict::Act, ("alone", &["loki-3"]), &["clock", FORGET]);
     let one_left = with_members(page(), &["loki-1", "loki-3"]);
-    expect(&[one_left], Verdict::Act, ("service", &["loki-1", "loki-2"]), &["clock", FORGET]);
+    assert_diagnosis(&[one_left], Verdict::Act, ("service", &["loki-1", "loki-2"]), &["clock", FORGET]);
 }
 
 #[test]
-fn a_memberlist_name_at_two_addresses_is_one_too_many_if_processes_answer_at_both() {
-    let listed = |name: &str, other: &str| {
-        let mut witness = with_members(shows(name, &WELL), &[name, other]);
-        let list = witness.answer.as_mut().unwrap().memberlist.as_mut().unwrap();
+fn memberlist_name_is_a_duplicate_if_both_addresses_respond() {
+    let with_shared_name = |name: &str, other: &str| {
+        let mut process = with_members(process_with_ring(name, &HEALTHY_RING), &[name, other]);
+        let list = process.answer.as_mut().unwrap().memberlist.as_mut().unwrap();
         list.members.iter_mut().for_each(|member| member.name = "loki".into());
-        witness
+        process
     };
-    assert!(found(&[listed("loki-1", "loki-2"), listed("loki-2", "loki-1")]).contains(&"duplicate-name"));
-    // No process answers at 10.0.0.9.
-    assert!(!found(&[listed("loki-1", "loki-9")]).contains(&"duplicate-name"));
+    assert!(
+        finding_keys(&[with_shared_name("loki-1", "loki-2"), with_shared_name("loki-2", "loki-1")])
+            .contains(&"duplicate-name")
+    );
+    // No process responds at 10.0.0.9.
+    assert!(!finding_keys(&[with_shared_name("loki-1", "loki-9")]).contains(&"duplicate-name"));
 }
 
 #[test]
 fn an_entry_that_is_fresh_under_two_addresses_has_two_writers() {
-    let flips = |seconds: i64| {
-        both(|place, ingesters| {
+    let with_two_addresses = |seconds: i64| {
+        two_processes(|index, ingesters| {
             let entry = ingesters.get_mut("loki-3").unwrap();
-            entry.addr = format!("10.0.0.{}:9095", place + 3).into();
-            entry.timestamp = NOW - 5 - seconds * place as i64;
+            entry.addr = format!("10.0.0.{}:9095", index + 3).into();
+            entry.timestamp = NOW - 5 - seconds * index as i64;
         })
     };
-    let period = Assumed::default().heartbeat_period.as_secs() as i64;
-    assert!(found(&flips(2 * period - 1)).contains(&"duplicate-id"));
+    let period = RingAssumptions::default().heartbeat_period.as_secs() as i64;
+    assert!(finding_keys(&with_two_addresses(2 * period - 1)).contains(&"duplicate-id"));
     assert!(
-        !found(&flips(2 * period)).contains(&"duplicate-id"),
+        !finding_keys(&with_two_addresses(2 * period)).contains(&"duplicate-id"),
         "after a restart the old address is old news"
     );
 }
 
 #[test]
-fn two_entries_with_one_address_both_write_or_one_took_over() {
-    let said = |age: i64, registered: i64| {
-        let witnesses = both(|_, ingesters| {
+fn shared_address_is_urgent_only_if_both_entries_get_heartbeats() {
+    let verdict_for = |age: i64, registered: i64| {
+        let processes = two_processes(|_, ingesters| {
             ingesters.get_mut("loki-3").unwrap().timestamp = NOW - 5 - age;
             let addr = ingesters["loki-3"].addr.clone();
             let other = ingesters.get_mut("loki-2").unwrap();
             (other.addr, other.timestamp, other.registered_timestamp) = (addr, NOW - 5, NOW - registered);
         });
-        let told = judge(&witnesses, &Assumed::default());
-        let shared = told.findings.iter().find(|finding| finding.key == "shared-address").unwrap();
+        let diagnosis = diagnose(&processes, &RingAssumptions::default());
+        let shared = diagnosis.findings.iter().find(|finding| finding.key == "shared-address").unwrap();
         shared.verdict
     };
-    let period = Assumed::default().heartbeat_period.as_secs() as i64;
-    let verdicts = [said(2 * period, 900), said(2 * period + 1, 900), said(20, 15)];
+    let period = RingAssumptions::default().heartbeat_period.as_secs() as i64;
+    let verdicts = [verdict_for(2 * period, 900), verdict_for(2 * period + 1, 900), verdict_for(20, 15)];
     assert_eq!(verdicts, [Verdict::Act, Verdict::Wait, Verdict::Wait]);
 }
 
 #[test]
-fn tokens_that_two_claim_settle_if_one_of_them_is_new() {
+fn contested_tokens_settle_if_one_owner_is_new() {
     let verdict = |ages: [i64; 2]| {
-        let witnesses = both(|_, ingesters| {
+        let processes = two_processes(|_, ingesters| {
             let tokens = ingesters["loki-1"].tokens.clone();
             ingesters.get_mut("loki-2").unwrap().tokens = tokens;
             for (id, age) in ["loki-1", "loki-2"].into_iter().zip(ages) {
                 ingesters.get_mut(id).unwrap().registered_timestamp = NOW - age;
             }
         });
-        let told = judge(&witnesses, &Assumed::default());
-        told.findings.iter().find(|finding| finding.key == "contested-tokens").unwrap().verdict.key()
+        let diagnosis = diagnose(&processes, &RingAssumptions::default());
+        diagnosis.findings.iter().find(|finding| finding.key == "contested-tokens").unwrap().verdict.key()
     };
     assert_eq!([[900, 900], [5, 900], [900, 5]].map(verdict), ["harmless", "wait", "wait"]);
 }

@@ -1,4 +1,5 @@
-//! The judge against clusters that know the truth: simulated ones, and real ones that were recorded.
+//! Tests the diagnosis against clusters whose true state is known: simulated ones, and recordings of real
+//! ones.
 
 mod ask_all;
 mod fault_mixes;

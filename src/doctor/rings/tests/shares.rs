@@ -1,21 +1,22 @@
-//! Small pages whose answers are easily wrong: shares are those of keys, and no sentence says more than its numbers.
+//! Small pages that are easy to get wrong: shares must be shares of keys, and no sentence may claim more than
+//! its numbers show.
 
-use crate::base::text::percent;
+use crate::base::text::format_percent;
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::ring::PageError;
-use crate::doctor::case::{Case, Unusable};
-use crate::doctor::rings::{Situation, Verdict};
+use crate::doctor::case::{ClusterInputs, UnusableInput};
+use crate::doctor::rings::{ClusterDiagnosis, Verdict};
 use crate::dskit::ring::{Ring, RingConfig};
-use crate::loki::tally::Tally;
+use crate::loki::tally::RingStats;
 
-fn check(text: &str) -> Situation {
-    let mut case = Case::default();
-    case.take("saved", text.as_bytes()).unwrap();
-    case.judge(WallTime::from_unix_secs(1_800_000_000)).situation
+fn check(text: &str) -> ClusterDiagnosis {
+    let mut case = ClusterInputs::default();
+    case.add_input("saved", text.as_bytes()).unwrap();
+    case.diagnose(WallTime::from_unix_secs(1_800_000_000)).situation
 }
 
-/// Few tokens, which are far apart.
-const UNEVEN: &str = r#"{"shards": [
+/// A ring with few tokens, which are unevenly spaced.
+const UNEVEN_RING: &str = r#"{"shards": [
     {"id": "ingester-1", "state": "ACTIVE", "address": "10.0.0.1:9095", "timestamp": "2026-01-02T00:09:57Z", "zone": "a", "tokens": [3626764237]},
     {"id": "ingester-2", "state": "UNHEALTHY", "address": "10.0.0.2:9095", "timestamp": "2026-01-02T00:00:00Z", "zone": "a", "tokens": [1806341205]},
     {"id": "ingester-3", "state": "PENDING", "address": "10.0.0.3:9095", "timestamp": "2026-01-02T00:09:57Z", "zone": "b", "tokens": [2195908194]},
@@ -23,32 +24,36 @@ const UNEVEN: &str = r#"{"shards": [
     "now": "2026-01-02T00:10:00Z"}"#;
 
 #[test]
-fn a_share_is_one_of_keys_and_queries_that_work_are_not_said_to_fail() {
-    let told = check(UNEVEN);
-    let page = crate::cluster::endpoints::ring::parse(UNEVEN).unwrap();
+fn failing_share_counts_keys_and_working_queries_are_not_reported() {
+    let diagnosis = check(UNEVEN_RING);
+    let page = crate::cluster::endpoints::ring::parse(UNEVEN_RING).unwrap();
     let failing = [true, false].map(|zone_awareness_enabled| {
         let ring = Ring::new(&page.desc, RingConfig { zone_awareness_enabled, ..RingConfig::default() });
-        let tally = Tally::of(&ring, page.now.unwrap());
+        let tally = RingStats::new(&ring, page.now.unwrap());
         assert!(tally.reads.unwrap().outcome.is_ok());
-        percent(tally.writes.failing_percent())
+        format_percent(tally.writes.failing_percent())
     });
-    assert!(failing.iter().all(|share| told.headline.contains(share)), "no {failing:?} in {}", told.headline);
-    assert_eq!((told.verdict, told.findings[0].key), (Verdict::Act, "zones-or-not"));
-}
-
-#[test]
-fn a_process_without_memberlist_says_so() {
-    let unused = "This instance doesn't use memberlist.";
-    let told = check(unused);
-    assert_eq!((told.verdict, told.findings[0].key), (Verdict::CantTell, "no-memberlist"));
-}
-
-#[test]
-fn a_page_that_says_why_there_is_no_ring_is_no_login() {
-    let page = "<!DOCTYPE html><html><body><h1>Ruler Status</h1><p>Ruler running with shards disabled</p></body></html>";
-    let error = Case::default().take("ruler", page.as_bytes()).unwrap_err();
     assert!(
-        matches!(&error, Unusable::Page(PageError::Unused(why)) if why.contains("ruler.enable_sharding")),
+        failing.iter().all(|share| diagnosis.headline.contains(share)),
+        "no {failing:?} in {}",
+        diagnosis.headline
+    );
+    assert_eq!((diagnosis.verdict, diagnosis.findings[0].key), (Verdict::Act, "zones-or-not"));
+}
+
+#[test]
+fn process_without_memberlist_is_reported() {
+    let page = "This instance doesn't use memberlist.";
+    let diagnosis = check(page);
+    assert_eq!((diagnosis.verdict, diagnosis.findings[0].key), (Verdict::CantTell, "no-memberlist"));
+}
+
+#[test]
+fn page_of_a_disabled_ring_is_not_mistaken_for_a_login_page() {
+    let page = "<!DOCTYPE html><html><body><h1>Ruler Status</h1><p>Ruler running with shards disabled</p></body></html>";
+    let error = ClusterInputs::default().add_input("ruler", page.as_bytes()).unwrap_err();
+    assert!(
+        matches!(&error, UnusableInput::Page(PageError::Unused(reason)) if reason.contains("ruler.enable_sharding")),
         "{error}"
     );
 }

@@ -1,25 +1,28 @@
-//! What is said in the situations that people meet at night. Each is as few pages as show it.
+//! Tests the diagnosis of typical incidents, each with as few pages as possible. Also holds the helpers that
+//! build such pages.
 
 use serde_json::json;
 
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::metrics::MetricsPage;
-use crate::doctor::case::Case;
+use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::facts::instances::Known;
-use crate::doctor::rings::facts::overview::Overview;
-use crate::doctor::rings::{Assumed, Finding, Readiness, Situation, Verdict, Witness, ask_all, judge};
+use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::{
+    ClusterDiagnosis, Finding, ProcessEvidence, Readiness, RingAssumptions, Verdict, diagnose,
+    fetch_all_rings_step,
+};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceMap;
-use crate::loki::service::Service;
+use crate::loki::service::Availability;
 
-/// A line of a ring page: the instance, its state, and the seconds since its heartbeat by the reader's clock.
+/// A row of a ring page: the instance, its state, and its heartbeat's age in seconds by the reader's clock.
 pub(super) type Row = (&'static str, &'static str, i64);
 
-/// When all this happens.
 pub(super) const NOW: i64 = 1_800_000_000;
 
-pub(super) const WELL: [Row; 3] =
+pub(super) const HEALTHY_RING: [Row; 3] =
     [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 8), ("loki-3", "ACTIVE", 12)];
 
 /// `loki-2` is at `10.0.0.2`.
@@ -27,116 +30,122 @@ fn address(name: &str) -> String {
     format!("10.0.0.{}", name.trim_start_matches(|c: char| !c.is_ascii_digit()))
 }
 
-pub(super) fn answer(name: &str, path: &str, status: &str, body: &str) -> Witness {
+pub(super) fn process_with_response(name: &str, path: &str, status: &str, body: &str) -> ProcessEvidence {
     let host = format!("{}:3100", address(name));
     let text =
         format!("### request\nGET {path} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}");
-    let mut witnesses = Vec::new();
-    assert!(gather::add(&mut witnesses, name, &text));
-    witnesses.remove(0)
+    let mut processes = Vec::new();
+    assert!(gather::add_pages(&mut processes, name, &text));
+    processes.remove(0)
 }
 
-pub(super) fn silent(name: &str, why: &str) -> Witness {
-    answer(name, "/ring", &format!("502 {why}"), "")
+pub(super) fn unresponsive_process(name: &str, error: &str) -> ProcessEvidence {
+    process_with_response(name, "/ring", &format!("502 {error}"), "")
 }
 
-/// A process whose clock is so many seconds ahead, and its ring.
-pub(super) fn shows_at(name: &str, ahead: i64, rows: &[Row]) -> Witness {
-    shows_ring(name, "/ring", ahead, rows)
+/// A process that shows this ring, with a clock that is `skew_secs` ahead.
+pub(super) fn process_with_skew(name: &str, skew_secs: i64, rows: &[Row]) -> ProcessEvidence {
+    process_with_ring_at(name, "/ring", skew_secs, rows)
 }
 
-/// The same with the page of any ring.
-pub(super) fn shows_ring(name: &str, path: &str, ahead: i64, rows: &[Row]) -> Witness {
+/// Like `process_with_skew`, for the ring at any `path`.
+pub(super) fn process_with_ring_at(name: &str, path: &str, skew_secs: i64, rows: &[Row]) -> ProcessEvidence {
     let time = |seconds: i64| WallTime::from_unix_secs(seconds).to_rfc3339();
-    let now = NOW + ahead;
-    let shard = |(place, (id, state, age)): (u32, &Row)| {
-        let tokens = Vec::from_iter((0..64).map(|token| token * 60_000_000 + place * 7_000_001));
+    let now = NOW + skew_secs;
+    let shard = |(index, (id, state, age)): (u32, &Row)| {
+        let tokens = Vec::from_iter((0..64).map(|token| token * 60_000_000 + index * 7_000_001));
         json!({
             "id": id, "state": state, "address": format!("{}:9095", address(id)), "zone": "", "tokens": tokens,
             "timestamp": time(now - age), "registered_timestamp": time(NOW - 9_000),
         })
     };
     let shards = Vec::from_iter((0..).zip(rows).map(shard));
-    answer(name, path, "200 OK", &json!({ "shards": shards, "now": time(now) }).to_string())
+    process_with_response(name, path, "200 OK", &json!({ "shards": shards, "now": time(now) }).to_string())
 }
 
-pub(super) fn shows(name: &str, rows: &[Row]) -> Witness {
-    shows_at(name, 0, rows)
+pub(super) fn process_with_ring(name: &str, rows: &[Row]) -> ProcessEvidence {
+    process_with_skew(name, 0, rows)
 }
 
-/// The instances on its page.
-pub(super) fn instances(witness: &mut Witness) -> &mut InstanceMap {
-    &mut witness.answer.as_mut().unwrap().ring.as_mut().unwrap().desc.ingesters
+pub(super) fn ring_entries_mut(process: &mut ProcessEvidence) -> &mut InstanceMap {
+    &mut process.answer.as_mut().unwrap().ring.as_mut().unwrap().desc.ingesters
 }
 
-/// The same process, whose ring has an instance that registered so many seconds ago.
-fn registered(name: &str, rows: &[Row], id: &str, ago: i64) -> Witness {
-    let mut witness = shows(name, rows);
-    instances(&mut witness).get_mut(id).unwrap().registered_timestamp = NOW - ago;
-    witness
+/// A process that shows this ring, in which `id` registered `ago` seconds ago.
+fn with_registration(name: &str, rows: &[Row], id: &str, ago: i64) -> ProcessEvidence {
+    let mut process = process_with_ring(name, rows);
+    ring_entries_mut(&mut process).get_mut(id).unwrap().registered_timestamp = NOW - ago;
+    process
 }
 
-/// The same process with its list of members.
-pub(super) fn with_members(mut witness: Witness, members: &[&str]) -> Witness {
+/// Adds a memberlist page with these members.
+pub(super) fn with_members(mut process: ProcessEvidence, members: &[&str]) -> ProcessEvidence {
     let members = members.iter().map(|name| json!({ "Name": name, "Addr": address(name), "Port": 7946 }));
     let list = json!({ "SortedMembers": Vec::from_iter(members) }).to_string();
-    let more = answer(&witness.name, "/memberlist", "200 OK", &list);
-    witness.answer.as_mut().unwrap().memberlist = more.answer.unwrap().memberlist;
-    witness
+    let with_memberlist = process_with_response(&process.name, "/memberlist", "200 OK", &list);
+    process.answer.as_mut().unwrap().memberlist = with_memberlist.answer.unwrap().memberlist;
+    process
 }
 
-pub(super) fn told(witnesses: &[Witness]) -> Situation {
-    judge(witnesses, &Assumed::of([].iter(), witnesses))
+pub(super) fn diagnose_pages(processes: &[ProcessEvidence]) -> ClusterDiagnosis {
+    diagnose(processes, &RingAssumptions::from_evidence([].iter(), processes))
 }
 
-/// What is said of these processes and a log, a day later.
-pub(super) fn with_log(witnesses: &[Witness], name: &str, lines: &str) -> Situation {
-    let mut case = Case::of(witnesses.to_vec(), &[], None);
-    case.take(name, lines.as_bytes()).unwrap();
-    case.judge(WallTime::from_unix_secs(NOW + 86_400)).situation
+/// Diagnoses these processes together with a log, with the current time set to a day later.
+pub(super) fn diagnose_with_log(processes: &[ProcessEvidence], name: &str, lines: &str) -> ClusterDiagnosis {
+    let mut case = ClusterInputs::new(processes.to_vec(), &[], None);
+    case.add_input(name, lines.as_bytes()).unwrap();
+    case.diagnose(WallTime::from_unix_secs(NOW + 86_400)).situation
 }
 
-/// The keys of all findings.
-pub(super) fn keys(situation: &Situation) -> Vec<&'static str> {
-    situation.findings.iter().map(|finding| finding.key).collect()
+pub(super) fn keys_of(diagnosis: &ClusterDiagnosis) -> Vec<&'static str> {
+    diagnosis.findings.iter().map(|finding| finding.key).collect()
 }
 
-/// The finding with this key.
-fn finding<'s>(situation: &'s Situation, key: &str) -> &'s Finding {
-    situation.findings.iter().find(|finding| finding.key == key).unwrap_or_else(|| panic!("{situation:#?}"))
+fn finding_by_key<'s>(diagnosis: &'s ClusterDiagnosis, key: &str) -> &'s Finding {
+    diagnosis.findings.iter().find(|finding| finding.key == key).unwrap_or_else(|| panic!("{diagnosis:#?}"))
 }
 
-/// Sees which finding comes first and which instances it names, and that none of the others is there.
+/// Asserts the verdict, the key of the first finding and the instances that it names, and that no finding has
+/// a forbidden key.
 #[track_caller]
-pub(super) fn assert_first(
-    situation: &Situation,
+pub(super) fn assert_top_finding(
+    diagnosis: &ClusterDiagnosis,
     verdict: Verdict,
     (key, about): (&str, &[&str]),
-    never: &[&str],
+    forbidden_keys: &[&str],
 ) {
-    let first = situation.findings.first();
+    let first = diagnosis.findings.first();
     let names = first.map_or(&[][..], |first| &first.about[..]);
-    let is_first = first.map_or("", |first| first.key) == key && names == about;
-    assert!(situation.verdict == verdict && is_first, "no {verdict:?}, {key}, {about:?} in {situation:#?}");
-    assert!(keys(situation).iter().all(|key| !never.contains(key)), "{never:?} in {situation:#?}");
+    let is_expected = first.map_or("", |first| first.key) == key && names == about;
+    assert!(
+        diagnosis.verdict == verdict && is_expected,
+        "no {verdict:?}, {key}, {about:?} in {diagnosis:#?}"
+    );
+    assert!(
+        keys_of(diagnosis).iter().all(|key| !forbidden_keys.contains(key)),
+        "{forbidden_keys:?} in {diagnosis:#?}"
+    );
 }
 
-/// The same of these processes.
+/// Diagnoses these processes and checks the result with `assert_top_finding`.
 #[track_caller]
-pub(super) fn expect(
-    witnesses: &[Witness],
+pub(super) fn assert_diagnosis(
+    processes: &[ProcessEvidence],
     verdict: Verdict,
-    first: (&str, &[&str]),
-    never: &[&str],
-) -> Situation {
-    let situation = told(witnesses);
-    assert_first(&situation, verdict, first, never);
-    situation
+    top_finding: (&str, &[&str]),
+    forbidden_keys: &[&str],
+) -> ClusterDiagnosis {
+    let diagnosis = diagnose_pages(processes);
+    assert_top_finding(&diagnosis, verdict, top_finding, forbidden_keys);
+    diagnosis
 }
 
-/// What is known of the processes of `loki-1`, `loki-2` and so on.
-fn processes(witnesses: &[Witness]) -> Vec<ProcessState> {
-    crate::doctor::rings::processes(witnesses, &Assumed::of([].iter(), witnesses)).into_values().collect()
+/// The states of the processes of `loki-1`, `loki-2` and so on.
+fn states_of(processes: &[ProcessEvidence]) -> Vec<ProcessState> {
+    crate::doctor::rings::process_states(processes, &RingAssumptions::from_evidence([].iter(), processes))
+        .into_values()
+        .collect()
 }
 
 const REFUSED: &str = "connection refused";
@@ -144,421 +153,532 @@ const HANGS: &str = "timed out";
 pub(super) const FORGET: &str = "forget";
 
 #[test]
-fn two_silent_ingesters_are_a_worry_at_once_and_certain_with_a_second_sign() {
+fn unresponsive_ingesters_are_suspect_at_once_and_down_with_a_second_sign() {
     use ProcessState::{Down, Unknown, Up};
 
     let late = [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 48), ("loki-3", "ACTIVE", 41)];
     let old = [("loki-1", "ACTIVE", 3), ("loki-2", "UNHEALTHY", 70), ("loki-3", "UNHEALTHY", 75)];
     for (first, state) in [
-        (shows("loki-1", &WELL), Unknown),
-        (with_members(shows("loki-1", &WELL), &["loki-1"]), Down),
-        (shows("loki-1", &late), Down),
-        (shows("loki-1", &old), Down),
+        (process_with_ring("loki-1", &HEALTHY_RING), Unknown),
+        (with_members(process_with_ring("loki-1", &HEALTHY_RING), &["loki-1"]), Down),
+        (process_with_ring("loki-1", &late), Down),
+        (process_with_ring("loki-1", &old), Down),
     ] {
-        let all = [first, silent("loki-2", REFUSED), silent("loki-3", REFUSED)];
-        expect(&all, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[FORGET]);
-        assert_eq!(processes(&all), [Up, state, state]);
+        let all = [first, unresponsive_process("loki-2", REFUSED), unresponsive_process("loki-3", REFUSED)];
+        assert_diagnosis(&all, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[FORGET]);
+        assert_eq!(states_of(&all), [Up, state, state]);
     }
 }
 
 #[test]
 fn one_lost_ingester_leaves_no_spare_and_a_hung_one_stops_queries() {
-    let without = |name| with_members(shows(name, &WELL), &["loki-1", "loki-2"]);
-    let two = [without("loki-1"), without("loki-2")];
-    let dead = [two.as_slice(), &[silent("loki-3", REFUSED)]].concat();
-    expect(&dead, Verdict::NoSpare, ("service", &["loki-3"]), &[FORGET]);
-    let hangs = [two.as_slice(), &[silent("loki-3", HANGS)]].concat();
-    expect(&hangs, Verdict::Act, ("hanging", &["loki-3"]), &[FORGET]);
+    let without_third = |name| with_members(process_with_ring(name, &HEALTHY_RING), &["loki-1", "loki-2"]);
+    let two = [without_third("loki-1"), without_third("loki-2")];
+    let dead = [two.as_slice(), &[unresponsive_process("loki-3", REFUSED)]].concat();
+    assert_diagnosis(&dead, Verdict::NoSpare, ("service", &["loki-3"]), &[FORGET]);
+    let hung = [two.as_slice(), &[unresponsive_process("loki-3", HANGS)]].concat();
+    assert_diagnosis(&hung, Verdict::Act, ("hanging", &["loki-3"]), &[FORGET]);
 }
 
 #[test]
 fn one_page_alone_is_never_enough_for_healthy() {
-    let one = expect(&[shows("loki-1", &WELL)], Verdict::CantTell, ("unasked", &[]), &["service"]);
-    assert!(one.first.command.as_ref().unwrap().contains("get pods"), "{:?}", one.first);
-    let all = Vec::from_iter(["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL)));
-    expect(&all, Verdict::Healthy, ("service", &[]), &[]);
+    let diagnosis = assert_diagnosis(
+        &[process_with_ring("loki-1", &HEALTHY_RING)],
+        Verdict::CantTell,
+        ("unasked", &[]),
+        &["service"],
+    );
+    assert!(diagnosis.first.command.as_ref().unwrap().contains("get pods"), "{:?}", diagnosis.first);
+    let all =
+        Vec::from_iter(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
+    assert_diagnosis(&all, Verdict::Healthy, ("service", &[]), &[]);
 }
 
 #[test]
-fn rings_that_do_not_hear_each_other_are_both_named() {
-    let witnesses = [shows("loki-1", &WELL[..2]), shows("loki-2", &WELL[..2]), shows("loki-3", &WELL[2..])];
-    expect(&witnesses, Verdict::Act, ("split", &["loki-1", "loki-2", "loki-3"]), &[FORGET]);
-    let assumed = Assumed::default();
-    let overview = Overview::of(&witnesses, &assumed, None);
-    assert!(overview.bears_restarts(&overview.sides()[0]), "the smaller side may restart");
-    let queriers = ["querier-8", "querier-9"].map(|name| shows(name, &WELL));
-    assert!(!keys(&told(&queriers)).contains(&"split"), "a process that is in no ring can't be heard");
+fn split_names_both_sides() {
+    let processes = [
+        process_with_ring("loki-1", &HEALTHY_RING[..2]),
+        process_with_ring("loki-2", &HEALTHY_RING[..2]),
+        process_with_ring("loki-3", &HEALTHY_RING[2..]),
+    ];
+    assert_diagnosis(&processes, Verdict::Act, ("split", &["loki-1", "loki-2", "loki-3"]), &[FORGET]);
+    let assumptions = RingAssumptions::default();
+    let overview = ClusterEvidence::new(&processes, &assumptions, None);
+    assert!(overview.tolerates_restarts(&overview.sides()[0]), "the smaller side may restart");
+    let queriers = ["querier-8", "querier-9"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    assert!(
+        !keys_of(&diagnose_pages(&queriers)).contains(&"split"),
+        "a process that is in no ring can't be heard"
+    );
 }
 
 #[test]
-fn rings_that_have_just_begun_may_still_find_each_other() {
-    let young = |name: &'static str, rows: &[Row]| {
-        let mut witness = shows(name, rows);
-        witness.readiness = Some(Readiness::Ready);
-        instances(&mut witness).values_mut().for_each(|own| own.registered_timestamp = NOW - 20);
-        witness
+fn rings_of_new_processes_may_still_merge() {
+    let just_started = |name: &'static str, rows: &[Row]| {
+        let mut process = process_with_ring(name, rows);
+        process.readiness = Some(Readiness::Ready);
+        ring_entries_mut(&mut process).values_mut().for_each(|entry| entry.registered_timestamp = NOW - 20);
+        process
     };
-    let witnesses = [young("loki-1", &WELL[..2]), young("loki-2", &WELL[..2]), young("loki-3", &WELL[2..])];
-    expect(&witnesses, Verdict::Wait, ("split", &["loki-1", "loki-2", "loki-3"]), &[FORGET]);
+    let processes = [
+        just_started("loki-1", &HEALTHY_RING[..2]),
+        just_started("loki-2", &HEALTHY_RING[..2]),
+        just_started("loki-3", &HEALTHY_RING[2..]),
+    ];
+    assert_diagnosis(&processes, Verdict::Wait, ("split", &["loki-1", "loki-2", "loki-3"]), &[FORGET]);
 }
 
 #[test]
-fn a_paused_process_is_not_cut_off_and_memberlists_tell_which_it_is() {
-    let told = |members: &[&str]| {
-        let others = [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 8), ("loki-3", "UNHEALTHY", 90)];
-        let own = [("loki-1", "UNHEALTHY", 91), ("loki-2", "UNHEALTHY", 95), ("loki-3", "ACTIVE", 1)];
-        let two = ["loki-1", "loki-2"].map(|name| with_members(shows(name, &others), &["loki-1", "loki-2"]));
-        let mut witnesses = [&two[..], &[with_members(shows("loki-3", &own), members)]].concat();
-        witnesses.iter_mut().for_each(|witness| witness.readiness = Some(Readiness::Ready));
-        keys(&told(&witnesses))
+fn memberlists_distinguish_a_paused_process_from_one_that_is_cut_off() {
+    let keys_with_members = |members: &[&str]| {
+        let majority_rows = [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 8), ("loki-3", "UNHEALTHY", 90)];
+        let own_rows = [("loki-1", "UNHEALTHY", 91), ("loki-2", "UNHEALTHY", 95), ("loki-3", "ACTIVE", 1)];
+        let two = ["loki-1", "loki-2"]
+            .map(|name| with_members(process_with_ring(name, &majority_rows), &["loki-1", "loki-2"]));
+        let mut processes =
+            [&two[..], &[with_members(process_with_ring("loki-3", &own_rows), members)]].concat();
+        processes.iter_mut().for_each(|process| process.readiness = Some(Readiness::Ready));
+        keys_of(&diagnose_pages(&processes))
     };
-    let (paused, cut) = (told(&["loki-1", "loki-2", "loki-3"]), told(&["loki-3"]));
+    let (paused, cut) = (keys_with_members(&["loki-1", "loki-2", "loki-3"]), keys_with_members(&["loki-3"]));
     assert!(!paused.contains(&"split") && paused.contains(&"unheard"), "{paused:?}");
     assert!(cut.contains(&"split"), "{cut:?}");
 }
 
 #[test]
-fn a_silent_process_beside_a_healthy_ring_is_no_news() {
-    let mut witnesses = Vec::from_iter(["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL)));
-    witnesses.push(silent("loki-4", REFUSED));
-    expect(&witnesses, Verdict::Healthy, ("service", &[]), &["absent"]);
+fn unresponsive_process_outside_a_healthy_ring_is_not_reported() {
+    let mut processes =
+        Vec::from_iter(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
+    processes.push(unresponsive_process("loki-4", REFUSED));
+    assert_diagnosis(&processes, Verdict::Healthy, ("service", &[]), &["absent"]);
 }
 
 #[test]
-fn a_reader_with_a_shorter_timeout_is_named_and_not_the_ingesters_it_gives_up() {
-    let early = [("loki-1", "UNHEALTHY", 22), ("loki-2", "UNHEALTHY", 21), ("loki-3", "ACTIVE", 4)];
-    let others = [("loki-1", "ACTIVE", 22), ("loki-2", "ACTIVE", 21), ("loki-3", "ACTIVE", 4)];
-    let witnesses = [shows("loki-1", &others), shows("loki-2", &others), shows("loki-3", &early)];
-    expect(&witnesses, Verdict::Act, ("time-out", &["loki-3"]), &[FORGET, "service"]);
-    let alike = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &early));
-    expect(&alike, Verdict::Act, ("time-out", &["loki-1"]), &[FORGET]);
+fn short_timeout_is_blamed_on_the_reader_not_on_the_ingesters() {
+    let premature_rows = [("loki-1", "UNHEALTHY", 22), ("loki-2", "UNHEALTHY", 21), ("loki-3", "ACTIVE", 4)];
+    let normal_rows = [("loki-1", "ACTIVE", 22), ("loki-2", "ACTIVE", 21), ("loki-3", "ACTIVE", 4)];
+    let processes = [
+        process_with_ring("loki-1", &normal_rows),
+        process_with_ring("loki-2", &normal_rows),
+        process_with_ring("loki-3", &premature_rows),
+    ];
+    assert_diagnosis(&processes, Verdict::Act, ("time-out", &["loki-3"]), &[FORGET, "service"]);
+    let all_premature = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &premature_rows));
+    assert_diagnosis(&all_premature, Verdict::Act, ("time-out", &["loki-1"]), &[FORGET]);
 }
 
 #[test]
 fn a_wrong_clock_is_named_before_its_consequences_and_no_entry_is_to_be_forgotten() {
-    for ahead in [90, -90, 700] {
+    for skew_secs in [90, -90, 700] {
         let state = |age: i64| if age > 60 { "UNHEALTHY" } else { "ACTIVE" };
-        let seen = |age| ("loki-3", state(age - ahead), age - ahead);
-        let others = |name| shows(name, &[WELL[0], WELL[1], seen(12)]);
-        let own = [
-            ("loki-1", state(3 + ahead), 3 + ahead),
-            ("loki-2", state(8 + ahead), 8 + ahead),
+        let skewed_row = |age| ("loki-3", state(age - skew_secs), age - skew_secs);
+        let other_process =
+            |name| process_with_ring(name, &[HEALTHY_RING[0], HEALTHY_RING[1], skewed_row(12)]);
+        let own_rows = [
+            ("loki-1", state(3 + skew_secs), 3 + skew_secs),
+            ("loki-2", state(8 + skew_secs), 8 + skew_secs),
             ("loki-3", "ACTIVE", 12),
         ];
-        let own = shows_at("loki-3", ahead, &own);
-        let all = [others("loki-1"), others("loki-2"), own.clone()];
-        expect(&all, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
-        let assumed = Assumed::default();
-        assert_eq!(Overview::of(&all, &assumed, None).skews[0].seconds, ahead);
-        // Pages that were saved under any name tell the same.
-        let nameless = all.clone().map(|page| Witness { name: "page".into(), host: None, ..page });
-        expect(&nameless, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
-        assert_eq!(Overview::of(&nameless, &assumed, None).skews[0].seconds.signum(), ahead.signum());
-        // Alone, it can't know whether it is itself; the others' heartbeats tell only one from the future.
-        let alone = told(&[own]);
-        assert!(alone.verdict != Verdict::Healthy && !keys(&alone).contains(&FORGET), "{alone:#?}");
+        let skewed_process = process_with_skew("loki-3", skew_secs, &own_rows);
+        let all = [other_process("loki-1"), other_process("loki-2"), skewed_process.clone()];
+        assert_diagnosis(&all, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
+        let assumptions = RingAssumptions::default();
+        assert_eq!(ClusterEvidence::new(&all, &assumptions, None).skews[0].seconds, skew_secs);
+        // Pages give the same result under any file name.
+        let nameless = all.clone().map(|page| ProcessEvidence { name: "page".into(), host: None, ..page });
+        assert_diagnosis(&nameless, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
+        assert_eq!(
+            ClusterEvidence::new(&nameless, &assumptions, None).skews[0].seconds.signum(),
+            skew_secs.signum()
+        );
+        // With only its own page, it is unclear whether this clock is the wrong one. Heartbeats only reveal
+        // skew if they are in the future.
+        let alone = diagnose_pages(&[skewed_process]);
+        assert!(alone.verdict != Verdict::Healthy && !keys_of(&alone).contains(&FORGET), "{alone:#?}");
     }
 }
 
 #[test]
-fn forgetting_is_for_processes_that_are_gone_and_only_if_it_helps() {
-    let four = |states: [&'static str; 4]| {
+fn forget_is_only_advised_for_dead_processes_and_if_it_helps() {
+    let four_rows = |states: [&'static str; 4]| {
         let ids = ["loki-1", "loki-2", "loki-3", "loki-4"];
         let row = |(id, state)| (id, state, if state == "UNHEALTHY" { 100 } else { 5 });
         Vec::from_iter(ids.into_iter().zip(states).map(row))
     };
-    let two_gone = four(["ACTIVE", "ACTIVE", "UNHEALTHY", "UNHEALTHY"]);
-    let with = |why: &str| {
-        [shows("loki-1", &two_gone), shows("loki-2", &two_gone), silent("loki-3", why), silent("loki-4", why)]
+    let two_gone = four_rows(["ACTIVE", "ACTIVE", "UNHEALTHY", "UNHEALTHY"]);
+    let with_error = |error: &str| {
+        [
+            process_with_ring("loki-1", &two_gone),
+            process_with_ring("loki-2", &two_gone),
+            unresponsive_process("loki-3", error),
+            unresponsive_process("loki-4", error),
+        ]
     };
-    let gone = expect(&with(REFUSED), Verdict::Act, ("service", &["loki-3", "loki-4"]), &[]);
-    assert_eq!(finding(&gone, FORGET).about, ["loki-3", "loki-4"]);
+    let diagnosis =
+        assert_diagnosis(&with_error(REFUSED), Verdict::Act, ("service", &["loki-3", "loki-4"]), &[]);
+    assert_eq!(finding_by_key(&diagnosis, FORGET).about, ["loki-3", "loki-4"]);
     // A hung process may come back.
-    expect(&with(HANGS), Verdict::Act, ("service", &["loki-3", "loki-4"]), &[FORGET]);
-    // With one of them gone, there is no need.
-    let one_gone = four(["ACTIVE", "ACTIVE", "ACTIVE", "UNHEALTHY"]);
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &one_gone));
-    let witnesses = [three.as_slice(), &[silent("loki-4", REFUSED)]].concat();
-    expect(&witnesses, Verdict::NoSpare, ("service", &["loki-4"]), &[FORGET]);
+    assert_diagnosis(&with_error(HANGS), Verdict::Act, ("service", &["loki-3", "loki-4"]), &[FORGET]);
+    // With only one ingester down, nothing needs to be forgotten.
+    let one_gone = four_rows(["ACTIVE", "ACTIVE", "ACTIVE", "UNHEALTHY"]);
+    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &one_gone));
+    let processes = [three.as_slice(), &[unresponsive_process("loki-4", REFUSED)]].concat();
+    assert_diagnosis(&processes, Verdict::NoSpare, ("service", &["loki-4"]), &[FORGET]);
 }
 
 #[test]
 fn two_processes_with_one_name_are_found_by_their_addresses() {
-    let mut second = shows("loki-2", &WELL);
+    let mut second = process_with_ring("loki-2", &HEALTHY_RING);
     second.host = Some("10.0.0.9:3100".into());
-    let witnesses = [shows("loki-1", &WELL), shows("loki-2", &WELL), shows("loki-3", &WELL), second];
-    let told = expect(&witnesses, Verdict::Act, ("duplicate-id", &["loki-2"]), &[FORGET]);
-    assert!(["10.0.0.2", "10.0.0.9"].iter().all(|address| told.headline.contains(address)), "{told:#?}");
+    let processes = [
+        process_with_ring("loki-1", &HEALTHY_RING),
+        process_with_ring("loki-2", &HEALTHY_RING),
+        process_with_ring("loki-3", &HEALTHY_RING),
+        second,
+    ];
+    let diagnosis = assert_diagnosis(&processes, Verdict::Act, ("duplicate-id", &["loki-2"]), &[FORGET]);
+    assert!(
+        ["10.0.0.2", "10.0.0.9"].iter().all(|address| diagnosis.headline.contains(address)),
+        "{diagnosis:#?}"
+    );
 }
 
 #[test]
-fn different_replication_factors_are_told_and_counted_with() {
+fn different_replication_factors_are_reported() {
     let with_factor = |name: &str, factor: u32| {
-        let mut witness = shows(name, &WELL);
-        let metrics =
-            answer(name, "/metrics", "200 OK", &format!("loki_distributor_replication_factor {factor}"));
-        witness.answer.as_mut().unwrap().metrics = metrics.answer.unwrap().metrics;
-        witness
+        let mut process = process_with_ring(name, &HEALTHY_RING);
+        let metrics = process_with_response(
+            name,
+            "/metrics",
+            "200 OK",
+            &format!("loki_distributor_replication_factor {factor}"),
+        );
+        process.answer.as_mut().unwrap().metrics = metrics.answer.unwrap().metrics;
+        process
     };
-    let witnesses = [with_factor("loki-1", 3), with_factor("loki-2", 3), with_factor("loki-3", 1)];
-    expect(&witnesses, Verdict::Act, ("factors", &["loki-3", "loki-1", "loki-2"]), &[FORGET]);
-    expect(&[with_factor("loki-1", 3)], Verdict::CantTell, ("unasked", &[]), &["factors"]);
+    let processes = [with_factor("loki-1", 3), with_factor("loki-2", 3), with_factor("loki-3", 1)];
+    assert_diagnosis(&processes, Verdict::Act, ("factors", &["loki-3", "loki-1", "loki-2"]), &[FORGET]);
+    assert_diagnosis(&[with_factor("loki-1", 3)], Verdict::CantTell, ("unasked", &[]), &["factors"]);
 }
 
 #[test]
 fn an_ingester_with_a_wrong_address_is_named() {
     let with_address = |addr: &str| {
-        let mut witnesses = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL));
-        for witness in &mut witnesses {
-            instances(witness).get_mut("loki-3").unwrap().addr = addr.into();
+        let mut processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+        for process in &mut processes {
+            ring_entries_mut(process).get_mut("loki-3").unwrap().addr = addr.into();
         }
-        witnesses
+        processes
     };
     for addr in ["10.9.9.9", "127.0.0.1"] {
         let all = with_address(&format!("{addr}:9095"));
-        let told = expect(&all, Verdict::Act, ("address", &["loki-3"]), &[FORGET]);
-        let finding = finding(&told, "address");
+        let diagnosis = assert_diagnosis(&all, Verdict::Act, ("address", &["loki-3"]), &[FORGET]);
+        let finding = finding_by_key(&diagnosis, "address");
         assert!(finding.what.contains(addr) && finding.why.contains("10.0.0.3"), "{finding:#?}");
     }
-    expect(&with_address("10.0.0.3:9096"), Verdict::Healthy, ("service", &[]), &["address"]);
+    assert_diagnosis(&with_address("10.0.0.3:9096"), Verdict::Healthy, ("service", &[]), &["address"]);
 }
 
 #[test]
 fn an_entry_that_stays_leaving_counts_as_lost() {
     let leaving = |count: usize| {
         let rows = [("loki-1", "ACTIVE", 3), ("loki-2", "LEAVING", 20), ("loki-3", "LEAVING", 25)];
-        let rows = [&rows[..1], &WELL[1..3 - count], &rows[3 - count..]].concat();
-        let gone = rows.iter().filter(|row| row.1 == "LEAVING").map(|row| silent(row.0, REFUSED));
-        let living = rows.iter().filter(|row| row.1 == "ACTIVE").map(|row| shows(row.0, &rows));
-        Vec::from_iter(living.chain(gone))
+        let rows = [&rows[..1], &HEALTHY_RING[1..3 - count], &rows[3 - count..]].concat();
+        let gone =
+            rows.iter().filter(|row| row.1 == "LEAVING").map(|row| unresponsive_process(row.0, REFUSED));
+        let running = rows.iter().filter(|row| row.1 == "ACTIVE").map(|row| process_with_ring(row.0, &rows));
+        Vec::from_iter(running.chain(gone))
     };
-    let one = expect(&leaving(1), Verdict::NoSpare, ("service", &["loki-3"]), &[FORGET]);
-    assert!(one.findings[0].why.contains("unregister_on_shutdown"), "{one:#?}");
-    expect(&leaving(2), Verdict::Act, ("service", &["loki-2", "loki-3"]), &[FORGET]);
+    let diagnosis = assert_diagnosis(&leaving(1), Verdict::NoSpare, ("service", &["loki-3"]), &[FORGET]);
+    assert!(diagnosis.findings[0].why.contains("unregister_on_shutdown"), "{diagnosis:#?}");
+    assert_diagnosis(&leaving(2), Verdict::Act, ("service", &["loki-2", "loki-3"]), &[FORGET]);
 }
 
 #[test]
 fn heartbeats_that_come_too_rarely_are_named_at_the_first_flap() {
     let rows = [("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 8), ("loki-3", "UNHEALTHY", 62)];
-    let witnesses = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &rows));
-    let told = expect(&witnesses, Verdict::Act, ("unheard", &["loki-3"]), &[FORGET]);
-    assert!(told.findings[0].why.contains("heartbeat_period"), "{told:#?}");
+    let processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &rows));
+    let diagnosis = assert_diagnosis(&processes, Verdict::Act, ("unheard", &["loki-3"]), &[FORGET]);
+    assert!(diagnosis.findings[0].why.contains("heartbeat_period"), "{diagnosis:#?}");
 }
 
 #[test]
-fn lists_of_members_and_metrics_alone_say_what_they_can() {
+fn memberlist_or_metrics_alone_give_a_partial_diagnosis() {
     let members = |names: &[&str]| {
-        let mut alone = with_members(shows("loki-1", &WELL), names);
+        let mut alone = with_members(process_with_ring("loki-1", &HEALTHY_RING), names);
         alone.answer.as_mut().unwrap().ring = None;
         alone
     };
-    let silent = [silent("loki-2", REFUSED), silent("loki-3", REFUSED)];
-    let alone = [&[members(&["loki-1"])], silent.as_slice()].concat();
-    expect(&alone, Verdict::Act, ("no-ring", &[]), &[]);
-    expect(&[members(&["loki-1", "loki-2", "loki-3"])], Verdict::CantTell, ("no-ring", &[]), &[]);
-    let counted = "loki_ring_members{name=\"ingester\",state=\"ACTIVE\"} 1\nloki_ring_members{name=\"ingester\",state=\"Unhealthy\"} 2\n";
-    let counted = answer("loki-1", "/metrics", "200 OK", counted);
-    expect(&[counted], Verdict::Act, ("counted", &[]), &[]);
-    for uncounted in [
+    let unresponsive = [unresponsive_process("loki-2", REFUSED), unresponsive_process("loki-3", REFUSED)];
+    let alone = [&[members(&["loki-1"])], unresponsive.as_slice()].concat();
+    assert_diagnosis(&alone, Verdict::Act, ("no-ring", &[]), &[]);
+    assert_diagnosis(&[members(&["loki-1", "loki-2", "loki-3"])], Verdict::CantTell, ("no-ring", &[]), &[]);
+    let metrics_text = "loki_ring_members{name=\"ingester\",state=\"ACTIVE\"} 1\nloki_ring_members{name=\"ingester\",state=\"Unhealthy\"} 2\n";
+    let with_metrics = process_with_response("loki-1", "/metrics", "200 OK", metrics_text);
+    assert_diagnosis(&[with_metrics], Verdict::Act, ("counted", &[]), &[]);
+    for without_ingester_counts in [
         "loki_memberlist_client_cluster_members_count 3",
         "loki_ring_members{name=\"compactor\",state=\"ACTIVE\"} 1",
     ] {
-        expect(&[answer("loki-1", "/metrics", "200 OK", uncounted)], Verdict::CantTell, ("", &[]), &[]);
+        assert_diagnosis(
+            &[process_with_response("loki-1", "/metrics", "200 OK", without_ingester_counts)],
+            Verdict::CantTell,
+            ("", &[]),
+            &[],
+        );
     }
 }
 
 #[test]
-fn a_blocked_port_for_requests_is_known_from_a_log_beside_healthy_pages() {
-    let told = |ago| {
+fn log_reveals_a_blocked_grpc_port_despite_healthy_pages() {
+    let diagnose_with_age = |ago| {
         let at = WallTime::from_unix_secs(NOW - ago).to_rfc3339();
         let line = format!(
             "level=warn ts={at} caller=pool.go:282 component=distributor msg=\"removing ingester failing healthcheck\" \
              addr=10.0.0.3:9095 reason=\"rpc error: code = DeadlineExceeded desc = context deadline exceeded\"\n"
         );
-        with_log(&["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL)), "loki-1.log", &line)
+        diagnose_with_log(
+            &["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)),
+            "loki-1.log",
+            &line,
+        )
     };
-    assert!(!keys(&told(900)).contains(&"unreached"), "that was a quarter of an hour ago");
-    assert_first(&told(20), Verdict::Act, ("unreached", &["loki-3"]), &["service", FORGET]);
+    assert!(!keys_of(&diagnose_with_age(900)).contains(&"unreached"), "that was a quarter of an hour ago");
+    assert_top_finding(
+        &diagnose_with_age(20),
+        Verdict::Act,
+        ("unreached", &["loki-3"]),
+        &["service", FORGET],
+    );
 }
 
 #[test]
-fn a_process_that_is_in_no_ring_gives_a_first_step_to_a_cluster_without_one_and_takes_none_from_a_log() {
-    let two = ["loki-1", "loki-2"].map(|name| shows(name, &WELL[..2]));
-    let witnesses = [&two[..], &[silent("loki-3", "connection refused")]].concat();
-    let asks_for_log =
-        |situation: &Situation| situation.first.command.as_ref().unwrap().contains("logs loki-3 --previous");
-    assert_eq!([asks_for_log(&told(&witnesses)), asks_for_log(&told(&two))], [true, false]);
+fn missing_process_supplies_the_first_step_unless_a_log_has_one() {
+    let two = ["loki-1", "loki-2"].map(|name| process_with_ring(name, &HEALTHY_RING[..2]));
+    let processes = [&two[..], &[unresponsive_process("loki-3", "connection refused")]].concat();
+    let asks_for_log = |diagnosis: &ClusterDiagnosis| {
+        diagnosis.first.command.as_ref().unwrap().contains("logs loki-3 --previous")
+    };
+    assert_eq!(
+        [asks_for_log(&diagnose_pages(&processes)), asks_for_log(&diagnose_pages(&two))],
+        [true, false]
+    );
     let at = WallTime::from_unix_secs(NOW - 20).to_rfc3339();
     let line =
         format!("level=error ts={at} msg=\"error running loki\" err=\"mkdir : no such file or directory\"\n");
-    let with_log = with_log(&witnesses, "loki-3.log", &line);
-    assert!(with_log.first.what.contains("path_prefix"), "{with_log:#?}");
+    let log_diagnosis = diagnose_with_log(&processes, "loki-3.log", &line);
+    assert!(log_diagnosis.first.what.contains("path_prefix"), "{log_diagnosis:#?}");
 }
 
 #[test]
-fn a_process_that_takes_no_pushes_says_nothing_of_them() {
+fn view_of_a_querier_does_not_affect_pushes() {
     let rows = [("ingester-1", "ACTIVE", 3), ("ingester-2", "ACTIVE", 8), ("ingester-3", "ACTIVE", 12)];
-    let early =
+    let premature_rows =
         [("ingester-1", "ACTIVE", 3), ("ingester-2", "UNHEALTHY", 8), ("ingester-3", "UNHEALTHY", 12)];
-    let ingesters = rows.map(|(id, ..)| shows(id, &rows));
-    let queriers = [shows("querier-8", &rows), shows("querier-9", &early)];
+    let ingesters = rows.map(|(id, ..)| process_with_ring(id, &rows));
+    let queriers = [process_with_ring("querier-8", &rows), process_with_ring("querier-9", &premature_rows)];
     let all = [&ingesters[..], &queriers].concat();
-    expect(&all, Verdict::Act, ("time-out", &["querier-9"]), &[FORGET]);
-    let assumed = Assumed::default();
-    let worst = Overview::of(&all, &assumed, None).worst(Known::is_missed).unwrap().outcome;
-    assert_eq!(worst.push, Service::Works);
+    assert_diagnosis(&all, Verdict::Act, ("time-out", &["querier-9"]), &[FORGET]);
+    let assumptions = RingAssumptions::default();
+    let worst = ClusterEvidence::new(&all, &assumptions, None)
+        .worst_if_down(InstanceEvidence::is_unreachable)
+        .unwrap()
+        .outcome;
+    assert_eq!(worst.push, Availability::Works);
 }
 
 #[test]
-fn a_reader_that_does_not_know_yet_that_an_ingester_has_joined_knows_it_in_a_moment() {
-    let heard = |name: &'static str, state: &'static str| {
+fn view_that_lags_behind_a_join_is_tolerated() {
+    let view_with = |name: &'static str, state: &'static str| {
         let age = if state == "ACTIVE" { 1 } else { 3 };
-        registered(name, &[WELL[0], WELL[1], ("loki-3", state, age)], "loki-3", 5)
+        with_registration(name, &[HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", state, age)], "loki-3", 5)
     };
-    let witnesses = [heard("loki-1", "JOINING"), heard("loki-2", "ACTIVE"), heard("loki-3", "ACTIVE")];
-    // Queries that land on it go without the new one until then.
-    expect(&witnesses, Verdict::NoSpare, ("service", &[]), &["passing"]);
+    let processes =
+        [view_with("loki-1", "JOINING"), view_with("loki-2", "ACTIVE"), view_with("loki-3", "ACTIVE")];
+    // Until loki-1 catches up, its queries skip the new ingester.
+    assert_diagnosis(&processes, Verdict::NoSpare, ("service", &[]), &["passing"]);
 }
 
 #[test]
 fn pushes_do_not_fail_because_one_reader_does_not_know_a_new_ingester_yet() {
-    let heard = |name: &'static str, state: &'static str, age: i64| {
-        registered(name, &[WELL[0], ("loki-2", state, age)], "loki-2", 5)
+    let view_with = |name: &'static str, state: &'static str, age: i64| {
+        with_registration(name, &[HEALTHY_RING[0], ("loki-2", state, age)], "loki-2", 5)
     };
-    let witnesses = [heard("loki-1", "JOINING", 3), heard("loki-2", "ACTIVE", 1)];
-    expect(&witnesses, Verdict::NoSpare, ("service", &[]), &[FORGET]);
+    let processes = [view_with("loki-1", "JOINING", 3), view_with("loki-2", "ACTIVE", 1)];
+    assert_diagnosis(&processes, Verdict::NoSpare, ("service", &[]), &[FORGET]);
 }
 
 #[test]
-fn a_new_ingester_is_no_bridge_between_two_rings() {
-    let (one, other) = ([("loki-1", "ACTIVE", 2), ("loki-3", "ACTIVE", 6)], [("loki-2", "ACTIVE", 12)]);
-    let mut witnesses = [
-        registered("loki-1", &one, "loki-3", 7),
-        registered("loki-2", &other, "loki-2", 42),
-        registered("loki-3", &one, "loki-3", 7),
+fn new_ingester_does_not_bridge_two_rings() {
+    let (first_ring, second_ring) =
+        ([("loki-1", "ACTIVE", 2), ("loki-3", "ACTIVE", 6)], [("loki-2", "ACTIVE", 12)]);
+    let mut processes = [
+        with_registration("loki-1", &first_ring, "loki-3", 7),
+        with_registration("loki-2", &second_ring, "loki-2", 42),
+        with_registration("loki-3", &first_ring, "loki-3", 7),
     ];
     let readiness = [Readiness::Ready, Readiness::Ready, Readiness::NotYet];
-    witnesses.iter_mut().zip(readiness).for_each(|(witness, readiness)| witness.readiness = Some(readiness));
-    expect(&witnesses, Verdict::Wait, ("split", &["loki-1", "loki-3", "loki-2"]), &[FORGET]);
+    processes.iter_mut().zip(readiness).for_each(|(process, readiness)| process.readiness = Some(readiness));
+    assert_diagnosis(&processes, Verdict::Wait, ("split", &["loki-1", "loki-3", "loki-2"]), &[FORGET]);
 }
 
 #[test]
-fn a_clock_that_is_ahead_is_known_before_any_heartbeat_tells_it() {
-    let early = [("loki-1", "UNHEALTHY", 93), ("loki-2", "UNHEALTHY", 98), ("loki-3", "ACTIVE", 95)];
-    let witnesses = [shows("loki-1", &WELL), shows("loki-2", &WELL), shows_at("loki-3", 90, &early)];
-    expect(&witnesses, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
+fn clock_that_is_ahead_is_detected_before_its_first_heartbeat() {
+    let skewed_rows = [("loki-1", "UNHEALTHY", 93), ("loki-2", "UNHEALTHY", 98), ("loki-3", "ACTIVE", 95)];
+    let processes = [
+        process_with_ring("loki-1", &HEALTHY_RING),
+        process_with_ring("loki-2", &HEALTHY_RING),
+        process_with_skew("loki-3", 90, &skewed_rows),
+    ];
+    assert_diagnosis(&processes, Verdict::Act, ("clock", &["loki-3"]), &[FORGET]);
 }
 
 #[test]
-fn an_ingester_that_is_back_elsewhere_has_not_told_the_ring_yet() {
-    let rows = [WELL[0], WELL[1], ("loki-3", "UNHEALTHY", 300)];
-    let mut back = shows("loki-3", &rows);
-    back.host = Some("10.0.0.33:3100".to_owned());
-    back.readiness = Some(Readiness::NotYet);
-    let situation = told(&[shows("loki-1", &rows), shows("loki-2", &rows), back]);
-    assert!(!keys(&situation).contains(&"address"), "{situation:#?}");
+fn restart_at_a_new_address_is_not_a_wrong_address() {
+    let rows = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "UNHEALTHY", 300)];
+    let mut restarted = process_with_ring("loki-3", &rows);
+    restarted.host = Some("10.0.0.33:3100".to_owned());
+    restarted.readiness = Some(Readiness::NotYet);
+    let diagnosis =
+        diagnose_pages(&[process_with_ring("loki-1", &rows), process_with_ring("loki-2", &rows), restarted]);
+    assert!(!keys_of(&diagnosis).contains(&"address"), "{diagnosis:#?}");
 }
 
 #[test]
-fn a_joining_ingester_is_soon_there_unless_it_has_been_joining_for_long() {
-    let rows = [WELL[0], ("loki-2", "ACTIVE", 8), ("loki-3", "JOINING", 2)];
-    let situation = told(&[shows("loki-1", &rows), shows("loki-2", &rows), shows("loki-3", &rows)]);
-    assert_eq!(finding(&situation, "passing").about, ["loki-3"]);
+fn joining_ingester_only_needs_action_if_it_is_stuck() {
+    let rows = [HEALTHY_RING[0], ("loki-2", "ACTIVE", 8), ("loki-3", "JOINING", 2)];
+    let diagnosis = diagnose_pages(&[
+        process_with_ring("loki-1", &rows),
+        process_with_ring("loki-2", &rows),
+        process_with_ring("loki-3", &rows),
+    ]);
+    assert_eq!(finding_by_key(&diagnosis, "passing").about, ["loki-3"]);
     let alone = [("loki-1", "JOINING", 2)];
-    let mut assumed = Assumed { is_factor_known: true, ..Assumed::default() };
-    assumed.ring.replication_factor = 1;
-    let verdict = |ago| judge(&[registered("loki-1", &alone, "loki-1", ago)], &assumed).verdict;
+    let mut assumptions = RingAssumptions { is_factor_known: true, ..RingAssumptions::default() };
+    assumptions.ring.replication_factor = 1;
+    let verdict = |ago| diagnose(&[with_registration("loki-1", &alone, "loki-1", ago)], &assumptions).verdict;
     assert_eq!([verdict(5), verdict(900)], [Verdict::Wait, Verdict::Act]);
 }
 
 #[test]
 fn a_starting_process_may_take_no_requests_yet() {
-    let mut starts = shows("loki-3", &WELL);
-    starts.readiness = Some(Readiness::Starting);
-    let witnesses = [shows("loki-1", &WELL), shows("loki-2", &WELL), starts];
-    expect(&witnesses, Verdict::Wait, ("service", &["loki-3"]), &[FORGET]);
+    let mut starting = process_with_ring("loki-3", &HEALTHY_RING);
+    starting.readiness = Some(Readiness::Starting);
+    let processes =
+        [process_with_ring("loki-1", &HEALTHY_RING), process_with_ring("loki-2", &HEALTHY_RING), starting];
+    assert_diagnosis(&processes, Verdict::Wait, ("service", &["loki-3"]), &[FORGET]);
 }
 
 #[test]
-fn if_as_many_members_as_answer_are_left_the_silent_one_is_down() {
-    let counts = |name, members| {
-        let mut witness = shows(name, &WELL);
+fn member_count_confirms_that_an_unresponsive_process_is_down() {
+    let with_member_count = |name, members| {
+        let mut process = process_with_ring(name, &HEALTHY_RING);
         let metrics = MetricsPage { cluster_members: Some(members), ..MetricsPage::default() };
-        witness.answer.as_mut().unwrap().metrics = Some(metrics);
-        witness
+        process.answer.as_mut().unwrap().metrics = Some(metrics);
+        process
     };
-    let last = |members| {
-        processes(&[counts("loki-1", members), counts("loki-2", members), silent("loki-3", "no answer")])[2]
+    let third_state = |members| {
+        states_of(&[
+            with_member_count("loki-1", members),
+            with_member_count("loki-2", members),
+            unresponsive_process("loki-3", "no answer"),
+        ])[2]
     };
-    assert_eq!([last(2), last(3)], [ProcessState::Down, ProcessState::Unknown]);
+    assert_eq!([third_state(2), third_state(3)], [ProcessState::Down, ProcessState::Unknown]);
 }
 
 #[test]
-fn a_heartbeat_that_never_came_is_told_from_one_that_stopped() {
-    let rows = [WELL[0], WELL[1], ("loki-3", "UNHEALTHY", 300)];
-    let why = |ago| {
-        let witnesses = ["loki-1", "loki-2", "loki-3"].map(|name| registered(name, &rows, "loki-3", ago));
-        finding(&told(&witnesses), "unheard").why.clone()
+fn missing_and_stopped_heartbeats_get_different_explanations() {
+    let rows = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "UNHEALTHY", 300)];
+    let explanation = |ago| {
+        let processes =
+            ["loki-1", "loki-2", "loki-3"].map(|name| with_registration(name, &rows, "loki-3", ago));
+        finding_by_key(&diagnose_pages(&processes), "unheard").why.clone()
     };
-    assert_ne!(why(300), why(900));
+    assert_ne!(explanation(300), explanation(900));
 }
 
 #[test]
 fn an_entry_is_only_forgotten_if_nothing_listens_at_its_address() {
-    let rows = [WELL[0], WELL[1], WELL[2], ("loki-4", "UNHEALTHY", 300), ("loki-5", "UNHEALTHY", 300)];
-    let offered = |why| {
-        let living = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &rows));
-        let dead = ["loki-4", "loki-5"].map(|name| silent(name, why));
-        keys(&told(&[&living[..], &dead].concat())).contains(&FORGET)
+    let rows = [
+        HEALTHY_RING[0],
+        HEALTHY_RING[1],
+        HEALTHY_RING[2],
+        ("loki-4", "UNHEALTHY", 300),
+        ("loki-5", "UNHEALTHY", 300),
+    ];
+    let advises_forget = |error| {
+        let running = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &rows));
+        let dead = ["loki-4", "loki-5"].map(|name| unresponsive_process(name, error));
+        keys_of(&diagnose_pages(&[&running[..], &dead].concat())).contains(&FORGET)
     };
-    assert_eq!([offered("connection refused"), offered("timed out")], [true, false]);
+    assert_eq!([advises_forget("connection refused"), advises_forget("timed out")], [true, false]);
 }
 
 #[test]
-fn the_first_step_asks_for_the_reason_of_a_loss_and_whether_it_is_one() {
-    let first =
-        |rows: &[Row]| told(&["loki-1", "loki-2"].map(|name| shows(name, rows))).first.command.unwrap();
-    let gone = [WELL[0], WELL[1], ("loki-3", "UNHEALTHY", 300)];
-    assert_eq!(first(&gone), "kubectl -n loki describe pod loki-3");
-    assert_eq!(Some(first(&[WELL[0], WELL[1], ("loki-3", "ACTIVE", 45)])), ask_all().command);
+fn first_step_investigates_a_certain_loss_and_confirms_a_suspected_one() {
+    let first_command = |rows: &[Row]| {
+        diagnose_pages(&["loki-1", "loki-2"].map(|name| process_with_ring(name, rows))).first.command.unwrap()
+    };
+    let gone = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "UNHEALTHY", 300)];
+    assert_eq!(first_command(&gone), "kubectl -n loki describe pod loki-3");
+    assert_eq!(
+        Some(first_command(&[HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "ACTIVE", 45)])),
+        fetch_all_rings_step().command
+    );
 }
 
 #[test]
-fn what_a_loss_means_is_told_with_and_without_zones_only_where_that_differs() {
-    let first = |zones: [&str; 5], lost: &[usize]| {
+fn zone_awareness_is_only_mentioned_if_it_changes_the_outcome() {
+    let top_key = |zones: [&str; 5], lost: &[usize]| {
         let ids = ["loki-1", "loki-2", "loki-3", "loki-4", "loki-5"];
-        let row = |place: usize| match lost.contains(&place) {
-            true => (ids[place], "UNHEALTHY", 300),
-            false => (ids[place], "ACTIVE", 3),
+        let row = |index: usize| match lost.contains(&index) {
+            true => (ids[index], "UNHEALTHY", 300),
+            false => (ids[index], "ACTIVE", 3),
         };
         let rows = [0, 1, 2, 3, 4].map(row);
-        let living = (0..5).filter(|place| !lost.contains(place)).map(|place| {
-            let mut witness = shows(ids[place], &rows);
-            instances(&mut witness).values_mut().zip(zones).for_each(|(desc, zone)| desc.zone = zone.into());
-            witness
+        let running = (0..5).filter(|index| !lost.contains(index)).map(|index| {
+            let mut process = process_with_ring(ids[index], &rows);
+            ring_entries_mut(&mut process)
+                .values_mut()
+                .zip(zones)
+                .for_each(|(desc, zone)| desc.zone = zone.into());
+            process
         });
-        told(&Vec::from_iter(living)).findings[0].key
+        diagnose_pages(&Vec::from_iter(running)).findings[0].key
     };
-    assert_eq!(first(["a", "b", "b", "c", "c"], &[1, 2]), "zones-or-not");
-    assert_eq!(first(["a", "b", "b", "c", "c"], &[1]), "service");
+    assert_eq!(top_key(["a", "b", "b", "c", "c"], &[1, 2]), "zones-or-not");
+    assert_eq!(top_key(["a", "b", "b", "c", "c"], &[1]), "service");
 }
 
 #[test]
-fn a_fault_of_all_ingesters_comes_from_what_they_share() {
-    let silent_for = |ages: [i64; 3]| {
+fn store_is_suspected_if_all_heartbeats_are_missing() {
+    let suspects_store = |ages: [i64; 3]| {
         let state = |age| if age > 60 { "UNHEALTHY" } else { "ACTIVE" };
         let row = |(id, age)| (id, state(age), age);
         let ids = ["loki-1", "loki-2", "loki-3"];
         let rows = Vec::from_iter(ids.into_iter().zip(ages).map(row));
-        finding(&told(&ids.map(|name| shows(name, &rows))), "unheard").why.contains("Consul")
+        finding_by_key(&diagnose_pages(&ids.map(|name| process_with_ring(name, &rows))), "unheard")
+            .why
+            .contains("Consul")
     };
-    assert_eq!([silent_for([300, 310, 320]), silent_for([3, 8, 320])], [true, false]);
+    assert_eq!([suspects_store([300, 310, 320]), suspects_store([3, 8, 320])], [true, false]);
 }
 
 #[test]
-fn a_process_without_such_a_page_is_running() {
-    let odd =
-        |status| [shows("loki-1", &WELL), shows("loki-2", &WELL), answer("loki-3", "/ring", status, "")];
-    expect(&odd("404 Not Found"), Verdict::CantTell, ("unasked", &[]), &["service"]);
-    expect(&odd("503 Service Unavailable"), Verdict::NoSpare, ("service", &["loki-3"]), &[]);
+fn process_that_returns_404_counts_as_running() {
+    let with_status = |status| {
+        [
+            process_with_ring("loki-1", &HEALTHY_RING),
+            process_with_ring("loki-2", &HEALTHY_RING),
+            process_with_response("loki-3", "/ring", status, ""),
+        ]
+    };
+    assert_diagnosis(&with_status("404 Not Found"), Verdict::CantTell, ("unasked", &[]), &["service"]);
+    assert_diagnosis(
+        &with_status("503 Service Unavailable"),
+        Verdict::NoSpare,
+        ("service", &["loki-3"]),
+        &[],
+    );
 }

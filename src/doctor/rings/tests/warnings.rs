@@ -1,44 +1,50 @@
-//! What the judge warns of, beside the first step.
+//! Tests the warning that accompanies the first step of a diagnosis.
 
-use super::situations::{Row, WELL, shows};
+use super::situations::{HEALTHY_RING, Row, process_with_ring};
 use crate::doctor::logs;
-use crate::doctor::logs::Reading;
-use crate::doctor::rings::{Assumed, Situation, judge, judge_all};
+use crate::doctor::logs::LogReport;
+use crate::doctor::rings::{ClusterDiagnosis, RingAssumptions, diagnose, diagnose_all};
 
-/// A cluster in which the third ingester stands like this.
-fn with_third(row: Row) -> Situation {
-    let rows = [WELL[0], WELL[1], row];
-    judge(&[shows("loki-1", &rows), shows("loki-2", &rows)], &Assumed::default())
+/// Diagnoses a cluster whose third ingester has this entry.
+fn diagnose_with_third(row: Row) -> ClusterDiagnosis {
+    let rows = [HEALTHY_RING[0], HEALTHY_RING[1], row];
+    diagnose(
+        &[process_with_ring("loki-1", &rows), process_with_ring("loki-2", &rows)],
+        &RingAssumptions::default(),
+    )
 }
 
 #[test]
-fn while_there_is_no_spare_the_others_are_not_to_be_restarted() {
-    let told = with_third(("loki-3", "UNHEALTHY", 90));
-    let avoid = told.avoid.clone().unwrap();
-    assert!(told.findings[0].avoid.contains(&avoid), "{told:?}");
-    assert!(told.findings[0].reason().contains(&avoid), "a script has the whole reason: {told:?}");
-    let reason = told.reason(&told.findings[0]);
-    assert!(!reason.contains(&avoid) && reason.starts_with("loki-3 "), "{reason}");
+fn warns_against_restarts_while_there_is_no_spare() {
+    let diagnosis = diagnose_with_third(("loki-3", "UNHEALTHY", 90));
+    let warning = diagnosis.avoid.clone().unwrap();
+    assert!(diagnosis.findings[0].avoid.contains(&warning), "{diagnosis:?}");
+    assert!(
+        diagnosis.findings[0].reason().contains(&warning),
+        "a script has the whole reason: {diagnosis:?}"
+    );
+    let reason = diagnosis.reason(&diagnosis.findings[0]);
+    assert!(!reason.contains(&warning) && reason.starts_with("loki-3 "), "{reason}");
 }
 
 #[test]
-fn what_a_log_warns_of_is_told_once_beside_the_first_step() {
-    let avoid = "Do not forget its entry: the process is alive.";
-    let reading = Reading {
+fn warning_from_a_log_appears_once() {
+    let warning = "Do not forget its entry: the process is alive.";
+    let report = LogReport {
         verdict: logs::Verdict::Act,
         why: "It was frozen. Then: Give it CPU.".to_owned(),
-        avoid: Some(avoid.to_owned()),
-        ..Reading::default()
+        avoid: Some(warning.to_owned()),
+        ..LogReport::default()
     };
-    let told = judge_all(&[], &Assumed::default(), Some(&reading), &[]);
-    assert_eq!(told.avoid.as_deref(), Some(avoid));
-    assert_eq!(told.reason(&told.findings[0]), reading.why);
-    assert_eq!(told.findings[0].reason(), reading.reason());
+    let diagnosis = diagnose_all(&[], &RingAssumptions::default(), Some(&report), &[]);
+    assert_eq!(diagnosis.avoid.as_deref(), Some(warning));
+    assert_eq!(diagnosis.reason(&diagnosis.findings[0]), report.why);
+    assert_eq!(diagnosis.findings[0].reason(), report.reason());
 }
 
 #[test]
-fn a_cluster_that_is_well_needs_no_warning() {
-    let told = with_third(WELL[2]);
-    assert_eq!(told.avoid, None, "{told:?}");
-    assert_eq!(told.reason(&told.findings[0]), told.findings[0].reason());
+fn healthy_cluster_has_no_warning() {
+    let diagnosis = diagnose_with_third(HEALTHY_RING[2]);
+    assert_eq!(diagnosis.avoid, None, "{diagnosis:?}");
+    assert_eq!(diagnosis.reason(&diagnosis.findings[0]), diagnosis.findings[0].reason());
 }

@@ -1,83 +1,95 @@
-//! What configurations and logs add, and when nothing is left to look at.
+//! Tests what configs and logs add to ring pages, and when a cluster counts as all clear.
 
 use std::fmt::Write as _;
 
-use super::situations::{NOW, Row, WELL, assert_first, shows, silent, with_log};
+use super::situations::{
+    HEALTHY_RING, NOW, Row, assert_top_finding, diagnose_with_log, process_with_ring, unresponsive_process,
+};
 use crate::base::time::WallTime;
 use crate::doctor::config;
-use crate::doctor::rings::{Assumed, Situation, Verdict, Witness, judge, judge_all};
+use crate::doctor::rings::{
+    ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose, diagnose_all,
+};
 
 #[test]
-fn a_configuration_is_worth_a_word_if_something_has_to_be_done() {
-    let says = |yaml: &str| {
+fn config_is_only_reported_if_it_needs_action() {
+    let verdict_and_keys = |yaml: &str| {
         let config = config::examine(yaml).unwrap();
-        let told = judge_all(&[], &Assumed::default(), None, &[&config]);
-        (told.verdict, Vec::from_iter(told.findings.iter().map(|finding| finding.key)))
+        let diagnosis = diagnose_all(&[], &RingAssumptions::default(), None, &[&config]);
+        (diagnosis.verdict, Vec::from_iter(diagnosis.findings.iter().map(|finding| finding.key)))
     };
     let memberlist = "common:\n  ring:\n    kvstore: {store: memberlist}\nmemberlist:\n  join_members: [dns+gossip:7946]\n";
-    assert_eq!(says(memberlist), (Verdict::CantTell, vec![]));
-    let silent = format!("{memberlist}ingester:\n  lifecycler:\n    heartbeat_period: 0s\n");
-    assert_eq!(says(&silent), (Verdict::Act, vec!["config"]));
+    assert_eq!(verdict_and_keys(memberlist), (Verdict::CantTell, vec![]));
+    let without_heartbeats = format!("{memberlist}ingester:\n  lifecycler:\n    heartbeat_period: 0s\n");
+    assert_eq!(verdict_and_keys(&without_heartbeats), (Verdict::Act, vec!["config"]));
 }
 
 #[test]
-fn a_log_without_news_says_nothing_beside_pages() {
-    let keys = |witnesses: &[Witness]| {
-        let told = with_log(witnesses, "log", "hello\n");
-        Vec::from_iter(told.findings.iter().map(|finding| finding.key))
+fn uninformative_log_adds_no_finding_to_pages() {
+    let keys = |processes: &[ProcessEvidence]| {
+        let diagnosis = diagnose_with_log(processes, "log", "hello\n");
+        Vec::from_iter(diagnosis.findings.iter().map(|finding| finding.key))
     };
     assert_eq!(keys(&[]), ["log"]);
-    assert!(!keys(&[shows("loki-1", &WELL)]).contains(&"log"));
+    assert!(!keys(&[process_with_ring("loki-1", &HEALTHY_RING)]).contains(&"log"));
 }
 
 #[test]
 fn a_join_that_failed_at_first_is_over_once_all_are_in_one_ring() {
     let line = "level=info caller=memberlist_client.go:782 msg=\"fast-joining node failed\" node=10.0.0.2:7946 \
                 err=\"failed to join 10.0.0.2:7946: dial tcp 10.0.0.2:7946: connect: connection refused\"\n";
-    let told = |witnesses: &[Witness]| {
-        let told = with_log(witnesses, "log", line);
-        let of_log = told.findings.iter().find(|finding| finding.key == "log").unwrap();
-        (told.verdict, told.first.command.is_some(), of_log.verdict)
+    let verdicts = |processes: &[ProcessEvidence]| {
+        let diagnosis = diagnose_with_log(processes, "log", line);
+        let log_finding = diagnosis.findings.iter().find(|finding| finding.key == "log").unwrap();
+        (diagnosis.verdict, diagnosis.first.command.is_some(), log_finding.verdict)
     };
-    assert_eq!(told(&[]), (Verdict::Wait, true, Verdict::Wait));
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL));
-    assert_eq!(told(&three), (Verdict::Healthy, false, Verdict::Healthy));
+    assert_eq!(verdicts(&[]), (Verdict::Wait, true, Verdict::Wait));
+    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    assert_eq!(verdicts(&three), (Verdict::Healthy, false, Verdict::Healthy));
 }
 
 #[test]
-fn a_process_that_is_named_like_ingesters_and_has_no_entry_may_use_that_of_another() {
-    let keys = |last: &str| {
-        let all = ["loki-1", "loki-2", "loki-3", last].map(|name| shows(name, &WELL));
-        let told = judge(&all, &Assumed::default());
-        (told.verdict, told.findings[0].key)
+fn ingester_like_process_without_an_entry_is_reported() {
+    let top_finding = |extra_name: &str| {
+        let processes =
+            ["loki-1", "loki-2", "loki-3", extra_name].map(|name| process_with_ring(name, &HEALTHY_RING));
+        let diagnosis = diagnose(&processes, &RingAssumptions::default());
+        (diagnosis.verdict, diagnosis.findings[0].key)
     };
-    assert_eq!(keys("loki-2b"), (Verdict::CantTell, "unlisted"));
-    assert_eq!(keys("distributor-7d9c"), (Verdict::Healthy, "service"));
+    assert_eq!(top_finding("loki-2b"), (Verdict::CantTell, "unlisted"));
+    assert_eq!(top_finding("distributor-7d9c"), (Verdict::Healthy, "service"));
 }
 
 #[test]
-fn a_cluster_is_calm_if_at_most_some_processes_are_left_to_ask() {
-    let is_calm = |witnesses: &[Witness]| judge(witnesses, &Assumed::default()).is_calm();
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL));
-    assert!(is_calm(&three) && is_calm(&three[..1]));
-    assert!(!is_calm(&[]) && !is_calm(&[shows("loki-1", &WELL), silent("loki-2", "connection refused")]));
+fn cluster_is_all_clear_even_if_only_some_processes_were_queried() {
+    let is_all_clear =
+        |processes: &[ProcessEvidence]| diagnose(processes, &RingAssumptions::default()).is_all_clear();
+    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    assert!(is_all_clear(&three) && is_all_clear(&three[..1]));
+    assert!(
+        !is_all_clear(&[])
+            && !is_all_clear(&[
+                process_with_ring("loki-1", &HEALTHY_RING),
+                unresponsive_process("loki-2", "connection refused")
+            ])
+    );
 }
 
 #[test]
-fn what_no_page_shows_is_assumed_as_the_configuration_has_it() {
+fn assumptions_come_from_the_config() {
     let text = "common:\n  replication_factor: 5\ningester:\n  lifecycler:\n    heartbeat_period: 20s\n    ring:\n      \
                 heartbeat_timeout: 2m\n      zone_awareness_enabled: true\n";
     let config = config::examine(text).unwrap();
-    let assumed = Assumed::of([&config].into_iter(), &[]);
-    let (ring, unknown) = (&assumed.ring, Assumed::of([].iter(), &[]));
-    assert_eq!((ring.replication_factor, assumed.is_factor_known), (5, true));
-    assert_eq!((ring.zone_awareness_enabled, assumed.is_awareness_known), (true, true));
-    assert_eq!([ring.heartbeat_timeout, assumed.heartbeat_period].map(|time| time.as_secs()), [120, 20]);
-    assert_eq!((unknown.is_factor_known, unknown.is_awareness_known), (false, false));
+    let assumptions = RingAssumptions::from_evidence([&config].into_iter(), &[]);
+    let (ring, defaults) = (&assumptions.ring, RingAssumptions::from_evidence([].iter(), &[]));
+    assert_eq!((ring.replication_factor, assumptions.is_factor_known), (5, true));
+    assert_eq!((ring.zone_awareness_enabled, assumptions.is_awareness_known), (true, true));
+    assert_eq!([ring.heartbeat_timeout, assumptions.heartbeat_period].map(|time| time.as_secs()), [120, 20]);
+    assert_eq!((defaults.is_factor_known, defaults.is_awareness_known), (false, false));
 }
 
 #[test]
-fn a_verdict_has_a_word_for_programs_that_stays() {
+fn verdict_keys_are_stable() {
     let all = [
         Verdict::Act,
         Verdict::NoSpare,
@@ -89,10 +101,15 @@ fn a_verdict_has_a_word_for_programs_that_stays() {
     assert_eq!(all.map(Verdict::key), ["act", "no-spare", "wait", "cant-tell", "harmless", "healthy"]);
 }
 
-/// What is said of these pages with lines of a distributor that can't reach these pods, so many seconds after the pages.
-fn refused(witnesses: &[Witness], after: std::ops::Range<i64>, pods: &[&str]) -> Situation {
+/// Diagnoses the pages together with a distributor's log, in which `pods` refuse connections during
+/// `seconds`. The range is relative to the time of the pages.
+fn diagnose_with_refusals(
+    processes: &[ProcessEvidence],
+    seconds: std::ops::Range<i64>,
+    pods: &[&str],
+) -> ClusterDiagnosis {
     let mut lines = String::new();
-    for second in after {
+    for second in seconds {
         for pod in pods {
             let at = WallTime::from_unix_secs(NOW + second).to_rfc3339();
             let address = format!("10.0.0.{}:9095", pod.trim_start_matches("loki-"));
@@ -104,41 +121,44 @@ fn refused(witnesses: &[Witness], after: std::ops::Range<i64>, pods: &[&str]) ->
             );
         }
     }
-    with_log(witnesses, "distributor.log", &lines)
+    diagnose_with_log(processes, "distributor.log", &lines)
 }
 
 #[test]
-fn an_ingester_that_refuses_connections_after_its_last_sign_of_life_is_lost_although_all_pages_show_it_as_active()
- {
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL));
-    let told = refused(&three, 4..9, &["loki-2", "loki-3"]);
-    assert_first(&told, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[]);
-    let one = refused(&three, 4..9, &["loki-3"]);
-    assert_first(&one, Verdict::NoSpare, ("service", &["loki-3"]), &[]);
+fn refusals_after_the_last_heartbeat_override_an_active_state() {
+    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    let diagnosis = diagnose_with_refusals(&three, 4..9, &["loki-2", "loki-3"]);
+    assert_top_finding(&diagnosis, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[]);
+    let one_down = diagnose_with_refusals(&three, 4..9, &["loki-3"]);
+    assert_top_finding(&one_down, Verdict::NoSpare, ("service", &["loki-3"]), &[]);
 }
 
 #[test]
-fn a_running_ingester_that_refused_connections_for_a_moment_has_started_again() {
-    let three = ["loki-1", "loki-2", "loki-3"].map(|name| shows(name, &WELL));
-    let told = refused(&three, -60..-45, &["loki-2", "loki-3"]);
-    assert_eq!(told.verdict, Verdict::Healthy, "{told:#?}");
-    // It has written heartbeats while it refused.
-    let told = refused(&three, -40..0, &["loki-2", "loki-3"]);
-    assert_first(&told, Verdict::Act, ("unreached", &["loki-2", "loki-3"]), &[]);
+fn brief_refusals_by_a_running_ingester_count_as_a_restart() {
+    let three = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
+    let diagnosis = diagnose_with_refusals(&three, -60..-45, &["loki-2", "loki-3"]);
+    assert_eq!(diagnosis.verdict, Verdict::Healthy, "{diagnosis:#?}");
+    // The ingesters wrote heartbeats while they refused connections.
+    let diagnosis = diagnose_with_refusals(&three, -40..0, &["loki-2", "loki-3"]);
+    assert_top_finding(&diagnosis, Verdict::Act, ("unreached", &["loki-2", "loki-3"]), &[]);
 }
 
 #[test]
-fn of_two_clocks_that_differ_a_third_one_tells_which_is_wrong() {
+fn third_clock_decides_which_of_two_is_wrong() {
     let rows: [Row; 2] = [("loki-1", "ACTIVE", 5), ("loki-2", "ACTIVE", 97)];
     // The page of a process whose clock is 90 seconds behind.
     let behind: [Row; 2] = [("loki-1", "ACTIVE", -85), ("loki-2", "ACTIVE", 7)];
-    let two = [shows("loki-1", &rows), super::situations::shows_at("loki-2", -90, &behind)];
-    let wrong = |witnesses: &[Witness]| judge(witnesses, &Assumed::default()).findings[0].about.join(" ");
-    assert_eq!(wrong(&two).split(' ').count(), 2, "it may be either");
-    let with_distributor = [&two[..], &[shows("distributor-7", &rows)]].concat();
-    assert_eq!(wrong(&with_distributor), "loki-2");
-    // Pages that were fetched just now tell what the reader's clock showed.
+    let two =
+        [process_with_ring("loki-1", &rows), super::situations::process_with_skew("loki-2", -90, &behind)];
+    let blamed = |processes: &[ProcessEvidence]| {
+        diagnose(processes, &RingAssumptions::default()).findings[0].about.join(" ")
+    };
+    assert_eq!(blamed(&two).split(' ').count(), 2, "it may be either");
+    let with_distributor = [&two[..], &[process_with_ring("distributor-7", &rows)]].concat();
+    assert_eq!(blamed(&with_distributor), "loki-2");
+    // Pages that were fetched just now also record this machine's clock.
     let mut live = two.clone();
-    live.iter_mut().for_each(|one| one.answer.as_mut().unwrap().at = Some(WallTime::from_unix_secs(NOW)));
-    assert_eq!(wrong(&live), "loki-2");
+    live.iter_mut()
+        .for_each(|process| process.answer.as_mut().unwrap().at = Some(WallTime::from_unix_secs(NOW)));
+    assert_eq!(blamed(&live), "loki-2");
 }

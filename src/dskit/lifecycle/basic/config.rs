@@ -1,35 +1,34 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::dskit::lifecycle::{LifecyclerKind, RingKind, Starter};
+use crate::dskit::lifecycle::{LifecyclerKind, RingKind, StartMode};
 
-/// The settings of a [`super::BasicLifecycler`] (`ring.BasicLifecyclerConfig`) and of the delegates that Loki adds.
-/// All of them leave when stopping; the distributor's also counts healthy instances.
+/// The settings of a [`super::BasicLifecycler`] (`ring.BasicLifecyclerConfig`) and of the delegates that Loki
+/// adds. In every ring, a delegate sets LEAVING on shutdown; in the distributor ring, another counts healthy
+/// instances.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BasicLifecyclerConfig {
     pub kind: RingKind,
     /// How the instance becomes ACTIVE.
-    pub starter: Starter,
-    /// Number of tokens.
+    pub starter: StartMode,
     pub num_tokens: usize,
-    /// Time between heartbeats.
     pub heartbeat_period: Duration,
-    /// Heartbeats older than this are too old.
+    /// An instance whose last heartbeat is older than this is unhealthy.
     pub heartbeat_timeout: Duration,
     /// Entries are forgotten after this many heartbeat timeouts.
     pub forget_periods: u32,
-    /// Whether tokens are kept in a file; only with a ring manager or compactor.
+    /// The file that tokens are saved in. Only used with a ring manager or compactor.
     pub tokens_file_path: Option<Arc<str>>,
 }
 
 impl BasicLifecyclerConfig {
-    /// Loki's defaults. `common_ring` says whether `common.ring` is set. Rings without a basic lifecycler in Loki are
-    /// treated like the distributors'.
+    /// Loki's defaults. `common_ring` says whether `common.ring` is set. Rings that have no basic lifecycler
+    /// in Loki are treated like the distributor ring.
     pub const fn new(kind: RingKind, common_ring: bool) -> Self {
         let preset = kind.preset(common_ring);
         let (starter, forget_periods) = match preset.lifecycler {
             LifecyclerKind::Basic { starter, forget_periods } => (starter, forget_periods),
-            LifecyclerKind::Ingester => (Starter::Direct, 2),
+            LifecyclerKind::Ingester => (StartMode::Direct, 2),
         };
         Self {
             kind,

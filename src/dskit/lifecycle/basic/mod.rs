@@ -5,49 +5,51 @@ mod start_up;
 use std::borrow::Cow;
 
 pub use config::BasicLifecyclerConfig;
-use start_up::StartUp;
+use start_up::StartUpState;
 
 use super::alarm::Alarm;
 use super::select::select;
-use super::{Cas, Context, Effect, Identity, Past, RingKind, Starter, Timer};
+use super::{
+    CasKind, Effect, InstanceIdentity, LifecyclerContext, LifecyclerTimer, ResumeState, RingKind, StartMode,
+};
 use crate::base::logfmt::{Level, LogLine};
-use crate::dskit::kv::{Answer, View};
+use crate::dskit::kv::{CasDecision, DescView};
 use crate::dskit::ring::{InstanceDesc, InstanceState, Tokens};
 
-/// The two state changes it makes.
-const TO_ACTIVE: Cas = Cas::ChangeState(InstanceState::Active);
-const TO_LEAVING: Cas = Cas::ChangeState(InstanceState::Leaving);
+/// The only two state changes that a basic lifecycler makes.
+const TO_ACTIVE: CasKind = CasKind::ChangeState(InstanceState::Active);
+const TO_LEAVING: CasKind = CasKind::ChangeState(InstanceState::Leaving);
 
-/// The lifecycler of all rings except the ingesters' (`ring.BasicLifecycler`), with what Loki adds: delegates, and
-/// the ring manager or compactor that moves the instance from JOINING to ACTIVE.
+/// The lifecycler of all rings except the ingester ring (`ring.BasicLifecycler`), with Loki's additions: the
+/// delegates, and the ring manager or compactor that moves the instance from JOINING to ACTIVE.
 #[derive(Debug, Clone)]
 pub struct BasicLifecycler {
     config: BasicLifecyclerConfig,
-    identity: Identity,
+    identity: InstanceIdentity,
     /// Content of the token file when the process started.
     tokens_file: Option<Tokens>,
-    /// Its entry as last written or read; `None` while it is not registered.
+    /// The instance's entry as last written or read, or `None` while it is not registered.
     current: Option<InstanceDesc>,
     /// ACTIVE and healthy instances at the last heartbeat. A distributor divides global limits by this number.
     healthy_instances: usize,
 
     phase: Phase,
-    start_up: StartUp,
+    start_up: StartUpState,
     /// The compare-and-swap the loop is waiting for.
-    busy: Option<Running>,
-    /// The delegate's change to LEAVING, which runs in parallel to heartbeats.
-    leaving: Option<Running>,
-    /// The delegate is done.
+    pending_cas: Option<CasInProgress>,
+    /// The delegate's change to LEAVING, which runs in parallel with heartbeats.
+    leaving_cas: Option<CasInProgress>,
+    /// Whether the delegate has finished its change to LEAVING.
     has_left: bool,
     stop_requested: bool,
     heartbeat: Alarm,
     heartbeats: u64,
 }
 
-/// A compare-and-swap, and the own entry after its last attempt.
+/// A compare-and-swap in progress, with the instance's entry from its last attempt.
 #[derive(Debug, Clone)]
-struct Running {
-    cas: Cas,
+struct CasInProgress {
+    cas: CasKind,
     entry: Option<InstanceDesc>,
 }
 
@@ -55,16 +57,16 @@ struct Running {
 enum Phase {
     New,
     Registering,
-    /// `running`.
+    /// In dskit's `running`.
     Looping,
-    /// `stopping`, until the delegate is done.
+    /// In dskit's `stopping`, until the delegate is done.
     Leaving,
     Unregistering,
     Done,
 }
 
 #[derive(Debug, Clone, Copy)]
-enum Ready {
+enum SelectCase {
     Heartbeat,
     Activate,
     Stop,
@@ -73,7 +75,11 @@ enum Ready {
 
 impl BasicLifecycler {
     /// A lifecycler that has not started yet. `tokens_file` is the content of the token file, if there is one.
-    pub const fn new(config: BasicLifecyclerConfig, identity: Identity, tokens_file: Option<Tokens>) -> Self {
+    pub const fn new(
+        config: BasicLifecyclerConfig,
+        identity: InstanceIdentity,
+        tokens_file: Option<Tokens>,
+    ) -> Self {
         Self {
             config,
             identity,
@@ -81,17 +87,17 @@ impl BasicLifecycler {
             current: None,
             healthy_instances: 0,
             phase: Phase::New,
-            start_up: StartUp::Ahead,
-            busy: None,
-            leaving: None,
+            start_up: StartUpState::NotStarted,
+            pending_cas: None,
+            leaving_cas: None,
             has_left: false,
             stop_requested: false,
-            heartbeat: Alarm::off(Timer::Heartbeat),
+            heartbeat: Alarm::off(LifecyclerTimer::Heartbeat),
             heartbeats: 0,
         }
     }
 
-    /// Its state as far as it knows; PENDING while it is not registered.
+    /// The instance's last known state, or PENDING while it is not registered.
     pub fn state(&self) -> InstanceState {
         self.current.as_ref().map_or(InstanceState::Pending, |entry| entry.state)
     }
@@ -100,7 +106,7 @@ impl BasicLifecycler {
         self.current.as_ref().map_or(&Tokens::EMPTY, |entry| &entry.tokens)
     }
 
-    /// Number of tokens it should own (`ring_member_tokens_to_own`).
+    /// The number of tokens that the instance should own (`ring_member_tokens_to_own`).
     pub fn tokens_to_own(&self) -> usize {
         match self.phase {
             Phase::Done => 0,
@@ -108,9 +114,11 @@ impl BasicLifecycler {
         }
     }
 
-    /// Whether the service is Running; with a ring manager or compactor, whether that is.
+    /// Whether the service is Running. With a ring manager or compactor, that outer service must be Running.
     pub fn is_running(&self) -> bool {
-        self.phase == Phase::Looping && matches!(self.start_up, StartUp::Succeeded) && !self.stop_requested
+        self.phase == Phase::Looping
+            && matches!(self.start_up, StartUpState::Succeeded)
+            && !self.stop_requested
     }
 
     /// Whether the service is Terminated or Failed.
@@ -118,8 +126,7 @@ impl BasicLifecycler {
         self.phase == Phase::Done
     }
 
-    /// Its identity in the ring.
-    pub const fn identity(&self) -> &Identity {
+    pub const fn identity(&self) -> &InstanceIdentity {
         &self.identity
     }
 
@@ -142,65 +149,77 @@ impl BasicLifecycler {
     }
 
     /// Starts the service. Further calls do nothing.
-    pub fn start(&mut self, _: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub fn start(&mut self, _: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if self.phase == Phase::New {
             self.phase = Phase::Registering;
-            self.run(Cas::Register, fx);
+            self.start_cas(CasKind::Register, effects);
         }
     }
 
-    /// Goes on from what was before the run began, instead of starting.
-    pub fn resume(&mut self, past: Past, ctx: &Context<'_>, fx: &mut Vec<Effect>) {
-        let Past { entry, heartbeats, next_heartbeat } = past;
+    /// Continues from a state that predates the run, instead of starting.
+    pub fn resume(&mut self, state: ResumeState, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        let ResumeState { entry, heartbeats, next_heartbeat } = state;
         self.healthy_instances = self.count_healthy(ctx.watched, ctx.wall);
         self.current = Some(entry);
-        self.save_tokens(fx);
+        self.save_tokens(effects);
         self.phase = Phase::Looping;
-        self.start_up = StartUp::Succeeded;
+        self.start_up = StartUpState::Succeeded;
         self.heartbeats = heartbeats;
-        self.heartbeat = Alarm::ticking(Timer::Heartbeat, self.config.heartbeat_period, next_heartbeat, fx);
+        self.heartbeat = Alarm::every_from(
+            LifecyclerTimer::Heartbeat,
+            self.config.heartbeat_period,
+            next_heartbeat,
+            effects,
+        );
     }
 
-    /// Called when one of its timers fires.
-    pub fn timer(&mut self, timer: Timer, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub fn on_timer(
+        &mut self,
+        on_timer: LifecyclerTimer,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) {
         if self.phase == Phase::Done {
             return;
         }
-        match timer {
-            Timer::Heartbeat => self.heartbeat.arrive(ctx.now, fx),
-            Timer::Poll => {
-                if let StartUp::Waiting { state, poll, .. } = &mut self.start_up {
+        match on_timer {
+            LifecyclerTimer::Heartbeat => self.heartbeat.on_timer(ctx.now, effects),
+            LifecyclerTimer::Poll => {
+                if let StartUpState::Waiting { state, poll, .. } = &mut self.start_up {
                     let state = *state;
-                    poll.arrive(ctx.now, fx);
+                    poll.on_timer(ctx.now, effects);
                     if poll.take() {
-                        self.look(state, ctx, fx);
+                        self.poll_state(state, ctx, effects);
                     }
                 }
             }
-            Timer::JoinAfter | Timer::Observe | Timer::FinalSleep | Timer::AutoForget => {}
+            LifecyclerTimer::JoinAfter
+            | LifecyclerTimer::Observe
+            | LifecyclerTimer::FinalSleep
+            | LifecyclerTimer::AutoForget => {}
         }
-        self.proceed(ctx, fx);
+        self.proceed(ctx, effects);
     }
 
     /// One attempt of a compare-and-swap: returns what to do with the current ring, which is `None` if the key does
     /// not exist.
     pub fn attempt(
         &mut self,
-        cas: Cas,
-        view: Option<View<'_>>,
-        ctx: &mut Context<'_>,
-        fx: &mut Vec<Effect>,
-    ) -> Answer {
+        cas: CasKind,
+        view: Option<DescView<'_>>,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) -> CasDecision {
         let (entry, answer) = match cas {
-            Cas::Register => self.register(view, ctx, fx),
-            Cas::Heartbeat => self.write_heartbeat(view, ctx, fx),
-            Cas::ChangeState(state) => self.write_state(state, view, ctx, fx),
-            Cas::Unregister => return self.unregister(view),
-            Cas::AutoJoin | Cas::VerifyTokens | Cas::AutoForget => return Answer::Unchanged,
+            CasKind::Register => self.register(view, ctx, effects),
+            CasKind::Heartbeat => self.write_heartbeat(view, ctx, effects),
+            CasKind::ChangeState(state) => self.write_state(state, view, ctx, effects),
+            CasKind::Unregister => return self.unregister(view),
+            CasKind::AutoJoin | CasKind::VerifyTokens | CasKind::AutoForget => return CasDecision::Unchanged,
         };
-        let running = [&mut self.busy, &mut self.leaving];
-        if let Some(running) = running.into_iter().flatten().find(|running| running.cas == cas) {
-            running.entry = Some(entry);
+        let pending = [&mut self.pending_cas, &mut self.leaving_cas];
+        if let Some(pending) = pending.into_iter().flatten().find(|pending| pending.cas == cas) {
+            pending.entry = Some(entry);
         }
         answer
     }
@@ -208,146 +227,153 @@ impl BasicLifecycler {
     /// Called when a compare-and-swap ends, with the store's error if it failed.
     pub fn cas_done(
         &mut self,
-        cas: Cas,
+        cas: CasKind,
         result: Result<(), String>,
-        ctx: &mut Context<'_>,
-        fx: &mut Vec<Effect>,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
     ) {
-        let is_it = |running: &mut Running| running.cas == cas;
-        let Some(running) = self.busy.take_if(is_it).or_else(|| self.leaving.take_if(is_it)) else { return };
-        if result.is_ok() && cas != Cas::Unregister {
-            self.current = running.entry.or(self.current.take());
+        let is_match = |pending: &mut CasInProgress| pending.cas == cas;
+        let Some(pending) = self.pending_cas.take_if(is_match).or_else(|| self.leaving_cas.take_if(is_match))
+        else {
+            return;
+        };
+        if result.is_ok() && cas != CasKind::Unregister {
+            self.current = pending.entry.or(self.current.take());
         }
         match (cas, result) {
-            (Cas::Register, Ok(())) => self.registered(ctx, fx),
-            (Cas::Register, Err(error)) => self.not_registered(&error, fx),
-            (Cas::Heartbeat, Ok(())) => self.heartbeats += 1,
-            (Cas::Heartbeat, Err(error)) => {
+            (CasKind::Register, Ok(())) => self.on_registered(ctx, effects),
+            (CasKind::Register, Err(error)) => self.on_register_failed(&error, effects),
+            (CasKind::Heartbeat, Ok(())) => self.heartbeats += 1,
+            (CasKind::Heartbeat, Err(error)) => {
                 let line = self.warn("basic_lifecycler.go:527", "failed to heartbeat instance in the ring");
-                fx.push(line.with("ring", self.ring()).with("err", error).into());
+                effects.push(line.with("ring", self.ring_name()).with("err", error).into());
             }
             (TO_LEAVING, result) => {
                 if let Err(error) = result {
-                    self.state_unchanged(InstanceState::Leaving, &error, fx);
+                    self.log_state_change_failed(InstanceState::Leaving, &error, effects);
                     let text = "failed to change instance state to LEAVING in the ring";
                     let line = self.line(Level::Error, "basic_lifecycler_delegates.go:34", text);
-                    fx.push(line.with("err", error).into());
+                    effects.push(line.with("err", error).into());
                 }
                 self.has_left = true;
             }
-            (TO_ACTIVE, Ok(())) => self.wait_until(InstanceState::Active, ctx, fx),
+            (TO_ACTIVE, Ok(())) => self.wait_until(InstanceState::Active, ctx, effects),
             (TO_ACTIVE, Err(error)) => {
-                self.state_unchanged(InstanceState::Active, &error, fx);
+                self.log_state_change_failed(InstanceState::Active, &error, effects);
                 self.fail_start_up(format!("switch instance to ACTIVE in the ring: {error}"));
             }
-            (Cas::Unregister, Ok(())) => {
+            (CasKind::Unregister, Ok(())) => {
                 self.current = None;
                 let line = self.info("basic_lifecycler.go:305", "instance removed from the ring");
-                fx.push(line.with("ring", self.ring()).into());
-                self.finish(fx);
+                effects.push(line.with("ring", self.ring_name()).into());
+                self.finish(effects);
             }
-            (Cas::Unregister, Err(error)) => self.not_unregistered(&error, fx),
-            (Cas::ChangeState(_) | Cas::AutoJoin | Cas::VerifyTokens | Cas::AutoForget, _) => {}
+            (CasKind::Unregister, Err(error)) => self.on_unregister_failed(&error, effects),
+            (
+                CasKind::ChangeState(_) | CasKind::AutoJoin | CasKind::VerifyTokens | CasKind::AutoForget,
+                _,
+            ) => {}
         }
-        self.proceed(ctx, fx);
+        self.proceed(ctx, effects);
     }
 
     /// Asks the service to stop. If its loop is waiting between two attempts of a compare-and-swap, that wait ends.
-    pub fn stop(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub fn stop(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if self.phase == Phase::New {
-            self.end(Effect::Stopped, fx);
+            self.end(Effect::Stopped, effects);
         }
         if self.phase == Phase::Done || self.stop_requested {
             return;
         }
         self.stop_requested = true;
-        fx.extend(self.busy.iter().map(|running| Effect::CancelCas(running.cas)));
-        if matches!(self.start_up, StartUp::Waiting { .. }) {
-            self.start_up = StartUp::Failed("context canceled".to_owned());
+        effects.extend(self.pending_cas.iter().map(|pending| Effect::CancelCas(pending.cas)));
+        if matches!(self.start_up, StartUpState::Waiting { .. }) {
+            self.start_up = StartUpState::Failed("context canceled".to_owned());
         }
-        self.proceed(ctx, fx);
+        self.proceed(ctx, effects);
     }
 
-    /// Continues until there is something to wait for.
-    fn proceed(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        while self.busy.is_none() && matches!(self.phase, Phase::Looping | Phase::Leaving) {
+    /// Runs the loop until there is something to wait for.
+    fn proceed(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        while self.pending_cas.is_none() && matches!(self.phase, Phase::Looping | Phase::Leaving) {
             let is_looping = self.phase == Phase::Looping;
-            let activates = matches!(self.start_up, StartUp::Activating);
+            let is_activating = matches!(self.start_up, StartUpState::Activating);
             let cases = [
-                (self.heartbeat.has_fired(), Ready::Heartbeat),
-                (is_looping && activates, Ready::Activate),
-                (is_looping && self.stop_requested, Ready::Stop),
-                (!is_looping && self.has_left, Ready::HasLeft),
+                (self.heartbeat.has_fired(), SelectCase::Heartbeat),
+                (is_looping && is_activating, SelectCase::Activate),
+                (is_looping && self.stop_requested, SelectCase::Stop),
+                (!is_looping && self.has_left, SelectCase::HasLeft),
             ];
             match select(cases, ctx.prng) {
-                Some(Ready::Heartbeat) => {
+                Some(SelectCase::Heartbeat) => {
                     self.heartbeat.take();
-                    self.run(Cas::Heartbeat, fx);
+                    self.start_cas(CasKind::Heartbeat, effects);
                 }
-                Some(Ready::Activate) => self.run(TO_ACTIVE, fx),
-                Some(Ready::Stop) => self.leave(ctx, fx),
-                Some(Ready::HasLeft) => {
+                Some(SelectCase::Activate) => self.start_cas(TO_ACTIVE, effects),
+                Some(SelectCase::Stop) => self.leave(ctx, effects),
+                Some(SelectCase::HasLeft) => {
                     self.phase = Phase::Unregistering;
                     let line = self.info("basic_lifecycler.go:442", "unregistering instance from ring");
-                    fx.push(line.with("ring", self.ring()).into());
-                    self.run(Cas::Unregister, fx);
+                    effects.push(line.with("ring", self.ring_name()).into());
+                    self.start_cas(CasKind::Unregister, effects);
                 }
                 None => return,
             }
         }
     }
 
-    /// The transition from `running` to `stopping`.
-    fn leave(&mut self, ctx: &Context<'_>, fx: &mut Vec<Effect>) {
-        if matches!(self.start_up, StartUp::Activating) {
+    /// The transition from `pending` to `stopping`.
+    fn leave(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        if matches!(self.start_up, StartUpState::Activating) {
             let error = "switch instance to ACTIVE in the ring: lifecycler not running";
-            self.start_up = StartUp::Failed(error.to_owned());
+            self.start_up = StartUpState::Failed(error.to_owned());
         }
-        if self.config.starter == Starter::RingManager {
-            let text = format!("stopping {} ring manager", self.ring());
-            fx.push(self.line(Level::Debug, "ringmanager.go:226", text).into());
+        if self.config.starter == StartMode::RingManager {
+            let text = format!("stopping {} ring manager", self.ring_name());
+            effects.push(self.line(Level::Debug, "ringmanager.go:226", text).into());
         }
         let line = self.info("basic_lifecycler.go:265", "ring lifecycler is shutting down");
-        fx.push(line.with("ring", self.ring()).into());
+        effects.push(line.with("ring", self.ring_name()).into());
         self.phase = Phase::Leaving;
-        self.heartbeat = Alarm::every(Timer::Heartbeat, self.config.heartbeat_period, ctx.now, fx);
-        self.leaving = Some(Running { cas: TO_LEAVING, entry: None });
-        fx.push(Effect::Cas(TO_LEAVING));
+        self.heartbeat =
+            Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
+        self.leaving_cas = Some(CasInProgress { cas: TO_LEAVING, entry: None });
+        effects.push(Effect::Cas(TO_LEAVING));
     }
 
-    fn finish(&mut self, fx: &mut Vec<Effect>) {
-        let last = match &self.start_up {
-            StartUp::Failed(error) => Effect::Failed(error.clone()),
+    fn finish(&mut self, effects: &mut Vec<Effect>) {
+        let final_effect = match &self.start_up {
+            StartUpState::Failed(error) => Effect::Failed(error.clone()),
             _ => Effect::Stopped,
         };
-        self.end(last, fx);
+        self.end(final_effect, effects);
     }
 
-    fn end(&mut self, last: Effect, fx: &mut Vec<Effect>) {
+    fn end(&mut self, final_effect: Effect, effects: &mut Vec<Effect>) {
         self.phase = Phase::Done;
-        fx.push(last);
+        effects.push(final_effect);
     }
 
-    fn run(&mut self, cas: Cas, fx: &mut Vec<Effect>) {
-        self.busy = Some(Running { cas, entry: None });
-        fx.push(Effect::Cas(cas));
+    fn start_cas(&mut self, cas: CasKind, effects: &mut Vec<Effect>) {
+        self.pending_cas = Some(CasInProgress { cas, entry: None });
+        effects.push(Effect::Cas(cas));
         if self.stop_requested && self.phase == Phase::Looping {
-            fx.push(Effect::CancelCas(cas));
+            effects.push(Effect::CancelCas(cas));
         }
     }
 
-    fn state_unchanged(&self, to: InstanceState, error: &str, fx: &mut Vec<Effect>) {
+    fn log_state_change_failed(&self, to: InstanceState, error: &str, effects: &mut Vec<Effect>) {
         let line = self.warn("basic_lifecycler.go:548", "failed to change instance state in the ring");
         let line = line.with("from", self.state().name()).with("to", to.name());
-        fx.push(line.with("err", error.to_owned()).into());
+        effects.push(line.with("err", error.to_owned()).into());
     }
 
-    fn ring(&self) -> &'static str {
+    fn ring_name(&self) -> &'static str {
         self.config.kind.name()
     }
 
     fn line(&self, level: Level, caller: &'static str, text: impl Into<Cow<'static, str>>) -> LogLine {
-        self.config.kind.line(level, caller, text)
+        self.config.kind.log_line(level, caller, text)
     }
 
     fn info(&self, caller: &'static str, text: impl Into<Cow<'static, str>>) -> LogLine {

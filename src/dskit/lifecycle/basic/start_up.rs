@@ -7,17 +7,17 @@ use crate::base::logfmt::Level;
 use crate::base::prng::Ratio;
 use crate::dskit::backoff::Backoff;
 use crate::dskit::lifecycle::alarm::Alarm;
-use crate::dskit::lifecycle::{Context, Effect, Starter, Timer};
+use crate::dskit::lifecycle::{Effect, LifecyclerContext, LifecyclerTimer, StartMode};
 use crate::dskit::ring::InstanceState;
 
 /// Probability that a ring client already sees its own process's write when it is checked. Estimated from real logs.
-const HEARS_AT_ONCE: Ratio = Ratio::from_millionths(250_000);
+const IMMEDIATE_SYNC_CHANCE: Ratio = Ratio::from_millionths(250_000);
 
 /// Progress of `starting` in the ring manager or compactor.
 #[derive(Debug, Clone)]
-pub(super) enum StartUp {
+pub(super) enum StartUpState {
     /// Not started, or waiting for the registration.
-    Ahead,
+    NotStarted,
     /// Polls the ring client for this state.
     Waiting {
         state: InstanceState,
@@ -31,128 +31,141 @@ pub(super) enum StartUp {
 }
 
 impl BasicLifecycler {
-    /// `starting` is done.
-    pub(super) fn registered(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        self.save_tokens(fx);
+    /// Continues after the registration, which ends dskit's `starting`.
+    pub(super) fn on_registered(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        self.save_tokens(effects);
         self.phase = Phase::Looping;
-        self.heartbeat = Alarm::every(Timer::Heartbeat, self.config.heartbeat_period, ctx.now, fx);
-        match self.surroundings() {
-            None => self.start_up_succeeded(fx),
-            Some(who) if self.stop_requested => {
-                self.fail_start_up(format!("unable to start {who} subservices: context canceled"));
+        self.heartbeat =
+            Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
+        match self.parent_service() {
+            None => self.start_up_succeeded(effects),
+            Some(service) if self.stop_requested => {
+                self.fail_start_up(format!("unable to start {service} subservices: context canceled"));
             }
-            Some(_) => self.wait_until(InstanceState::Joining, ctx, fx),
+            Some(_) => self.wait_until(InstanceState::Joining, ctx, effects),
         }
     }
 
-    pub(super) fn save_tokens(&self, fx: &mut Vec<Effect>) {
-        let has_file = self.config.starter != Starter::Direct && self.config.tokens_file_path.is_some();
+    pub(super) fn save_tokens(&self, effects: &mut Vec<Effect>) {
+        let has_file = self.config.starter != StartMode::Direct && self.config.tokens_file_path.is_some();
         if has_file && !self.tokens().is_empty() {
-            fx.push(Effect::SaveTokens(Some(self.tokens().clone())));
+            effects.push(Effect::SaveTokens(Some(self.tokens().clone())));
         }
     }
 
-    pub(super) fn not_registered(&mut self, error: &str, fx: &mut Vec<Effect>) {
+    pub(super) fn on_register_failed(&mut self, error: &str, effects: &mut Vec<Effect>) {
         let error = format!("register instance in the ring: {error}");
-        let error = match self.surroundings() {
+        let error = match self.parent_service() {
             None => error,
-            Some(who) if self.stop_requested => {
-                format!("unable to start {who} subservices: context canceled")
+            Some(service) if self.stop_requested => {
+                format!("unable to start {service} subservices: context canceled")
             }
-            Some(who) => {
-                format!("unable to start {who} subservices: not healthy, 0 terminated, 1 failed: [{error}]")
+            Some(service) => {
+                format!(
+                    "unable to start {service} subservices: not healthy, 0 terminated, 1 failed: [{error}]"
+                )
             }
         };
-        self.end(Effect::Failed(error), fx);
+        self.end(Effect::Failed(error), effects);
     }
 
-    pub(super) fn not_unregistered(&mut self, error: &str, fx: &mut Vec<Effect>) {
-        let ring = self.ring();
+    pub(super) fn on_unregister_failed(&mut self, error: &str, effects: &mut Vec<Effect>) {
+        let ring = self.ring_name();
         let error = format!("failed to unregister instance from the ring (ring: {ring}): {error}");
-        let StartUp::Failed(first) = &self.start_up else {
-            return self.end(Effect::Failed(error), fx);
+        let StartUpState::Failed(start_error) = &self.start_up else {
+            return self.end(Effect::Failed(error), effects);
         };
-        let first = first.clone();
+        let start_error = start_error.clone();
         let line = match self.config.starter {
-            Starter::Compactor => ("compactor.go:401", "failed to gracefully stop compactor dependencies"),
+            StartMode::Compactor => ("compactor.go:401", "failed to gracefully stop compactor dependencies"),
             _ => ("ringmanager.go:172", "failed to gracefully stop ring manager dependencies"),
         };
         let mut line = self.line(Level::Error, line.0, line.1);
-        if self.config.starter == Starter::RingManager {
+        if self.config.starter == StartMode::RingManager {
             line = line.with("name", ring);
         }
-        fx.push(line.with("err", error).into());
-        self.end(Effect::Failed(first), fx);
+        effects.push(line.with("err", error).into());
+        self.end(Effect::Failed(start_error), effects);
     }
 
     /// `ring.WaitInstanceState`: checks the ring client now and again later.
-    pub(super) fn wait_until(&mut self, state: InstanceState, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub(super) fn wait_until(
+        &mut self,
+        state: InstanceState,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) {
         let caller = match (self.config.starter, state) {
-            (Starter::Compactor, InstanceState::Joining) => "compactor.go:416",
-            (Starter::Compactor, _) => "compactor.go:430",
+            (StartMode::Compactor, InstanceState::Joining) => "compactor.go:416",
+            (StartMode::Compactor, _) => "compactor.go:430",
             (_, InstanceState::Joining) => "ringmanager.go:186",
             _ => "ringmanager.go:199",
         };
-        let text = format!("waiting until {} is {state} in the ring", self.ring());
-        fx.push(self.info(caller, text).into());
+        let text = format!("waiting until {} is {state} in the ring", self.ring_name());
+        effects.push(self.info(caller, text).into());
         if self.stop_requested {
             return self.fail_start_up("context canceled".to_owned());
         }
         let backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(1));
-        self.start_up = StartUp::Waiting { state, poll: Alarm::off(Timer::Poll), backoff };
-        // The ring client sees the change of state a moment later, usually too late for the first check. The
-        // registration it has seen by the time both services run.
-        if state == InstanceState::Joining || ctx.prng.chance(HEARS_AT_ONCE) {
-            self.look(state, ctx, fx);
+        self.start_up = StartUpState::Waiting { state, poll: Alarm::off(LifecyclerTimer::Poll), backoff };
+        // The ring client sees a state change a moment later, usually too late for the first check. It has
+        // always seen the registration by the time both services run.
+        if state == InstanceState::Joining || ctx.prng.chance(IMMEDIATE_SYNC_CHANCE) {
+            self.poll_state(state, ctx, effects);
         } else {
-            self.look_later(ctx, fx);
+            self.schedule_poll(ctx, effects);
         }
     }
 
-    pub(super) fn look(&mut self, wanted: InstanceState, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        if ctx.watched.entry(&self.identity.id).is_none_or(|found| found.state != wanted) {
-            return self.look_later(ctx, fx);
+    pub(super) fn poll_state(
+        &mut self,
+        wanted: InstanceState,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) {
+        if ctx.watched.entry(&self.identity.id).is_none_or(|entry| entry.state != wanted) {
+            return self.schedule_poll(ctx, effects);
         }
         let is_joining = wanted == InstanceState::Joining;
         let caller = match (self.config.starter, is_joining) {
-            (Starter::Compactor, true) => "compactor.go:420",
-            (Starter::Compactor, false) => "compactor.go:434",
+            (StartMode::Compactor, true) => "compactor.go:420",
+            (StartMode::Compactor, false) => "compactor.go:434",
             (_, true) => "ringmanager.go:190",
             (_, false) => "ringmanager.go:203",
         };
-        let text = format!("{} is {wanted} in the ring", self.ring());
-        fx.push(self.info(caller, text).into());
+        let text = format!("{} is {wanted} in the ring", self.ring_name());
+        effects.push(self.info(caller, text).into());
         match is_joining {
-            true => self.start_up = StartUp::Activating,
-            false => self.start_up_succeeded(fx),
+            true => self.start_up = StartUpState::Activating,
+            false => self.start_up_succeeded(effects),
         }
     }
 
-    fn look_later(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        if let StartUp::Waiting { poll, backoff, .. } = &mut self.start_up {
-            *poll = Alarm::after(Timer::Poll, backoff.next_delay(ctx.prng), ctx.now, fx);
+    fn schedule_poll(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        if let StartUpState::Waiting { poll, backoff, .. } = &mut self.start_up {
+            *poll = Alarm::after(LifecyclerTimer::Poll, backoff.next_delay(ctx.prng), ctx.now, effects);
         }
     }
 
-    fn start_up_succeeded(&mut self, fx: &mut Vec<Effect>) {
-        self.start_up = StartUp::Succeeded;
+    fn start_up_succeeded(&mut self, effects: &mut Vec<Effect>) {
+        self.start_up = StartUpState::Succeeded;
         if !self.stop_requested {
-            fx.push(Effect::Running);
+            effects.push(Effect::Running);
         }
     }
 
-    /// The ring manager or compactor stops its lifecycler again.
+    /// Fails the start-up, which makes the ring manager or compactor stop its lifecycler.
     pub(super) fn fail_start_up(&mut self, error: String) {
-        self.start_up = StartUp::Failed(error);
+        self.start_up = StartUpState::Failed(error);
         self.stop_requested = true;
     }
 
-    /// Name of the service that starts it, for error texts.
-    fn surroundings(&self) -> Option<String> {
+    /// The name of the service that starts this lifecycler, for error messages.
+    fn parent_service(&self) -> Option<String> {
         match self.config.starter {
-            Starter::Direct => None,
-            Starter::RingManager => Some(format!("{} ring manager", self.ring())),
-            Starter::Compactor => Some("compactor".to_owned()),
+            StartMode::Direct => None,
+            StartMode::RingManager => Some(format!("{} ring manager", self.ring_name())),
+            StartMode::Compactor => Some("compactor".to_owned()),
         }
     }
 }

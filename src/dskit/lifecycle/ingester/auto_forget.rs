@@ -7,9 +7,9 @@ use super::IngesterLifecyclerConfig;
 use crate::base::go::duration;
 use crate::base::logfmt::Level;
 use crate::base::time::Instant;
-use crate::dskit::kv::{Answer, Edit, View};
+use crate::dskit::kv::{CasDecision, DescView, RingEdit};
 use crate::dskit::lifecycle::alarm::Alarm;
-use crate::dskit::lifecycle::{Cas, Context, Effect, Identity, Timer};
+use crate::dskit::lifecycle::{CasKind, Effect, InstanceIdentity, LifecyclerContext, LifecyclerTimer};
 use crate::dskit::ring::HeartbeatHealth;
 
 /// Runs in its own loop next to the lifecycler's, and checks the ring every heartbeat period.
@@ -23,7 +23,12 @@ pub(super) struct AutoForget {
 
 impl AutoForget {
     pub(super) const fn new() -> Self {
-        Self { ticker: Alarm::off(Timer::AutoForget), is_busy: false, forget_list: Vec::new(), forgotten: 0 }
+        Self {
+            ticker: Alarm::off(LifecyclerTimer::AutoForget),
+            is_busy: false,
+            forget_list: Vec::new(),
+            forgotten: 0,
+        }
     }
 
     pub(super) const fn forgotten(&self) -> u64 {
@@ -33,70 +38,71 @@ impl AutoForget {
     pub(super) fn start(
         &mut self,
         config: &IngesterLifecyclerConfig,
-        ctx: &Context<'_>,
-        fx: &mut Vec<Effect>,
+        ctx: &LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
     ) {
         let text = format!(
             "autoforget is enabled and will remove unhealthy instances from the ring after {} with no heartbeat",
             duration::format(config.heartbeat_timeout)
         );
-        fx.push(config.kind.line(Level::Info, "ingester.go:475", text).into());
-        self.ticker = Alarm::every(Timer::AutoForget, config.heartbeat_period, ctx.now, fx);
+        effects.push(config.kind.log_line(Level::Info, "ingester.go:475", text).into());
+        self.ticker = Alarm::every(LifecyclerTimer::AutoForget, config.heartbeat_period, ctx.now, effects);
     }
 
-    /// Goes on with its rounds after the run has begun.
-    pub(super) fn resume(&mut self, period: Duration, next: Instant, fx: &mut Vec<Effect>) {
-        self.ticker = Alarm::ticking(Timer::AutoForget, period, next, fx);
+    /// Starts the ticker of a process that predates the run.
+    pub(super) fn resume(&mut self, period: Duration, next: Instant, effects: &mut Vec<Effect>) {
+        self.ticker = Alarm::every_from(LifecyclerTimer::AutoForget, period, next, effects);
     }
 
-    pub(super) fn timer(&mut self, ctx: &Context<'_>, fx: &mut Vec<Effect>) {
-        self.ticker.arrive(ctx.now, fx);
-        self.proceed(fx);
+    pub(super) fn on_timer(&mut self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        self.ticker.on_timer(ctx.now, effects);
+        self.proceed(effects);
     }
 
     pub(super) fn attempt(
         &mut self,
         config: &IngesterLifecyclerConfig,
-        own: &Identity,
-        view: Option<View<'_>>,
-        ctx: &Context<'_>,
-        fx: &mut Vec<Effect>,
-    ) -> Answer {
+        identity: &InstanceIdentity,
+        view: Option<DescView<'_>>,
+        ctx: &LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) -> CasDecision {
         self.forget_list.clear();
-        let Some(view) = view else { return Answer::Unchanged };
+        let Some(view) = view else { return CasDecision::Unchanged };
         let health = HeartbeatHealth::at(ctx.wall, config.heartbeat_timeout);
-        let unhealthy = || view.heartbeats().filter(|(.., heartbeat)| !health.covers(*heartbeat));
-        let mut warn = |caller, text: String| fx.push(config.kind.line(Level::Warn, caller, text).into());
-        if unhealthy().any(|(id, ..)| *id == own.id) {
+        let unhealthy = || view.heartbeats().filter(|(.., heartbeat)| !health.is_recent(*heartbeat));
+        let mut warn =
+            |caller, text: String| effects.push(config.kind.log_line(Level::Warn, caller, text).into());
+        if unhealthy().any(|(id, ..)| *id == identity.id) {
             let text = format!(
                 "autoforget has seen our ID `{}` as unhealthy in the ring, network may be partitioned, \
                  skip forgeting ingesters this round",
-                own.id
+                identity.id
             );
             warn("ingester.go:497", text);
-            return Answer::Unchanged;
+            return CasDecision::Unchanged;
         }
-        let (bad, all) = (unhealthy().count(), view.len());
-        if bad + 1 == all {
+        let (unhealthy_count, total) = (unhealthy().count(), view.len());
+        if unhealthy_count + 1 == total {
             let text = format!(
-                "autoforget have seen {bad} unhealthy ingesters out of {all}, network may be partioned, \
+                "autoforget have seen {unhealthy_count} unhealthy ingesters out of {total}, network may be partioned, \
                  skip forgeting ingesters this round"
             );
             warn("ingester.go:505", text);
-            return Answer::Unchanged;
+            return CasDecision::Unchanged;
         }
-        if bad == 0 {
-            return Answer::Unchanged;
+        if unhealthy_count == 0 {
+            return CasDecision::Unchanged;
         }
         self.forget_list.extend(unhealthy().map(|(id, ..)| Arc::clone(id)));
-        Answer::Edit(Edit { put: None, remove: self.forget_list.clone() })
+        CasDecision::Edit(RingEdit { put: None, remove: self.forget_list.clone() })
     }
 
     pub(super) fn cas_done(
         &mut self,
         config: &IngesterLifecyclerConfig,
         result: Result<(), String>,
-        fx: &mut Vec<Effect>,
+        effects: &mut Vec<Effect>,
     ) {
         self.is_busy = false;
         match result {
@@ -106,19 +112,19 @@ impl AutoForget {
                     let text = format!(
                         "autoforget removed ingester {id} from the ring because it was not healthy after {timeout}"
                     );
-                    fx.push(config.kind.line(Level::Info, "ingester.go:524", text).into());
+                    effects.push(config.kind.log_line(Level::Info, "ingester.go:524", text).into());
                 }
                 self.forgotten += self.forget_list.len() as u64;
             }
-            Err(error) => fx.push(config.kind.line(Level::Warn, "ingester.go:519", error).into()),
+            Err(error) => effects.push(config.kind.log_line(Level::Warn, "ingester.go:519", error).into()),
         }
-        self.proceed(fx);
+        self.proceed(effects);
     }
 
-    fn proceed(&mut self, fx: &mut Vec<Effect>) {
+    fn proceed(&mut self, effects: &mut Vec<Effect>) {
         if !self.is_busy && self.ticker.take() {
             self.is_busy = true;
-            fx.push(Effect::Cas(Cas::AutoForget));
+            effects.push(Effect::Cas(CasKind::AutoForget));
         }
     }
 }

@@ -11,10 +11,10 @@ pub use config::IngesterLifecyclerConfig;
 use readiness::Readiness;
 
 use super::alarm::Alarm;
-use super::{Cas, Context, Effect, Identity, Past, RingKind, Timer};
+use super::{CasKind, Effect, InstanceIdentity, LifecyclerContext, LifecyclerTimer, ResumeState, RingKind};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::time::Instant;
-use crate::dskit::kv::{Answer, View};
+use crate::dskit::kv::{CasDecision, DescView};
 use crate::dskit::ring::{InstanceState, Tokens};
 
 /// The lifecycler of ingesters and similar components (`ring.Lifecycler`): PENDING without tokens, then ACTIVE (or
@@ -22,7 +22,7 @@ use crate::dskit::ring::{InstanceState, Tokens};
 #[derive(Debug, Clone)]
 pub struct IngesterLifecycler {
     config: IngesterLifecyclerConfig,
-    identity: Identity,
+    identity: InstanceIdentity,
     /// Content of the token file when the process started.
     tokens_file: Option<Tokens>,
     clears_tokens: bool,
@@ -35,13 +35,13 @@ pub struct IngesterLifecycler {
     /// Unix seconds; 0 if it never changed.
     read_only_updated_at: i64,
     verified: bool,
-    /// The counts in the ring at the last attempt of a compare-and-swap. Only valid if that succeeds.
-    seen: RingCounts,
+    /// The counts at the last compare-and-swap attempt. They are only valid if that attempt succeeds.
+    pending_counts: RingCounts,
     readiness: Readiness,
 
     phase: Phase,
     /// The compare-and-swap the loop is waiting for.
-    busy: Option<Cas>,
+    pending_cas: Option<CasKind>,
     stop_requested: bool,
     heartbeat: Alarm,
     join_after: Alarm,
@@ -49,18 +49,18 @@ pub struct IngesterLifecycler {
     final_sleep: Alarm,
     counts: RingCounts,
     heartbeats: u64,
-    flush_began: Option<Instant>,
-    flush_took: Option<Duration>,
+    flush_started_at: Option<Instant>,
+    flush_duration: Option<Duration>,
     auto_forget: Option<AutoForget>,
 }
 
-/// The ring when the lifecycler last wrote to it. Ingesters divide limits by these numbers.
+/// The ring's instance counts when the lifecycler last wrote to it. Ingesters divide limits by these numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct RingCounts {
     pub instances: usize,
     /// Instances healthy for writes.
     pub healthy_instances: usize,
-    /// Instances healthy for writes in its own zone.
+    /// Instances healthy for writes in this instance's zone.
     pub healthy_instances_in_zone: usize,
     /// Zones with instances.
     pub zones: usize,
@@ -69,13 +69,13 @@ pub struct RingCounts {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
     New,
-    /// Its first entry is being written.
+    /// The first entry is being written.
     Joining,
-    /// `loop`.
+    /// In dskit's `loop`.
     Looping,
-    /// `stopping`: LEAVING is being written.
+    /// In dskit's `stopping`, while LEAVING is being written.
     Leaving,
-    /// `processShutdown` runs in parallel to heartbeats.
+    /// `processShutdown` runs in parallel with heartbeats.
     ShuttingDown,
     Unregistering,
     Done,
@@ -83,7 +83,11 @@ enum Phase {
 
 impl IngesterLifecycler {
     /// A lifecycler that has not started yet. `tokens_file` is the content of the token file, if there is one.
-    pub fn new(config: IngesterLifecyclerConfig, identity: Identity, tokens_file: Option<Tokens>) -> Self {
+    pub fn new(
+        config: IngesterLifecyclerConfig,
+        identity: InstanceIdentity,
+        tokens_file: Option<Tokens>,
+    ) -> Self {
         Self {
             auto_forget: config.autoforget_unhealthy.then(AutoForget::new),
             config,
@@ -96,28 +100,28 @@ impl IngesterLifecycler {
             read_only: false,
             read_only_updated_at: 0,
             verified: false,
-            seen: RingCounts::default(),
+            pending_counts: RingCounts::default(),
             readiness: Readiness::default(),
             phase: Phase::New,
-            busy: None,
+            pending_cas: None,
             stop_requested: false,
-            heartbeat: Alarm::off(Timer::Heartbeat),
-            join_after: Alarm::off(Timer::JoinAfter),
-            observe: Alarm::off(Timer::Observe),
-            final_sleep: Alarm::off(Timer::FinalSleep),
+            heartbeat: Alarm::off(LifecyclerTimer::Heartbeat),
+            join_after: Alarm::off(LifecyclerTimer::JoinAfter),
+            observe: Alarm::off(LifecyclerTimer::Observe),
+            final_sleep: Alarm::off(LifecyclerTimer::FinalSleep),
             counts: RingCounts::default(),
             heartbeats: 0,
-            flush_began: None,
-            flush_took: None,
+            flush_started_at: None,
+            flush_duration: None,
         }
     }
 
-    /// Its state as far as it knows.
+    /// The instance's state, as the lifecycler last set it.
     pub const fn state(&self) -> InstanceState {
         self.state
     }
 
-    /// The tokens it thinks it owns. In the ring, others may have got some of them.
+    /// The tokens that the lifecycler remembers. In the ring, other instances may have taken some of them.
     pub const fn tokens(&self) -> &Tokens {
         &self.tokens
     }
@@ -132,8 +136,7 @@ impl IngesterLifecycler {
         self.phase == Phase::Done
     }
 
-    /// Its identity in the ring.
-    pub const fn identity(&self) -> &Identity {
+    pub const fn identity(&self) -> &InstanceIdentity {
         &self.identity
     }
 
@@ -150,7 +153,7 @@ impl IngesterLifecycler {
         self.heartbeats
     }
 
-    /// The ring when it last wrote to it.
+    /// The ring's instance counts at the last successful write.
     pub const fn counts(&self) -> RingCounts {
         self.counts
     }
@@ -161,8 +164,8 @@ impl IngesterLifecycler {
     }
 
     /// How long the flush took (`shutdown_duration_seconds{op="flush"}`).
-    pub const fn flush_took(&self) -> Option<Duration> {
-        self.flush_took
+    pub const fn flush_duration(&self) -> Option<Duration> {
+        self.flush_duration
     }
 
     /// Whether to delete the token file when it stops.
@@ -171,78 +174,82 @@ impl IngesterLifecycler {
     }
 
     /// Starts the service. Further calls do nothing.
-    pub fn start(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub fn start(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if self.phase != Phase::New {
             return;
         }
-        fx.push(Effect::Running);
+        effects.push(Effect::Running);
         if self.config.tokens_file_path.is_none() {
             let text = "not loading tokens from file, tokens file path is empty";
-            fx.push(self.info("lifecycler.go:694", text).into());
+            effects.push(self.info("lifecycler.go:694", text).into());
         }
         self.phase = Phase::Joining;
-        self.run(Cas::Register, fx);
+        self.start_cas(CasKind::Register, effects);
         if let Some(auto_forget) = &mut self.auto_forget {
-            auto_forget.start(&self.config, ctx, fx);
+            auto_forget.start(&self.config, ctx, effects);
         }
     }
 
-    /// Goes on from what was before the run began, instead of starting. `/ready` has passed.
-    pub fn resume(&mut self, past: Past, ctx: &Context<'_>, fx: &mut Vec<Effect>) {
-        let Past { entry, heartbeats, next_heartbeat } = past;
+    /// Continues from a state that predates the run, instead of starting. `/ready` has already passed.
+    pub fn resume(&mut self, state: ResumeState, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        let ResumeState { entry, heartbeats, next_heartbeat } = state;
         let period = self.config.heartbeat_period;
         self.counts = self.count(Some(ctx.watched), Some(&entry), ctx.wall);
-        self.seen = self.counts;
+        self.pending_counts = self.counts;
         self.state = entry.state;
         self.registered_at = entry.registered_timestamp;
-        self.set_tokens(entry.tokens, fx);
+        self.set_tokens(entry.tokens, effects);
         self.readiness = Readiness::PASSED;
         self.phase = Phase::Looping;
         self.heartbeats = heartbeats;
-        self.heartbeat = Alarm::ticking(Timer::Heartbeat, period, next_heartbeat, fx);
+        self.heartbeat = Alarm::every_from(LifecyclerTimer::Heartbeat, period, next_heartbeat, effects);
         if let Some(auto_forget) = &mut self.auto_forget {
-            auto_forget.resume(period, next_heartbeat, fx);
+            auto_forget.resume(period, next_heartbeat, effects);
         }
     }
 
-    /// Called when one of its timers fires.
-    pub fn timer(&mut self, timer: Timer, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub fn on_timer(
+        &mut self,
+        on_timer: LifecyclerTimer,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) {
         if self.phase == Phase::Done {
             return;
         }
-        match timer {
-            Timer::JoinAfter => self.join_after.arrive(ctx.now, fx),
-            Timer::Observe => self.observe.arrive(ctx.now, fx),
-            Timer::Heartbeat => self.heartbeat.arrive(ctx.now, fx),
-            Timer::FinalSleep => self.final_sleep.arrive(ctx.now, fx),
-            Timer::AutoForget => {
+        match on_timer {
+            LifecyclerTimer::JoinAfter => self.join_after.on_timer(ctx.now, effects),
+            LifecyclerTimer::Observe => self.observe.on_timer(ctx.now, effects),
+            LifecyclerTimer::Heartbeat => self.heartbeat.on_timer(ctx.now, effects),
+            LifecyclerTimer::FinalSleep => self.final_sleep.on_timer(ctx.now, effects),
+            LifecyclerTimer::AutoForget => {
                 if let Some(auto_forget) = &mut self.auto_forget {
-                    auto_forget.timer(ctx, fx);
+                    auto_forget.on_timer(ctx, effects);
                 }
             }
-            Timer::Poll => {}
+            LifecyclerTimer::Poll => {}
         }
-        self.proceed(ctx, fx);
+        self.proceed(ctx, effects);
     }
 
     /// One attempt of a compare-and-swap: returns what to do with the current ring, which is `None` if the key does
     /// not exist.
     pub fn attempt(
         &mut self,
-        cas: Cas,
-        view: Option<View<'_>>,
-        ctx: &mut Context<'_>,
-        fx: &mut Vec<Effect>,
-    ) -> Answer {
+        cas: CasKind,
+        view: Option<DescView<'_>>,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) -> CasDecision {
         match cas {
-            Cas::Register => self.init_ring(view, ctx, fx),
-            Cas::AutoJoin => self.auto_join(view, ctx, fx),
-            Cas::Heartbeat | Cas::ChangeState(_) => self.update(view, ctx, fx),
-            Cas::VerifyTokens => self.verify_tokens(view, ctx, fx),
-            Cas::Unregister => self.unregister(view),
-            Cas::AutoForget => match &mut self.auto_forget {
-                Some(auto_forget) => auto_forget.attempt(&self.config, &self.identity, view, ctx, fx),
-                None => Answer::Unchanged,
+            CasKind::Register => self.init_ring(view, ctx, effects),
+            CasKind::AutoJoin => self.auto_join(view, ctx, effects),
+            CasKind::Heartbeat | CasKind::ChangeState(_) => self.update(view, ctx, effects),
+            CasKind::VerifyTokens => self.verify_tokens(view, ctx, effects),
+            CasKind::Unregister => self.unregister(view),
+            CasKind::AutoForget => match &mut self.auto_forget {
+                Some(auto_forget) => auto_forget.attempt(&self.config, &self.identity, view, ctx, effects),
+                None => CasDecision::Unchanged,
             },
         }
     }
@@ -250,106 +257,111 @@ impl IngesterLifecycler {
     /// Called when a compare-and-swap ends, with the store's error if it failed.
     pub fn cas_done(
         &mut self,
-        cas: Cas,
+        cas: CasKind,
         result: Result<(), String>,
-        ctx: &mut Context<'_>,
-        fx: &mut Vec<Effect>,
+        ctx: &mut LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
     ) {
         if self.phase == Phase::Done {
             return;
         }
-        if cas == Cas::AutoForget {
+        if cas == CasKind::AutoForget {
             if let Some(auto_forget) = &mut self.auto_forget {
-                auto_forget.cas_done(&self.config, result, fx);
+                auto_forget.cas_done(&self.config, result, effects);
             }
             return;
         }
-        if self.busy != Some(cas) {
+        if self.pending_cas != Some(cas) {
             return;
         }
-        self.busy = None;
-        if result.is_ok() && !matches!(cas, Cas::VerifyTokens | Cas::Unregister) {
-            self.counts = self.seen;
+        self.pending_cas = None;
+        if result.is_ok() && !matches!(cas, CasKind::VerifyTokens | CasKind::Unregister) {
+            self.counts = self.pending_counts;
         }
         match (cas, result) {
-            (Cas::Register, Ok(())) => {
+            (CasKind::Register, Ok(())) => {
                 self.phase = Phase::Looping;
-                self.join_after = Alarm::after(Timer::JoinAfter, self.config.join_after, ctx.now, fx);
-                self.heartbeat = Alarm::every(Timer::Heartbeat, self.config.heartbeat_period, ctx.now, fx);
+                self.join_after =
+                    Alarm::after(LifecyclerTimer::JoinAfter, self.config.join_after, ctx.now, effects);
+                self.heartbeat =
+                    Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
             }
-            (Cas::Register, Err(error)) => {
-                self.fail(format!("failed to join the ring {}: {error}", self.ring()), fx)
+            (CasKind::Register, Err(error)) => {
+                self.fail(format!("failed to join the ring {}: {error}", self.ring_name()), effects)
             }
-            (Cas::AutoJoin, Ok(())) => {
+            (CasKind::AutoJoin, Ok(())) => {
                 if !self.config.observe_period.is_zero() {
                     let line = self.info("lifecycler.go:571", "observing tokens before going ACTIVE");
-                    fx.push(line.with("ring", self.ring()).into());
-                    self.observe = Alarm::after(Timer::Observe, self.config.observe_period, ctx.now, fx);
+                    effects.push(line.with("ring", self.ring_name()).into());
+                    self.observe =
+                        Alarm::after(LifecyclerTimer::Observe, self.config.observe_period, ctx.now, effects);
                 }
             }
-            (Cas::AutoJoin, Err(error)) => {
+            (CasKind::AutoJoin, Err(error)) => {
                 self.fail(
-                    format!("failed to pick tokens in the KV store, ring: {}: {error}", self.ring()),
-                    fx,
+                    format!("failed to pick tokens in the KV store, ring: {}: {error}", self.ring_name()),
+                    effects,
                 );
             }
-            (Cas::Heartbeat, Err(error)) => {
+            (CasKind::Heartbeat, Err(error)) => {
                 let caller =
                     if self.phase == Phase::Looping { "lifecycler.go:605" } else { "lifecycler.go:653" };
-                fx.push(self.error(caller, "failed to write to the KV store, sleeping", error).into());
+                effects.push(self.error(caller, "failed to write to the KV store, sleeping", error).into());
             }
-            (Cas::VerifyTokens, result) => self.verification_done(result, ctx, fx),
-            (Cas::ChangeState(InstanceState::Leaving), result) => {
+            (CasKind::VerifyTokens, result) => self.on_verification_done(result, ctx, effects),
+            (CasKind::ChangeState(InstanceState::Leaving), result) => {
                 if let Err(error) = result {
-                    fx.push(self.error("lifecycler.go:636", "failed to set state to LEAVING", error).into());
+                    effects.push(
+                        self.error("lifecycler.go:636", "failed to set state to LEAVING", error).into(),
+                    );
                 }
-                self.process_shutdown(ctx, fx);
+                self.process_shutdown(ctx, effects);
             }
-            (Cas::ChangeState(_), Err(error)) => {
-                fx.push(self.error("lifecycler.go:594", "failed to set state to ACTIVE", error).into());
+            (CasKind::ChangeState(_), Err(error)) => {
+                effects.push(self.error("lifecycler.go:594", "failed to set state to ACTIVE", error).into());
             }
-            (Cas::Unregister, Ok(())) => {
+            (CasKind::Unregister, Ok(())) => {
                 let line = self.info("lifecycler.go:665", "instance removed from the KV store");
-                fx.push(line.with("ring", self.ring()).into());
-                self.finish(fx);
+                effects.push(line.with("ring", self.ring_name()).into());
+                self.finish(effects);
             }
-            (Cas::Unregister, Err(error)) => {
-                let error = format!("failed to unregister from the KV store, ring: {}: {error}", self.ring());
-                self.end(Effect::Failed(error), fx);
+            (CasKind::Unregister, Err(error)) => {
+                let error =
+                    format!("failed to unregister from the KV store, ring: {}: {error}", self.ring_name());
+                self.end(Effect::Failed(error), effects);
             }
-            (Cas::Heartbeat | Cas::ChangeState(_) | Cas::AutoForget, _) => {}
+            (CasKind::Heartbeat | CasKind::ChangeState(_) | CasKind::AutoForget, _) => {}
         }
-        self.proceed(ctx, fx);
+        self.proceed(ctx, effects);
     }
 
     /// Asks the service to stop. If its loop is waiting between two attempts of a compare-and-swap, that wait ends.
-    pub fn stop(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
+    pub fn stop(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if self.phase == Phase::New {
-            self.end(Effect::Stopped, fx);
+            self.end(Effect::Stopped, effects);
         }
         if self.stop_requested || self.phase == Phase::Done {
             return;
         }
         self.stop_requested = true;
-        fx.extend(self.busy.map(Effect::CancelCas));
-        self.proceed(ctx, fx);
+        effects.extend(self.pending_cas.map(Effect::CancelCas));
+        self.proceed(ctx, effects);
     }
 
-    /// Called when the flush is done.
-    pub fn flushed(&mut self, ctx: &mut Context<'_>, fx: &mut Vec<Effect>) {
-        if let Some(began) = self.flush_began.take() {
-            self.flush_took = Some(ctx.now.since(began));
-            self.sleep_finally(ctx, fx);
-            self.proceed(ctx, fx);
+    pub fn on_flushed(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
+        if let Some(started_at) = self.flush_started_at.take() {
+            self.flush_duration = Some(ctx.now.since(started_at));
+            self.start_final_sleep(ctx, effects);
+            self.proceed(ctx, effects);
         }
     }
 
-    fn ring(&self) -> &'static str {
+    fn ring_name(&self) -> &'static str {
         self.config.kind.name()
     }
 
     fn line(&self, level: Level, caller: &'static str, message: &'static str) -> LogLine {
-        self.config.kind.line(level, caller, message)
+        self.config.kind.log_line(level, caller, message)
     }
 
     fn info(&self, caller: &'static str, message: &'static str) -> LogLine {
@@ -357,6 +369,6 @@ impl IngesterLifecycler {
     }
 
     fn error(&self, caller: &'static str, message: &'static str, error: String) -> LogLine {
-        self.line(Level::Error, caller, message).with("ring", self.ring()).with("err", error)
+        self.line(Level::Error, caller, message).with("ring", self.ring_name()).with("err", error)
     }
 }

@@ -1,15 +1,15 @@
-//! The ring's part in an ingester's `/ready`.
+//! The ring checks behind an ingester's `/ready`.
 
 use std::time::Duration;
 
 use super::IngesterLifecycler;
 use crate::base::logfmt::Level;
 use crate::base::time::{Instant, WallTime};
-use crate::dskit::kv::View;
-use crate::dskit::lifecycle::{Context, Effect};
+use crate::dskit::kv::DescView;
+use crate::dskit::lifecycle::{Effect, LifecyclerContext};
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState, NotReady};
 
-/// Result of the checks so far. Once ready, it stays ready.
+/// The result of the checks so far. Once ready, an instance stays ready.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Readiness {
     ready: bool,
@@ -25,24 +25,31 @@ impl IngesterLifecycler {
     /// Whether the instance is ready, or why not (`Lifecycler.CheckReady`).
     ///
     /// `min_ready_duration` starts when `/ready` is first requested, and again after every failed check.
-    pub fn check_ready(&mut self, ctx: &Context<'_>, fx: &mut Vec<Effect>) -> Result<(), String> {
+    pub fn check_ready(
+        &mut self,
+        ctx: &LifecyclerContext<'_>,
+        effects: &mut Vec<Effect>,
+    ) -> Result<(), String> {
         if self.readiness.ready {
             return Ok(());
         }
-        if let Err(error) = self.check_ring(ctx, fx) {
+        if let Err(error) = self.check_ring(ctx, effects) {
             self.readiness.since = None;
             return Err(error);
         }
         let since = *self.readiness.since.get_or_insert(ctx.now);
-        let hold = self.config.min_ready_duration;
-        if ctx.now.since(since) < hold {
-            return Err(format!("waiting for {} after being ready", crate::base::go::duration::format(hold)));
+        let min_duration = self.config.min_ready_duration;
+        if ctx.now.since(since) < min_duration {
+            return Err(format!(
+                "waiting for {} after being ready",
+                crate::base::go::duration::format(min_duration)
+            ));
         }
         self.readiness.ready = true;
         Ok(())
     }
 
-    fn check_ring(&self, ctx: &Context<'_>, fx: &mut Vec<Effect>) -> Result<(), String> {
+    fn check_ring(&self, ctx: &LifecyclerContext<'_>, effects: &mut Vec<Effect>) -> Result<(), String> {
         if self.tokens.is_empty() {
             return Err("this instance owns no tokens".to_owned());
         }
@@ -55,20 +62,21 @@ impl IngesterLifecycler {
                 let text = "found an existing instance(s) with a problem in the ring, this instance cannot \
                             become ready until this problem is resolved. The /ring http endpoint on the \
                             distributor (or single binary) provides visibility into the ring.";
-                let line = self.line(Level::Warn, "lifecycler.go:304", text).with("ring", self.ring());
-                fx.push(line.with("err", error.to_string()).into());
+                let line = self.line(Level::Warn, "lifecycler.go:304", text).with("ring", self.ring_name());
+                effects.push(line.with("err", error.to_string()).into());
                 error.to_string()
             });
         }
-        let own = ctx.watched.entry(&self.identity.id);
-        let own = own.ok_or_else(|| format!("instance {} not found in the ring", self.identity.id))?;
-        instance_is_ready(&own, own.timestamp, HeartbeatHealth::at(ctx.wall, timeout))
+        let own_entry = ctx.watched.entry(&self.identity.id);
+        let own_entry =
+            own_entry.ok_or_else(|| format!("instance {} not found in the ring", self.identity.id))?;
+        instance_is_ready(&own_entry, own_entry.timestamp, HeartbeatHealth::at(ctx.wall, timeout))
             .map_err(|error| error.to_string())
     }
 }
 
 /// `Desc.IsReady`, for the instances in `view`.
-fn ring_is_ready(view: View<'_>, now: WallTime, timeout: Duration) -> Result<(), NotReady> {
+fn ring_is_ready(view: DescView<'_>, now: WallTime, timeout: Duration) -> Result<(), NotReady> {
     let health = HeartbeatHealth::at(now, timeout);
     view.heartbeats()
         .try_for_each(|(_, instance, heartbeat)| instance_is_ready(instance, heartbeat, health))?;
@@ -83,7 +91,7 @@ fn instance_is_ready(
     health: HeartbeatHealth,
 ) -> Result<(), NotReady> {
     let addr = || instance.addr.clone();
-    if !health.covers(heartbeat) {
+    if !health.is_recent(heartbeat) {
         return Err(NotReady::PastHeartbeatTimeout { addr: addr() });
     }
     match instance.state {

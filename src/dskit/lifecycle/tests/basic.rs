@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use super::driver::{START, World, entry};
+use super::driver::{START, TestWorld, entry};
 use crate::base::prng::Prng;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::InstanceDesc;
@@ -8,8 +8,8 @@ use crate::dskit::ring::InstanceState::{Active, Joining, Leaving, Left, Pending}
 
 #[test]
 fn a_distributor_registers_as_active_with_one_token() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Distributor, "a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Distributor, "a", |_| {});
     assert_eq!(world.nodes[a].basic().state(), Pending);
     world.run_to(12_000);
     assert_eq!(world.writes_of("a"), [(0, Active, 1), (5000, Active, 1), (10_000, Active, 1)]);
@@ -19,23 +19,23 @@ fn a_distributor_registers_as_active_with_one_token() {
 }
 
 #[test]
-fn a_ring_client_mostly_hears_of_active_after_the_first_look() {
-    let at_once = (0..200).filter(|seed| {
-        let mut world = World::new();
+fn the_first_poll_usually_misses_the_active_state() {
+    let immediate = (0..200).filter(|seed| {
+        let mut world = TestWorld::new();
         world.prng = Prng::stream(*seed, "test", 0);
-        let a = world.basic(RingKind::Scheduler, "a", |_| {});
+        let a = world.start_basic(RingKind::Scheduler, "a", |_| {});
         world.run_to(2000);
         world.nodes[a].running_at == Some(1000)
     });
-    assert!((30..70).contains(&at_once.count()));
+    assert!((30..70).contains(&immediate.count()));
 }
 
 #[test]
-fn a_ring_managers_instance_is_joining_for_the_second_that_the_store_needs() {
+fn a_managed_instance_stays_joining_for_one_second() {
     for (kind, tokens) in [(RingKind::Scheduler, 1), (RingKind::IndexGateway, 128), (RingKind::Compactor, 1)]
     {
-        let mut world = World::new();
-        let a = world.basic(kind, "a", |_| {});
+        let mut world = TestWorld::new();
+        let a = world.start_basic(kind, "a", |_| {});
         world.run_to(999);
         assert_eq!((world.state("a"), world.nodes[a].running_at), (Some(Joining), None));
         world.run_to(16_000);
@@ -49,58 +49,61 @@ fn a_ring_managers_instance_is_joining_for_the_second_that_the_store_needs() {
 fn an_instance_that_returns_keeps_its_tokens_and_its_registration() {
     let old = entry("a", Active, 64, 1..=1);
     for (kind, state) in [(RingKind::Ruler, Active), (RingKind::Scheduler, Joining)] {
-        let mut world = World::with("a", old.clone());
-        let a = world.basic(kind, "a", |config| config.num_tokens = 3);
+        let mut world = TestWorld::with_entry("a", old.clone());
+        let a = world.start_basic(kind, "a", |config| config.num_tokens = 3);
         world.run_to(0);
-        let now = world.entry("a").unwrap();
-        assert_eq!((now.state, now.timestamp, now.registered_timestamp), (state, START, START - 1000));
-        assert!(now.tokens.len() == 3 && now.tokens.contains(&1));
-        assert_eq!(world.nodes[a].basic().tokens(), &now.tokens);
+        let current = world.entry("a").unwrap();
+        assert_eq!(
+            (current.state, current.timestamp, current.registered_timestamp),
+            (state, START, START - 1000)
+        );
+        assert!(current.tokens.len() == 3 && current.tokens.contains(&1));
+        assert_eq!(world.nodes[a].basic().tokens(), &current.tokens);
     }
 }
 
 #[test]
 fn more_tokens_than_asked_for_are_kept() {
-    let mut world = World::with("a", entry("a", Active, 64, 1..=5));
-    world.basic(RingKind::Distributor, "a", |_| {});
+    let mut world = TestWorld::with_entry("a", entry("a", Active, 64, 1..=5));
+    world.start_basic(RingKind::Distributor, "a", |_| {});
     world.run_to(0);
     assert_eq!(*world.entry("a").unwrap().tokens, [1, 2, 3, 4, 5]);
 }
 
 #[test]
-fn an_entry_of_the_same_second_delays_the_registration_by_one() {
-    let mut world = World::with("a", entry("a", Active, 0, 1..=1));
-    let a = world.basic(RingKind::Distributor, "a", |_| {});
+fn an_entry_of_the_same_second_delays_registration_by_a_second() {
+    let mut world = TestWorld::with_entry("a", entry("a", Active, 0, 1..=1));
+    let a = world.start_basic(RingKind::Distributor, "a", |_| {});
     world.run_to(5000);
     assert_eq!(world.writes_of("a")[0], (1000, Active, 1));
-    assert_eq!(world.nodes[a].logged("instance found in the ring"), [0, 1000]);
+    assert_eq!(world.nodes[a].logged_at("instance found in the ring"), [0, 1000]);
 }
 
 #[test]
 fn tokens_come_back_from_the_file_unless_the_ring_has_some() {
     let file = || Some((10..=10).collect());
     let path = || Some("/data/scheduler.tokens".into());
-    let mut world = World::new();
-    let a =
-        world.basic_with_file(RingKind::Scheduler, "a", file(), |config| config.tokens_file_path = path());
+    let mut world = TestWorld::new();
+    let a = world
+        .start_basic_with_file(RingKind::Scheduler, "a", file(), |config| config.tokens_file_path = path());
     world.run_to(0);
     assert_eq!(*world.entry("a").unwrap().tokens, [10]);
     assert_eq!(world.entry("a").unwrap().registered_timestamp, START);
     assert_eq!(world.nodes[a].messages()[0], "instance not found in the ring");
 
-    let mut world = World::with("a", entry("a", Active, 64, 7..=7));
-    let a =
-        world.basic_with_file(RingKind::Scheduler, "a", file(), |config| config.tokens_file_path = path());
+    let mut world = TestWorld::with_entry("a", entry("a", Active, 64, 7..=7));
+    let a = world
+        .start_basic_with_file(RingKind::Scheduler, "a", file(), |config| config.tokens_file_path = path());
     world.run_to(0);
     assert_eq!(*world.entry("a").unwrap().tokens, [7]);
     assert_eq!(world.nodes[a].messages()[1], "not loading tokens from file, instance already in the ring");
-    assert_eq!(world.nodes[a].file.as_deref(), Some([7].as_slice()), "the file follows the ring");
+    assert_eq!(world.nodes[a].tokens_file.as_deref(), Some([7].as_slice()), "the file follows the ring");
 }
 
 #[test]
-fn it_stops_through_leaving_to_left_in_one_instant() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Scheduler, "a", |_| {});
+fn stopping_writes_leaving_and_left_in_one_instant() {
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Scheduler, "a", |_| {});
     world.run_to(20_500);
     world.stop(a);
     world.run_to(60_000);
@@ -112,25 +115,26 @@ fn it_stops_through_leaving_to_left_in_one_instant() {
 
 #[test]
 fn heartbeats_go_on_while_leaving_waits_for_the_clock() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Distributor, "a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Distributor, "a", |_| {});
     world.run_to(12_000);
     world.clock_offset = -60;
     world.stop(a);
     world.run_to(60_000);
-    // LEAVING gives up at 21 s; the heartbeat that began at 17 s beside it is waited for, to 26 s.
-    let log = &world.nodes[a];
-    assert_eq!(log.logged("failed to change instance state in the ring"), [21_000]);
-    assert_eq!(log.logged("failed to change instance state to LEAVING in the ring"), [21_000]);
-    assert_eq!(log.logged("failed to heartbeat instance in the ring")[0], 26_000);
-    assert!(log.stopped_at() >= Some(26_000));
+    // The change to LEAVING gives up at 21 s. The shutdown then waits until 26 s for the heartbeat that began
+    // at 17 s.
+    let node = &world.nodes[a];
+    assert_eq!(node.logged_at("failed to change instance state in the ring"), [21_000]);
+    assert_eq!(node.logged_at("failed to change instance state to LEAVING in the ring"), [21_000]);
+    assert_eq!(node.logged_at("failed to heartbeat instance in the ring")[0], 26_000);
+    assert!(node.stopped_at() >= Some(26_000));
     assert_eq!(world.state("a"), None);
 }
 
 #[test]
-fn stopped_before_it_is_registered_it_fails_and_leaves_things_as_they_are() {
-    let mut world = World::with("a", entry("a", Active, 0, 1..=1));
-    let a = world.basic(RingKind::Distributor, "a", |_| {});
+fn stopping_before_registration_fails_and_changes_nothing() {
+    let mut world = TestWorld::with_entry("a", entry("a", Active, 0, 1..=1));
+    let a = world.start_basic(RingKind::Distributor, "a", |_| {});
     world.run_to(500);
     world.stop(a);
     let error = "register instance in the ring: failed to CAS-update key collectors/ring: context canceled";
@@ -139,13 +143,13 @@ fn stopped_before_it_is_registered_it_fails_and_leaves_things_as_they_are() {
 }
 
 #[test]
-fn stopped_while_it_registers_it_is_never_running() {
+fn stopping_during_registration_skips_running() {
     let error = "unable to start scheduler ring manager subservices: context canceled";
     for (kind, state, failure) in
         [(RingKind::Distributor, Active, None), (RingKind::Scheduler, Joining, Some(error))]
     {
-        let mut world = World::new();
-        let a = world.basic(kind, "a", |_| {});
+        let mut world = TestWorld::new();
+        let a = world.start_basic(kind, "a", |_| {});
         world.stop(a);
         world.run_to(5000);
         assert_eq!(world.writes_of("a"), [(0, state, 1), (1000, Leaving, 1), (1000, Left, 0)]);
@@ -156,8 +160,8 @@ fn stopped_while_it_registers_it_is_never_running() {
 
 #[test]
 fn an_entry_that_is_active_already_needs_no_write() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Scheduler, "a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Scheduler, "a", |_| {});
     world.run_to(500);
     world.desc.ingesters.get_mut("a").unwrap().state = Active;
     world.run_to(14_000);
@@ -167,9 +171,9 @@ fn an_entry_that_is_active_already_needs_no_write() {
 }
 
 #[test]
-fn stopped_on_its_way_to_active_it_leaves_the_ring_and_its_manager_fails() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Scheduler, "a", |_| {});
+fn stopping_before_active_unregisters_and_fails_the_manager() {
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Scheduler, "a", |_| {});
     world.run_to(500);
     world.stop(a);
     world.run_to(5000);
@@ -182,8 +186,8 @@ fn stopped_on_its_way_to_active_it_leaves_the_ring_and_its_manager_fails() {
 
 #[test]
 fn a_store_that_refuses_active_takes_the_instance_down() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Compactor, "a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Compactor, "a", |_| {});
     world.run_to(500);
     world.clock_offset = -3600;
     world.run_to(60_000);
@@ -195,8 +199,8 @@ fn a_store_that_refuses_active_takes_the_instance_down() {
 
 #[test]
 fn a_forgotten_but_living_instance_is_back_at_its_next_heartbeat() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Ruler, "a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Ruler, "a", |_| {});
     world.run_to(12_000);
     let before = world.entry("a").unwrap().clone();
     world.forget("a");
@@ -212,10 +216,10 @@ fn a_forgotten_but_living_instance_is_back_at_its_next_heartbeat() {
 #[test]
 fn dead_entries_are_forgotten_at_the_first_heartbeat_after_their_time() {
     for (kind, periods, heartbeat) in [(RingKind::Distributor, 2, 5), (RingKind::Scheduler, 10, 15)] {
-        let mut world = World::new();
-        // Dead for its whole time at the first heartbeat, for more than that at the second.
+        let mut world = TestWorld::new();
+        // The entry's age equals the forget period at the first heartbeat, and exceeds it at the second.
         world.put("dead", entry("dead", Leaving, periods * 60 - heartbeat, 1..=1));
-        let a = world.basic(kind, "a", |_| {});
+        let a = world.start_basic(kind, "a", |_| {});
         world.run_to(2 * heartbeat as u64 * 1000 - 1);
         assert!(world.entry("dead").is_some(), "{kind:?}");
         world.run_to(2 * heartbeat as u64 * 1000);
@@ -227,8 +231,8 @@ fn dead_entries_are_forgotten_at_the_first_heartbeat_after_their_time() {
 
 #[test]
 fn forgetting_names_the_instance_its_heartbeat_and_the_period() {
-    let mut world = World::with("dead", entry("dead", Active, 700, 1..=1));
-    let a = world.basic(RingKind::Distributor, "a", |_| {});
+    let mut world = TestWorld::with_entry("dead", entry("dead", Active, 700, 1..=1));
+    let a = world.start_basic(RingKind::Distributor, "a", |_| {});
     world.run_to(5000);
     let warning = "level=warn caller=basic_lifecycler_delegates.go:147 component=distributor \
                    msg=\"auto-forgetting instance from the ring because it is unhealthy for a long time\" \
@@ -238,9 +242,9 @@ fn forgetting_names_the_instance_its_heartbeat_and_the_period() {
 }
 
 #[test]
-fn an_instance_that_finds_its_own_entry_too_old_writes_it_all_the_same() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Distributor, "a", |_| {});
+fn an_instance_rewrites_its_own_expired_entry() {
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Distributor, "a", |_| {});
     world.run_to(4000);
     world.desc.ingesters.get_mut("a").unwrap().timestamp = START - 700;
     world.run_to(6000);
@@ -251,10 +255,10 @@ fn an_instance_that_finds_its_own_entry_too_old_writes_it_all_the_same() {
 
 #[test]
 fn distributors_count_the_active_and_healthy_ones_at_their_heartbeats() {
-    let mut world = World::new();
+    let mut world = TestWorld::new();
     world.put("old", entry("old", Active, 90, 1..=1));
     world.put("leaving", entry("leaving", Leaving, 0, 2..=2));
-    let nodes = ["a", "b"].map(|id| world.basic(RingKind::Distributor, id, |_| {}));
+    let nodes = ["a", "b"].map(|id| world.start_basic(RingKind::Distributor, id, |_| {}));
     world.run_to(4000);
     assert_eq!(nodes.map(|node| world.nodes[node].basic().healthy_instances()), [0, 0]);
     world.run_to(5000);
@@ -267,28 +271,28 @@ fn distributors_count_the_active_and_healthy_ones_at_their_heartbeats() {
 
 #[test]
 fn a_manager_polls_until_its_ring_client_shows_the_new_state() {
-    let mut world = World::new();
-    world.stale = Some(crate::dskit::ring::Desc::default());
-    let a = world.basic(RingKind::Scheduler, "a", |_| {});
+    let mut world = TestWorld::new();
+    world.stale_view = Some(crate::dskit::ring::Desc::default());
+    let a = world.start_basic(RingKind::Scheduler, "a", |_| {});
     world.run_to(3000);
-    assert_eq!(world.nodes[a].logged("waiting until scheduler is JOINING in the ring"), [0]);
-    assert_eq!(world.nodes[a].logged("scheduler is JOINING in the ring"), [0; 0]);
-    world.stale = Some(world.desc.clone());
+    assert_eq!(world.nodes[a].logged_at("waiting until scheduler is JOINING in the ring"), [0]);
+    assert_eq!(world.nodes[a].logged_at("scheduler is JOINING in the ring"), [0; 0]);
+    world.stale_view = Some(world.desc.clone());
     world.run_to(4000);
-    let joining = world.nodes[a].logged("scheduler is JOINING in the ring");
+    let joining = world.nodes[a].logged_at("scheduler is JOINING in the ring");
     assert!(joining.len() == 1 && joining[0] > 3000, "{joining:?}");
-    assert_eq!(world.nodes[a].logged("waiting until scheduler is ACTIVE in the ring"), joining);
+    assert_eq!(world.nodes[a].logged_at("waiting until scheduler is ACTIVE in the ring"), joining);
     assert_eq!((world.state("a"), world.nodes[a].running_at), (Some(Active), None));
-    world.stale = None;
+    world.stale_view = None;
     world.run_to(5000);
     assert!(world.nodes[a].running_at > Some(4000));
 }
 
 #[test]
-fn stopped_while_it_polls_a_manager_leaves_and_fails() {
-    let mut world = World::new();
-    world.stale = Some(crate::dskit::ring::Desc::default());
-    let a = world.basic(RingKind::Scheduler, "a", |_| {});
+fn stopping_a_polling_manager_unregisters_and_fails() {
+    let mut world = TestWorld::new();
+    world.stale_view = Some(crate::dskit::ring::Desc::default());
+    let a = world.start_basic(RingKind::Scheduler, "a", |_| {});
     world.run_to(3000);
     world.stop(a);
     assert_eq!(world.nodes[a].failure(), Some("context canceled"));

@@ -1,14 +1,14 @@
 use std::time::Duration;
 
-use super::driver::{START, World, entry};
+use super::driver::{START, TestWorld, entry};
 use crate::dskit::lifecycle::RingCounts;
 use crate::dskit::ring::InstanceDesc;
 use crate::dskit::ring::InstanceState::{Active, Joining, Left, Pending};
 
 #[test]
 fn a_new_ingester_is_pending_for_a_second_and_then_active_with_tokens() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(999);
     assert_eq!(world.state("a"), Some(Pending));
     assert_eq!(world.nodes[a].running_at, Some(0));
@@ -24,9 +24,9 @@ fn a_new_ingester_is_pending_for_a_second_and_then_active_with_tokens() {
 }
 
 #[test]
-fn its_state_is_active_and_its_tokens_are_drawn_before_the_ring_has_them() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+fn local_state_and_tokens_change_before_the_ring_does() {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(500);
     let lifecycler = world.nodes[a].ingester();
     assert_eq!(lifecycler.state(), Active);
@@ -37,9 +37,9 @@ fn its_state_is_active_and_its_tokens_are_drawn_before_the_ring_has_them() {
 }
 
 #[test]
-fn it_waits_for_join_after_in_pending_with_heartbeats() {
-    let mut world = World::new();
-    world.ingester("a", |config| config.join_after = Duration::from_millis(7500));
+fn stays_pending_with_heartbeats_until_join_after() {
+    let mut world = TestWorld::new();
+    world.start_ingester("a", |config| config.join_after = Duration::from_millis(7500));
     world.run_to(11_000);
     let expected = [(0, Pending, 0), (5000, Pending, 0), (7500, Active, 128), (10_000, Active, 128)];
     assert_eq!(world.writes_of("a"), expected);
@@ -47,9 +47,9 @@ fn it_waits_for_join_after_in_pending_with_heartbeats() {
 
 #[test]
 fn ingesters_that_start_together_own_different_tokens() {
-    let mut world = World::new();
+    let mut world = TestWorld::new();
     for id in ["a", "b", "c"] {
-        world.ingester(id, |_| {});
+        world.start_ingester(id, |_| {});
     }
     world.run_to(6000);
     let all = crate::dskit::ring::Tokens::from_iter(
@@ -62,27 +62,27 @@ fn ingesters_that_start_together_own_different_tokens() {
 }
 
 #[test]
-fn it_counts_the_ring_by_health_and_zone_whenever_it_has_written() {
-    let mut world = World::new();
+fn every_write_counts_instances_by_health_and_zone() {
+    let mut world = TestWorld::new();
     for (id, zone, state, age) in
         [("b", "", Active, 0), ("c", "west", Active, 0), ("d", "west", Active, 58), ("e", "east", Pending, 0)]
     {
         world.put(id, InstanceDesc { zone: zone.into(), ..entry(id, state, age, []) });
     }
-    let a = world.ingester("a", |_| {});
+    let a = world.start_ingester("a", |_| {});
     world.run_to(0);
-    let at_first = RingCounts { instances: 5, healthy_instances: 3, healthy_instances_in_zone: 1, zones: 3 };
-    assert_eq!(world.nodes[a].ingester().counts(), at_first);
+    let initial = RingCounts { instances: 5, healthy_instances: 3, healthy_instances_in_zone: 1, zones: 3 };
+    assert_eq!(world.nodes[a].ingester().counts(), initial);
     world.run_to(5000);
-    // By then it is ACTIVE itself, and d's heartbeat is too old.
-    let later = RingCounts { healthy_instances_in_zone: 2, ..at_first };
+    // By now a is ACTIVE, and d's heartbeat is too old.
+    let later = RingCounts { healthy_instances_in_zone: 2, ..initial };
     assert_eq!(world.nodes[a].ingester().counts(), later);
 }
 
 #[test]
 fn a_forgotten_but_living_ingester_is_back_at_its_next_heartbeat_with_its_tokens() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
     let before = world.entry("a").unwrap().clone();
     world.forget("a");
@@ -100,9 +100,9 @@ fn a_forgotten_but_living_ingester_is_back_at_its_next_heartbeat_with_its_tokens
 }
 
 #[test]
-fn a_heartbeat_in_the_second_of_the_forgetting_needs_another_second() {
-    let mut world = World::new();
-    world.ingester("a", |_| {});
+fn a_heartbeat_in_the_tombstones_second_is_retried() {
+    let mut world = TestWorld::new();
+    world.start_ingester("a", |_| {});
     world.run_to(4999);
     world.desc.ingesters.get_mut("a").unwrap().state = Left;
     world.desc.ingesters.get_mut("a").unwrap().timestamp = START + 5;
@@ -113,16 +113,17 @@ fn a_heartbeat_in_the_second_of_the_forgetting_needs_another_second() {
 }
 
 #[test]
-fn a_clock_set_back_costs_nine_seconds_a_heartbeat_and_one_held_tick() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+fn a_clock_set_back_makes_each_heartbeat_fail_after_nine_seconds() {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
     world.clock_offset = -100;
     world.run_to(34_000);
 
     let text = "failed to write to the KV store, sleeping";
-    // The tick of 15 s takes until 24; that of 20 waited; those that came meanwhile are lost.
-    assert_eq!(world.nodes[a].logged(text), [24_000, 33_000]);
+    // The heartbeat of 15 s takes until 24 s. The tick of 20 s is held until then, and further ticks during a
+    // wait are lost.
+    assert_eq!(world.nodes[a].logged_at(text), [24_000, 33_000]);
     assert_eq!(world.nodes[a].ingester().heartbeats(), 5);
     let line = "level=error caller=lifecycler.go:605 component=ingester \
                 msg=\"failed to write to the KV store, sleeping\" ring=ingester \
@@ -133,13 +134,13 @@ fn a_clock_set_back_costs_nine_seconds_a_heartbeat_and_one_held_tick() {
 
 #[test]
 fn a_heartbeat_publishes_the_tokens_that_a_conflict_left_over() {
-    let mut world = World::new();
-    let b = world.ingester("b", |_| {});
+    let mut world = TestWorld::new();
+    let b = world.start_ingester("b", |_| {});
     world.run_to(12_000);
     let tokens = world.entry("b").unwrap().tokens.clone();
     world.put("a", entry("a", Active, -12, tokens.iter().copied().take(28)));
     assert_eq!(world.entry("b").unwrap().timestamp, START + 10, "the loss itself is no news");
-    // Not even the winner's end brings them back.
+    // The tokens don't come back even after the winner is forgotten.
     world.forget("a");
     world.run_to(15_000);
 
@@ -150,8 +151,8 @@ fn a_heartbeat_publishes_the_tokens_that_a_conflict_left_over() {
 
 #[test]
 fn a_killed_ingester_keeps_its_entry_for_ever() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
     world.kill(a);
     world.run_to(3_600_000);
@@ -161,12 +162,12 @@ fn a_killed_ingester_keeps_its_entry_for_ever() {
 
 #[test]
 fn an_ingester_killed_while_joining_never_comes_back_by_itself() {
-    let mut world = World::new();
-    let a = world.ingester("a", |config| config.observe_period = Duration::from_secs(10));
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |config| config.observe_period = Duration::from_secs(10));
     world.run_to(5000);
     assert_eq!(world.state("a"), Some(Joining));
     world.kill(a);
-    let again = world.ingester("a", |_| {});
+    let restarted = world.start_ingester("a", |_| {});
     world.run_to(30_000);
-    assert!(world.nodes[again].failure().is_some());
+    assert!(world.nodes[restarted].failure().is_some());
 }

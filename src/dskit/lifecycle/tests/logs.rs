@@ -1,15 +1,15 @@
-//! Log lines of real processes, as the captures have them: without times, in their order.
+//! Compares lifecycler logs with lines captured from real processes, in order and without timestamps.
 
 use std::time::Duration;
 
-use super::driver::{World, entry, identity};
+use super::driver::{TestWorld, entry, identity};
 use crate::dskit::lifecycle::{IngesterLifecycler, IngesterLifecyclerConfig, Lifecycler, RingKind};
 use crate::dskit::ring::InstanceState::Active;
 
 #[test]
-fn an_ingester_speaks_like_a_real_one() {
-    let mut world = World::new();
-    let a = world.ingester("loki-3", |_| {});
+fn ingester_logs_match_real_ones() {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("loki-3", |_| {});
     world.run_to(40_500);
     world.stop(a);
     world.run_to(60_000);
@@ -37,50 +37,50 @@ fn an_ingester_speaks_like_a_real_one() {
 
 #[test]
 fn a_final_sleep_of_ten_seconds_is_seen_in_the_log() {
-    let mut world = World::new();
-    let a = world.ingester("loki-3", |config| config.final_sleep = Duration::from_secs(10));
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("loki-3", |config| config.final_sleep = Duration::from_secs(10));
     world.run_to(32_030);
     world.stop(a);
     world.run_to(60_000);
     let log = world.nodes[a].log_lines();
     assert!(log[6].ends_with("msg=\"lifecycler entering final sleep before shutdown\" final_sleep=10s"));
-    assert_eq!(world.nodes[a].logged("instance removed from the KV store"), [42_030]);
+    assert_eq!(world.nodes[a].logged_at("instance removed from the KV store"), [42_030]);
 }
 
 #[test]
 fn a_pattern_ingester_names_itself_and_a_limits_service_has_nothing_to_transfer() {
-    let mut world = World::new();
-    let a = world.ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
     world.run_to(0);
     let line = "level=info caller=lifecycler.go:562 component=pattern-ingester \
                 msg=\"auto-joining cluster after timeout\" ring=pattern-ingester";
     assert_eq!(world.nodes[a].log_lines()[2], line);
 
-    let mut world = World::new();
-    let a = world.ingester("loki-3", |config| {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("loki-3", |config| {
         *config = IngesterLifecyclerConfig::new(RingKind::IngestLimits, false);
         config.flush_on_shutdown = true;
     });
     world.run_to(12_000);
     world.stop(a);
     world.run_to(12_000);
-    assert_eq!(world.nodes[a].logged("transfers are disabled"), [0; 0]);
-    assert_eq!(world.nodes[a].ingester().flush_took(), None);
+    assert_eq!(world.nodes[a].logged_at("transfers are disabled"), [0; 0]);
+    assert_eq!(world.nodes[a].ingester().flush_duration(), None);
     assert_eq!(world.nodes[a].stopped_at(), Some(12_000));
 }
 
 #[test]
 fn a_restarted_process_finds_its_entries() {
-    let mut world = World::with("loki-3", entry("loki-3", Active, 64, 1..=128));
-    let ingester = world.ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
+    let mut world = TestWorld::with_entry("loki-3", entry("loki-3", Active, 64, 1..=128));
+    let ingester = world.start_ingester("loki-3", |config| config.kind = RingKind::PatternIngester);
     world.run_to(0);
     let line = "level=info caller=lifecycler.go:747 component=pattern-ingester \
                 msg=\"existing instance found in ring\" state=ACTIVE tokens=128 ring=pattern-ingester \
                 readOnly=false readOnlyStateUpdate=0001-01-01T00:00:00Z";
     assert_eq!(world.nodes[ingester].log_lines()[1], line);
 
-    let mut world = World::with("loki-3", entry("loki-3", Active, 64, 1..=1));
-    let distributor = world.basic(RingKind::Distributor, "loki-3", |_| {});
+    let mut world = TestWorld::with_entry("loki-3", entry("loki-3", Active, 64, 1..=1));
+    let distributor = world.start_basic(RingKind::Distributor, "loki-3", |_| {});
     world.run_to(0);
     let line = "level=info caller=basic_lifecycler.go:322 component=distributor \
                 msg=\"instance found in the ring\" instance=loki-3 ring=distributor state=ACTIVE tokens=1 \
@@ -89,9 +89,9 @@ fn a_restarted_process_finds_its_entries() {
 }
 
 #[test]
-fn a_scheduler_and_a_compactor_speak_like_real_ones() {
-    let mut world = World::new();
-    let a = world.basic(RingKind::Scheduler, "loki-3", |_| {});
+fn scheduler_and_compactor_logs_match_real_ones() {
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Scheduler, "loki-3", |_| {});
     world.run_to(33_000);
     world.stop(a);
     world.run_to(60_000);
@@ -112,8 +112,8 @@ fn a_scheduler_and_a_compactor_speak_like_real_ones() {
         ]
     );
 
-    let mut world = World::new();
-    let a = world.basic(RingKind::Compactor, "loki-3", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_basic(RingKind::Compactor, "loki-3", |_| {});
     world.run_to(2000);
     assert_eq!(
         world.nodes[a].log_lines()[2..],
@@ -127,9 +127,9 @@ fn a_scheduler_and_a_compactor_speak_like_real_ones() {
 }
 
 #[test]
-fn with_a_failed_store_they_speak_like_real_ones() {
-    let mut world = World::new();
-    let pattern = world.ingester("loki-1", |config| config.kind = RingKind::PatternIngester);
+fn logs_with_a_failed_store_match_real_ones() {
+    let mut world = TestWorld::new();
+    let pattern = world.start_ingester("loki-1", |config| config.kind = RingKind::PatternIngester);
     world.run_to(2500);
     world.store_error = Some("unexpected state: Failed");
     world.stop(pattern);
@@ -147,8 +147,8 @@ fn with_a_failed_store_they_speak_like_real_ones() {
     let error = "failed to unregister from the KV store, ring: pattern-ingester: unexpected state: Failed";
     assert_eq!(world.nodes[pattern].failure(), Some(error));
 
-    let mut world = World::new();
-    let distributor = world.basic(RingKind::Distributor, "loki-1", |_| {});
+    let mut world = TestWorld::new();
+    let distributor = world.start_basic(RingKind::Distributor, "loki-1", |_| {});
     world.run_to(2500);
     world.store_error = Some("unexpected state: Failed");
     world.stop(distributor);
@@ -171,15 +171,15 @@ fn with_a_failed_store_they_speak_like_real_ones() {
 }
 
 #[test]
-fn a_lifecycler_that_never_started_stops_without_a_word() {
+fn a_lifecycler_that_never_started_stops_without_logging() {
     let config = IngesterLifecyclerConfig::new(RingKind::Ingester, false);
-    let mut world = World::new();
-    let started = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let node = world.start_ingester("a", |_| {});
     let fresh = IngesterLifecycler::new(config, identity("b"), None);
-    world.nodes[started].lifecycler = Lifecycler::Ingester(fresh);
-    world.nodes[started].lines.clear();
-    world.kill(started);
-    world.stop(started);
-    assert_eq!(world.nodes[started].stopped_at(), Some(0));
-    assert_eq!(world.nodes[started].log_lines(), [""; 0]);
+    world.nodes[node].lifecycler = Lifecycler::Ingester(fresh);
+    world.nodes[node].lines.clear();
+    world.kill(node);
+    world.stop(node);
+    assert_eq!(world.nodes[node].stopped_at(), Some(0));
+    assert_eq!(world.nodes[node].log_lines(), [""; 0]);
 }

@@ -1,16 +1,16 @@
 use std::time::Duration;
 
-use super::driver::{World, entry};
+use super::driver::{TestWorld, entry};
 use crate::dskit::ring::InstanceState::{Active, Joining, Pending};
 
-fn observing(world: &mut World, id: &str) -> usize {
-    world.ingester(id, |config| config.observe_period = Duration::from_secs(7))
+fn start_with_observe_period(world: &mut TestWorld, id: &str) -> usize {
+    world.start_ingester(id, |config| config.observe_period = Duration::from_secs(7))
 }
 
 #[test]
-fn it_is_joining_for_the_observe_period_and_then_active() {
-    let mut world = World::new();
-    let a = observing(&mut world, "a");
+fn an_ingester_is_joining_for_the_observe_period_and_then_active() {
+    let mut world = TestWorld::new();
+    let a = start_with_observe_period(&mut world, "a");
     world.run_to(9000);
     let expected = [(0, Pending, 0), (1000, Joining, 128), (5000, Joining, 128), (8000, Active, 128)];
     assert_eq!(world.writes_of("a"), expected);
@@ -25,9 +25,9 @@ fn it_is_joining_for_the_observe_period_and_then_active() {
 }
 
 #[test]
-fn lost_tokens_are_drawn_anew_and_observed_again() {
-    let mut world = World::new();
-    let b = observing(&mut world, "b");
+fn lost_tokens_are_replaced_and_observed_again() {
+    let mut world = TestWorld::new();
+    let b = start_with_observe_period(&mut world, "b");
     world.run_to(6000);
     let tokens = world.entry("b").unwrap().tokens.clone();
     world.put("a", entry("a", Active, -6, tokens.iter().copied().take(28)));
@@ -44,14 +44,14 @@ fn lost_tokens_are_drawn_anew_and_observed_again() {
     assert_eq!(world.state("b"), Some(Joining));
     world.run_to(16_000);
     assert_eq!(world.state("b"), Some(Active));
-    assert_eq!(world.nodes[b].logged("token verification failed, observing"), [8000]);
-    assert_eq!(world.nodes[b].logged("token verification successful"), [15_000]);
+    assert_eq!(world.nodes[b].logged_at("token verification failed, observing"), [8000]);
+    assert_eq!(world.nodes[b].logged_at("token verification successful"), [15_000]);
 }
 
 #[test]
 fn tokens_that_cannot_be_verified_are_observed_again() {
-    let mut world = World::new();
-    let a = observing(&mut world, "a");
+    let mut world = TestWorld::new();
+    let a = start_with_observe_period(&mut world, "a");
     world.run_to(7000);
     world.store_error = Some("unexpected state: Failed");
     world.run_to(8000);

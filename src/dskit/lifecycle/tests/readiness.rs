@@ -1,12 +1,12 @@
 use std::time::Duration;
 
-use super::driver::{World, entry};
+use super::driver::{TestWorld, entry};
 use crate::dskit::ring::InstanceState::{Active, Leaving};
 
 #[test]
-fn it_is_ready_fifteen_seconds_after_the_first_request_and_stays_so() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+fn becomes_ready_fifteen_seconds_after_the_first_request_and_stays_ready() {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     assert_eq!(world.check_ready(a).unwrap_err(), "this instance owns no tokens");
     world.run_to(40_000);
     for millis in [40_000, 50_000, 54_999] {
@@ -21,8 +21,8 @@ fn it_is_ready_fifteen_seconds_after_the_first_request_and_stays_so() {
 
 #[test]
 fn a_failed_check_starts_the_fifteen_seconds_again() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(2000);
     assert!(world.check_ready(a).is_err());
     world.put("b", entry("b", Leaving, -2, 1..3));
@@ -37,8 +37,8 @@ fn a_failed_check_starts_the_fifteen_seconds_again() {
 
 #[test]
 fn one_dead_instance_keeps_a_new_one_from_becoming_ready_and_is_named_by_its_address() {
-    let mut world = World::with("b", entry("b", Leaving, 58, 1..3));
-    let a = world.ingester("a", |config| config.min_ready_duration = Duration::ZERO);
+    let mut world = TestWorld::with_entry("b", entry("b", Leaving, 58, 1..3));
+    let a = world.start_ingester("a", |config| config.min_ready_duration = Duration::ZERO);
     world.run_to(2001);
     for _ in 0..2 {
         assert_eq!(world.check_ready(a).unwrap_err(), "instance b:9095 past heartbeat timeout");
@@ -52,9 +52,9 @@ fn one_dead_instance_keeps_a_new_one_from_becoming_ready_and_is_named_by_its_add
 }
 
 #[test]
-fn it_may_look_at_itself_alone() {
-    let mut world = World::with("b", entry("b", Active, 300, 1..3));
-    let a = world.ingester("a", |config| {
+fn without_ring_health_only_the_own_entry_is_checked() {
+    let mut world = TestWorld::with_entry("b", entry("b", Active, 300, 1..3));
+    let a = world.start_ingester("a", |config| {
         config.min_ready_duration = Duration::ZERO;
         config.readiness_check_ring_health = false;
     });
@@ -67,9 +67,9 @@ fn it_may_look_at_itself_alone() {
 }
 
 #[test]
-fn it_needs_a_ring() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+fn readiness_needs_a_ring() {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(2000);
     world.lose_ring();
     assert_eq!(world.check_ready(a).unwrap_err(), "no ring returned from the KV store");

@@ -12,11 +12,11 @@ fn every_ring_has_a_name_a_key_and_a_page_of_its_own() {
 }
 
 #[test]
-fn a_common_ring_beats_every_fifteen_seconds_and_moves_the_rulers_key() {
+fn common_ring_sets_a_15s_heartbeat_and_changes_the_ruler_key() {
     for kind in RingKind::ALL {
         assert_eq!(kind.preset(true).heartbeat_period.as_secs(), 15);
-        let moves = kind.preset(true).key != kind.preset(false).key;
-        assert_eq!(moves, kind == RingKind::Ruler);
+        let key_changes = kind.preset(true).key != kind.preset(false).key;
+        assert_eq!(key_changes, kind == RingKind::Ruler);
     }
     assert_eq!(IngesterLifecyclerConfig::new(RingKind::Ingester, false).heartbeat_period.as_secs(), 5);
     assert_eq!(RingKind::Ruler.preset(true).key, "collectors/rulers");

@@ -1,13 +1,13 @@
 use std::time::Duration;
 
-use super::driver::{World, entry};
+use super::driver::{TestWorld, entry};
 use crate::dskit::ring::InstanceState::{Active, Leaving, Left, Pending};
 use crate::dskit::ring::Tokens;
 
 #[test]
 fn leaving_and_left_are_written_in_the_same_instant() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(12_300);
     world.stop(a);
     world.run_to(12_300);
@@ -20,8 +20,8 @@ fn leaving_and_left_are_written_in_the_same_instant() {
 
 #[test]
 fn a_heartbeat_just_before_the_end_delays_leaving_by_a_second() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(10_300);
     world.stop(a);
     world.run_to(12_000);
@@ -30,9 +30,9 @@ fn a_heartbeat_just_before_the_end_delays_leaving_by_a_second() {
 
 #[test]
 fn leaving_shows_while_chunks_are_flushed_and_heartbeats_go_on() {
-    let mut world = World::new();
-    world.flush = Duration::from_millis(12_500);
-    let a = world.ingester("a", |config| config.flush_on_shutdown = true);
+    let mut world = TestWorld::new();
+    world.flush_duration = Duration::from_millis(12_500);
+    let a = world.start_ingester("a", |config| config.flush_on_shutdown = true);
     world.run_to(12_000);
     world.stop(a);
     world.run_to(24_400);
@@ -41,28 +41,28 @@ fn leaving_shows_while_chunks_are_flushed_and_heartbeats_go_on() {
     let expected =
         [(12_000, Leaving, 128), (17_000, Leaving, 128), (22_000, Leaving, 128), (24_500, Left, 0)];
     assert_eq!(world.writes_of("a")[4..], expected);
-    assert_eq!(world.nodes[a].ingester().flush_took(), Some(world.flush));
+    assert_eq!(world.nodes[a].ingester().flush_duration(), Some(world.flush_duration));
 }
 
 #[test]
 fn the_final_sleep_comes_after_the_flush() {
-    let mut world = World::new();
-    world.flush = Duration::from_secs(2);
-    let a = world.ingester("a", |config| {
+    let mut world = TestWorld::new();
+    world.flush_duration = Duration::from_secs(2);
+    let a = world.start_ingester("a", |config| {
         config.flush_on_shutdown = true;
         config.final_sleep = Duration::from_secs(10);
     });
     world.run_to(12_000);
     world.stop(a);
     world.run_to(60_000);
-    assert_eq!(world.nodes[a].logged("lifecycler entering final sleep before shutdown"), [14_000]);
+    assert_eq!(world.nodes[a].logged_at("lifecycler entering final sleep before shutdown"), [14_000]);
     assert_eq!(world.nodes[a].stopped_at(), Some(24_000));
 }
 
 #[test]
 fn without_unregistering_the_entry_stays_leaving_and_its_owner_can_return() {
-    let mut world = World::new();
-    let a = world.ingester("a", |config| config.unregister_on_shutdown = false);
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |config| config.unregister_on_shutdown = false);
     world.run_to(12_000);
     let tokens = world.entry("a").unwrap().tokens.clone();
     world.stop(a);
@@ -70,16 +70,16 @@ fn without_unregistering_the_entry_stays_leaving_and_its_owner_can_return() {
     assert_eq!(world.state("a"), Some(Leaving));
     assert_eq!(world.nodes[a].stopped_at(), Some(12_000));
 
-    world.ingester("a", |_| {});
+    world.start_ingester("a", |_| {});
     world.run_to(20_000);
     let returned = world.entry("a").unwrap();
     assert_eq!((returned.state, &returned.tokens), (Active, &tokens));
 }
 
 #[test]
-fn stopped_while_pending_it_cannot_leave_and_goes_straight_to_left() {
-    let mut world = World::new();
-    let a = world.ingester("a", |config| config.join_after = Duration::from_secs(60));
+fn stopping_while_pending_skips_leaving() {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |config| config.join_after = Duration::from_secs(60));
     world.run_to(2000);
     world.stop(a);
     world.run_to(2000);
@@ -91,9 +91,9 @@ fn stopped_while_pending_it_cannot_leave_and_goes_straight_to_left() {
 }
 
 #[test]
-fn stopped_in_the_second_between_pending_and_active_it_fails_and_leaves_its_entry_behind() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+fn stopping_during_auto_join_fails_and_leaves_the_entry() {
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(500);
     world.stop(a);
     world.run_to(10_000);
@@ -106,8 +106,8 @@ fn stopped_in_the_second_between_pending_and_active_it_fails_and_leaves_its_entr
 
 #[test]
 fn a_stop_cuts_the_retries_of_a_heartbeat_short_but_not_those_of_leaving() {
-    let mut world = World::new();
-    let a = world.ingester("a", |_| {});
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |_| {});
     world.run_to(12_000);
     world.clock_offset = -60;
     world.run_to(15_500);
@@ -117,31 +117,31 @@ fn a_stop_cuts_the_retries_of_a_heartbeat_short_but_not_those_of_leaving() {
                  msg=\"failed to write to the KV store, sleeping\" ring=ingester \
                  err=\"failed to CAS-update key collectors/ring: context canceled\"";
     assert_eq!(world.nodes[a].log_lines()[3], error);
-    assert_eq!(world.nodes[a].logged("failed to write to the KV store, sleeping")[0], 15_500);
-    assert_eq!(world.nodes[a].logged("changing instance state from"), [15_500]);
-    assert_eq!(world.nodes[a].logged("failed to set state to LEAVING"), [24_500]);
+    assert_eq!(world.nodes[a].logged_at("failed to write to the KV store, sleeping")[0], 15_500);
+    assert_eq!(world.nodes[a].logged_at("changing instance state from"), [15_500]);
+    assert_eq!(world.nodes[a].logged_at("failed to set state to LEAVING"), [24_500]);
     assert!(world.nodes[a].stopped_at().is_some(), "a removal needs no newer time");
     assert_eq!(world.state("a"), None);
 }
 
 #[test]
 fn a_second_stop_changes_nothing() {
-    let mut world = World::new();
-    world.flush = Duration::from_secs(5);
-    let a = world.ingester("a", |config| config.flush_on_shutdown = true);
+    let mut world = TestWorld::new();
+    world.flush_duration = Duration::from_secs(5);
+    let a = world.start_ingester("a", |config| config.flush_on_shutdown = true);
     world.run_to(12_000);
     world.stop(a);
     world.run_to(13_000);
     world.stop(a);
     world.run_to(60_000);
     assert_eq!(world.nodes[a].stopped_at(), Some(17_000));
-    assert_eq!(world.nodes[a].logged("changing instance state from"), [12_000]);
+    assert_eq!(world.nodes[a].logged_at("changing instance state from"), [12_000]);
 }
 
 #[test]
 fn a_ring_that_is_gone_cannot_be_left() {
-    let mut world = World::new();
-    let a = world.ingester("a", |config| config.join_after = Duration::from_secs(60));
+    let mut world = TestWorld::new();
+    let a = world.start_ingester("a", |config| config.join_after = Duration::from_secs(60));
     world.run_to(2000);
     world.lose_ring();
     world.stop(a);
@@ -151,29 +151,30 @@ fn a_ring_that_is_gone_cannot_be_left() {
 }
 
 #[test]
-fn the_tokens_file_goes_only_when_that_was_asked_for() {
+fn the_tokens_file_is_deleted_only_on_request() {
     for clears in [false, true] {
-        let mut world = World::new();
-        let a = world.ingester("a", |config| config.tokens_file_path = Some("/data/ingester.tokens".into()));
+        let mut world = TestWorld::new();
+        let a = world
+            .start_ingester("a", |config| config.tokens_file_path = Some("/data/ingester.tokens".into()));
         world.run_to(12_000);
         let tokens = Some(world.entry("a").unwrap().tokens.clone());
-        assert_eq!(world.nodes[a].file, tokens);
+        assert_eq!(world.nodes[a].tokens_file, tokens);
         if let crate::dskit::lifecycle::Lifecycler::Ingester(lifecycler) = &mut world.nodes[a].lifecycler {
             lifecycler.set_clear_tokens_on_shutdown(clears);
         }
         world.stop(a);
         world.run_to(20_000);
-        assert_eq!(world.nodes[a].file, if clears { None } else { tokens });
-        let removed = world.nodes[a].logged("removed tokens file from disk").len();
+        assert_eq!(world.nodes[a].tokens_file, if clears { None } else { tokens });
+        let removed = world.nodes[a].logged_at("removed tokens file from disk").len();
         assert_eq!(removed, usize::from(clears));
     }
 }
 
 #[test]
 fn a_leaving_instance_loses_its_tokens_to_any_instance_that_claims_them() {
-    let mut world = World::new();
-    world.flush = Duration::from_secs(60);
-    let a = world.ingester("a", |config| config.flush_on_shutdown = true);
+    let mut world = TestWorld::new();
+    world.flush_duration = Duration::from_secs(60);
+    let a = world.start_ingester("a", |config| config.flush_on_shutdown = true);
     world.run_to(12_000);
     world.stop(a);
     world.run_to(13_000);

@@ -2,59 +2,59 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::harness::{Chat, address, secs};
+use super::harness::{TestDelegate, address, secs};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::*;
 
-/// A few nodes, each reachable within a millisecond unless the link is cut.
-pub(super) struct World {
+/// A few nodes that reach each other in a millisecond, unless their link is cut.
+pub(super) struct TestCluster {
     pub(super) now: Instant,
-    pub(super) lists: Vec<Memberlist>,
-    pub(super) chats: Vec<Chat>,
-    pub(super) log: Vec<(Instant, usize, Event)>,
-    cut: BTreeSet<(usize, usize)>,
-    due: BTreeMap<(Instant, usize), (usize, Due)>,
-    dues: usize,
+    pub(super) nodes: Vec<Memberlist>,
+    pub(super) delegates: Vec<TestDelegate>,
+    pub(super) log: Vec<(Instant, usize, ObservedEvent)>,
+    cut_links: BTreeSet<(usize, usize)>,
+    pending: BTreeMap<(Instant, usize), (usize, PendingEvent)>,
+    next_event_id: usize,
 }
 
-/// The observed events of a node.
+/// An event that the tests can observe on a node.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum Event {
-    Sent { to: usize, head: Option<Head>, rumours: usize, bytes: u32 },
+pub(super) enum ObservedEvent {
+    Sent { to: usize, head: Option<ProbeMessage>, rumours: usize, bytes: u32 },
     Exchange { with: usize },
     Left,
-    Note(Note),
+    Note(NodeEvent),
 }
 
-enum Due {
-    Timer(Timer),
-    Packet(Address, Packet<Sent<u32>>),
+enum PendingEvent {
+    Timer(MemberlistTimer),
+    Packet(Address, Packet<BroadcastBatch<u32>>),
 }
 
 const LATENCY: Duration = Duration::from_millis(1);
 
-impl World {
-    /// Nodes that start together and know each other; each with its own configuration.
-    pub(super) fn of(seed: u64, configs: Vec<Config>) -> Self {
+impl TestCluster {
+    /// Creates nodes that start together and know each other, one for each configuration.
+    pub(super) fn with_configs(seed: u64, configs: Vec<Config>) -> Self {
         let mut world = Self {
             now: Instant::START,
-            lists: Vec::new(),
-            chats: Vec::new(),
+            nodes: Vec::new(),
+            delegates: Vec::new(),
             log: Vec::new(),
-            cut: BTreeSet::new(),
-            due: BTreeMap::new(),
-            dues: 0,
+            cut_links: BTreeSet::new(),
+            pending: BTreeMap::new(),
+            next_event_id: 0,
         };
         for (index, config) in configs.into_iter().enumerate() {
             let prng = Prng::stream(seed, "node", index as u64);
-            let name = Name(index as u32);
-            world.lists.push(Memberlist::new(Arc::new(config), name, address(index as u32), prng));
-            world.chats.push(Chat::new());
-            world.with(index, |list, _, out| list.start(Instant::START, out));
+            let name = NodeName(index as u32);
+            world.nodes.push(Memberlist::new(Arc::new(config), name, address(index as u32), prng));
+            world.delegates.push(TestDelegate::new());
+            world.with_node(index, |memberlist, _, out| memberlist.start(Instant::START, out));
         }
         for pass in 0..2 {
-            for index in pass..world.lists.len() {
+            for index in pass..world.nodes.len() {
                 world.exchange(index, 0);
             }
         }
@@ -62,32 +62,36 @@ impl World {
     }
 
     pub(super) fn simple(seed: u64, nodes: usize) -> Self {
-        Self::of(seed, vec![Config::dskit(); nodes])
+        Self::with_configs(seed, vec![Config::dskit(); nodes])
     }
 
     pub(super) fn cut(&mut self, a: usize, b: usize) {
-        self.cut.extend([(a, b), (b, a)]);
+        self.cut_links.extend([(a, b), (b, a)]);
     }
 
     pub(super) fn isolate(&mut self, node: usize) {
-        (0..self.lists.len()).for_each(|other| self.cut(node, other));
+        (0..self.nodes.len()).for_each(|other| self.cut(node, other));
     }
 
     pub(super) fn heal(&mut self) {
-        self.cut.clear();
+        self.cut_links.clear();
     }
 
     pub(super) fn run_to(&mut self, seconds: u64) -> &mut Self {
-        while let Some(next) = self.due.first_entry().filter(|next| next.key().0 <= secs(seconds)) {
+        while let Some(next) = self.pending.first_entry().filter(|next| next.key().0 <= secs(seconds)) {
             self.now = next.key().0;
-            let (node, due) = next.remove();
+            let (node, pending) = next.remove();
             let now = self.now;
-            match due {
-                Due::Timer(timer) => {
-                    self.with(node, |list, chat, out| list.handle_timer(now, timer, chat, out));
+            match pending {
+                PendingEvent::Timer(timer) => {
+                    self.with_node(node, |memberlist, delegate, out| {
+                        memberlist.handle_timer(now, timer, delegate, out)
+                    });
                 }
-                Due::Packet(from, packet) => {
-                    self.with(node, |list, chat, out| list.handle_packet(now, from, &packet, chat, out));
+                PendingEvent::Packet(from, packet) => {
+                    self.with_node(node, |memberlist, delegate, out| {
+                        memberlist.handle_packet(now, from, &packet, delegate, out)
+                    });
                 }
             }
         }
@@ -97,66 +101,74 @@ impl World {
 
     pub(super) fn leave(&mut self, node: usize) {
         let now = self.now;
-        self.with(node, |list, _, out| list.leave(now, out));
+        self.with_node(node, |memberlist, _, out| memberlist.leave(now, out));
     }
 
-    /// The state of `of` for `by`.
-    pub(super) fn state(&self, by: usize, of: usize) -> Option<State> {
-        self.lists[by].member(Name(of as u32)).map(|node| node.state)
+    /// The state of `member` as `observer` sees it.
+    pub(super) fn state(&self, observer: usize, member: usize) -> Option<MemberState> {
+        self.nodes[observer].member(NodeName(member as u32)).map(|node| node.state)
     }
 
-    /// The milliseconds of the events of `node` that `pick` selects.
-    pub(super) fn times(&self, node: usize, pick: impl Fn(&Event) -> bool) -> Vec<u64> {
-        let picked = self.log.iter().filter(|(_, by, event)| *by == node && pick(event));
-        picked.map(|(at, ..)| at.nanos() / 1_000_000).collect()
+    /// The times, in milliseconds, of the events of `node` that match `predicate`.
+    pub(super) fn times(&self, node: usize, predicate: impl Fn(&ObservedEvent) -> bool) -> Vec<u64> {
+        let matching = self.log.iter().filter(|(_, source, event)| *source == node && predicate(event));
+        matching.map(|(at, ..)| at.nanos() / 1_000_000).collect()
     }
 
     fn exchange(&mut self, from: usize, to: usize) {
-        if self.cut.contains(&(from, to)) || from == to {
+        if self.cut_links.contains(&(from, to)) || from == to {
             return;
         }
         let now = self.now;
-        let request = self.lists[from].local_push_pull(&mut self.chats[from], false);
+        let request = self.nodes[from].local_push_pull(&mut self.delegates[from], false);
         let mut reply = None;
-        self.with(to, |list, chat, out| reply = Some(list.handle_push_pull(now, &request, chat, out)));
+        self.with_node(to, |memberlist, delegate, out| {
+            reply = Some(memberlist.handle_push_pull(now, &request, delegate, out))
+        });
         let reply = reply.unwrap();
-        self.with(from, |list, chat, out| list.handle_push_pull_reply(now, &reply, chat, out));
+        self.with_node(from, |memberlist, delegate, out| {
+            memberlist.handle_push_pull_reply(now, &reply, delegate, out)
+        });
     }
 
-    fn with(&mut self, node: usize, act: impl FnOnce(&mut Memberlist, &mut Chat, &mut Vec<Output<Chat>>)) {
+    fn with_node(
+        &mut self,
+        node: usize,
+        action: impl FnOnce(&mut Memberlist, &mut TestDelegate, &mut Vec<NodeOutput<TestDelegate>>),
+    ) {
         let mut out = Vec::new();
-        self.chats[node].num_members = self.lists[node].num_members();
-        act(&mut self.lists[node], &mut self.chats[node], &mut out);
+        self.delegates[node].num_members = self.nodes[node].num_members();
+        action(&mut self.nodes[node], &mut self.delegates[node], &mut out);
         for output in out {
             let event = match output {
-                Output::Timer { at, timer } => {
-                    self.schedule(at, node, Due::Timer(timer));
+                NodeOutput::Timer { at, timer } => {
+                    self.schedule(at, node, PendingEvent::Timer(timer));
                     continue;
                 }
-                Output::Packet { to, packet } => {
+                NodeOutput::Packet { to, packet } => {
                     let to = (to.ip & 0xff) as usize;
                     let Packet { head, ref rumours, bytes, .. } = packet;
                     let rumours = rumours.len();
-                    if !self.cut.contains(&(node, to)) {
+                    if !self.cut_links.contains(&(node, to)) {
                         let from = address(node as u32);
-                        self.schedule(self.now + LATENCY, to, Due::Packet(from, packet));
+                        self.schedule(self.now + LATENCY, to, PendingEvent::Packet(from, packet));
                     }
-                    Event::Sent { to, head, rumours, bytes }
+                    ObservedEvent::Sent { to, head, rumours, bytes }
                 }
-                Output::PushPull { name, .. } => {
-                    let with = name.0 as usize;
-                    self.exchange(node, with);
-                    Event::Exchange { with }
+                NodeOutput::PushPull { name, .. } => {
+                    let peer = name.0 as usize;
+                    self.exchange(node, peer);
+                    ObservedEvent::Exchange { with: peer }
                 }
-                Output::LeaveDone => Event::Left,
-                Output::Note(note) => Event::Note(note),
+                NodeOutput::LeaveDone => ObservedEvent::Left,
+                NodeOutput::Note(note) => ObservedEvent::Note(note),
             };
             self.log.push((self.now, node, event));
         }
     }
 
-    fn schedule(&mut self, at: Instant, node: usize, due: Due) {
-        self.due.insert((at, self.dues), (node, due));
-        self.dues += 1;
+    fn schedule(&mut self, at: Instant, node: usize, pending: PendingEvent) {
+        self.pending.insert((at, self.next_event_id), (node, pending));
+        self.next_event_id += 1;
     }
 }

@@ -3,26 +3,26 @@ use std::collections::{BinaryHeap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{SETTLE, START_GAP};
+use super::{MAX_START_GAP, SETTLE_TIME};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::{
-    Address, Config, Delegate, Memberlist, Name, NodeState, Note, Output, Packet, Sent, State, Timer,
-    TransmitLimitedQueue,
+    Address, BroadcastBatch, Config, Delegate, MemberState, Memberlist, MemberlistTimer, NodeEvent, NodeName,
+    NodeOutput, NodeState, Packet, TransmitLimitedQueue,
 };
 
-/// The bytes of a heartbeat of an ingester with 128 tokens.
+/// The size of a heartbeat of an ingester with 128 tokens.
 const MESSAGE_BYTES: usize = 739;
 
-/// A cluster in which packets arrive at once.
+/// A memberlist cluster in which packets arrive instantly.
 pub(super) struct Cluster {
     now: Instant,
     nodes: Vec<Node>,
-    timers: BinaryHeap<Reverse<(Instant, u64, Wake)>>,
-    timers_set: u64,
-    /// Packets that arrive now, in the order of sending.
-    mail: VecDeque<(usize, Mail)>,
-    room: Vec<Output<Messages>>,
+    timers: BinaryHeap<Reverse<(Instant, u64, NodeTimer)>>,
+    next_timer_id: u64,
+    /// Packets to deliver at the current instant, in the order in which they were sent.
+    pending_packets: VecDeque<(usize, PendingPacket)>,
+    output_buffer: Vec<NodeOutput<MessageRelay>>,
     victim: Option<usize>,
     arrivals: Vec<Instant>,
     /// How many survivors count the victim as alive or suspect.
@@ -32,24 +32,25 @@ pub(super) struct Cluster {
 }
 
 struct Node {
-    list: Memberlist,
-    messages: Messages,
-    /// When it gossips next, as long as it has nothing to say. Most ticks are like that, so they are caught up when
-    /// something happens to the node.
-    quiet_until: Option<Instant>,
+    memberlist: Memberlist,
+    relay: MessageRelay,
+    /// The next gossip tick, while the node has nothing to send. Most ticks are idle, so they are skipped and
+    /// replayed when the node's next event occurs.
+    next_idle_tick: Option<Instant>,
 }
 
-/// Sorted by the node only where instant and number are equal, which they never are.
+/// A node's index and its timer. The ordering only exists for the heap, and never decides, because timer IDs
+/// are unique.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Wake(u32, Timer);
+struct NodeTimer(u32, MemberlistTimer);
 
-struct Mail {
+struct PendingPacket {
     from: Address,
-    packet: Packet<Sent<()>>,
+    packet: Packet<BroadcastBatch<()>>,
 }
 
-/// A node's part in spreading the one message.
-struct Messages {
+/// A node's memberlist delegate, which rebroadcasts the single test message.
+struct MessageRelay {
     queue: TransmitLimitedQueue<()>,
     has_message: bool,
     num_members: usize,
@@ -61,9 +62,9 @@ impl Cluster {
             now: Instant::START,
             nodes: Vec::new(),
             timers: BinaryHeap::new(),
-            timers_set: 0,
-            mail: VecDeque::new(),
-            room: Vec::new(),
+            next_timer_id: 0,
+            pending_packets: VecDeque::new(),
+            output_buffer: Vec::new(),
             victim: None,
             arrivals: Vec::new(),
             unaware: 0,
@@ -76,45 +77,54 @@ impl Cluster {
     pub(super) fn joined(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
         let mut cluster = Self::new();
         for index in 0..nodes {
-            cluster.run_for(prng.between(Duration::ZERO, START_GAP));
-            let own = Prng::stream(prng.next_u64(), "node", index as u64);
-            let list = Memberlist::new(config.clone(), Name(index as u32), address_of(index), own);
-            cluster.add(list);
+            cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
+            let node_prng = Prng::stream(prng.next_u64(), "node", index as u64);
+            let memberlist =
+                Memberlist::new(config.clone(), NodeName(index as u32), address_of(index), node_prng);
+            cluster.add(memberlist);
             let now = cluster.now;
-            cluster.with(index, |node, out| node.list.start(now, out));
+            cluster.with_node(index, |node, out| node.memberlist.start(now, out));
             if index > 0 {
                 cluster.push_pull(index, 0, true);
             }
             cluster.deliver();
         }
-        cluster.run_for(SETTLE);
+        cluster.run_for(SETTLE_TIME);
         cluster
     }
 
-    /// A cluster whose nodes have joined in the same way, without running that.
+    /// Builds the state that `joined` would reach, without simulating the joins.
     pub(super) fn settled(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
         let members = Vec::from_iter((0..nodes).map(|index| NodeState {
-            name: Name(index as u32),
+            name: NodeName(index as u32),
             address: address_of(index),
             meta: config.meta(),
             incarnation: 1,
-            state: State::Alive,
+            state: MemberState::Alive,
             state_change: Instant::START,
         }));
-        let (mut cluster, mut ran) = (Self::new(), SETTLE);
+        let (mut cluster, mut uptime) = (Self::new(), SETTLE_TIME);
         for (index, &NodeState { name, address, .. }) in members.iter().enumerate() {
-            ran += prng.between(Duration::ZERO, START_GAP);
-            let (own, mut timers) = (Prng::stream(prng.next_u64(), "node", index as u64), Vec::new());
-            cluster.add(Memberlist::settled(config.clone(), name, address, own, &members, ran, &mut timers));
-            cluster.with(index, |_, out| out.append(&mut timers));
+            uptime += prng.between(Duration::ZERO, MAX_START_GAP);
+            let (node_prng, mut timers) = (Prng::stream(prng.next_u64(), "node", index as u64), Vec::new());
+            cluster.add(Memberlist::settled(
+                config.clone(),
+                name,
+                address,
+                node_prng,
+                &members,
+                uptime,
+                &mut timers,
+            ));
+            cluster.with_node(index, |_, out| out.append(&mut timers));
         }
         cluster
     }
 
-    fn add(&mut self, list: Memberlist) {
-        let queue = TransmitLimitedQueue::new(list.config().retransmit_mult);
-        let messages = Messages { queue, has_message: false, num_members: 1 };
-        self.nodes.push(Node { list, messages, quiet_until: None });
+    fn add(&mut self, memberlist: Memberlist) {
+        let queue = TransmitLimitedQueue::new(memberlist.config().retransmit_mult);
+        let relay = MessageRelay { queue, has_message: false, num_members: 1 };
+        self.nodes.push(Node { memberlist, relay, next_idle_tick: None });
     }
 
     pub(super) fn now(&self) -> Instant {
@@ -141,20 +151,20 @@ impl Cluster {
         self.first_death
     }
 
-    /// Whether every survivor has, or never knew it.
-    pub(super) fn dead_everywhere(&self) -> bool {
+    /// Whether every survivor has declared the killed node dead, or never knew it.
+    pub(super) fn is_dead_everywhere(&self) -> bool {
         self.unaware == 0
     }
 
     pub(super) fn queue_message(&mut self, origin: usize) {
-        self.with(origin, |node, _| node.messages.see());
+        self.with_node(origin, |node, _| node.relay.receive());
     }
 
     pub(super) fn kill(&mut self, victim: usize) {
         self.victim = Some(victim);
-        let name = Name(victim as u32);
-        let members = self.nodes.iter().filter_map(|node| node.list.member(name));
-        self.unaware = members.filter(|known| !known.dead_or_left()).count() - 1;
+        let name = NodeName(victim as u32);
+        let members = self.nodes.iter().filter_map(|node| node.memberlist.member(name));
+        self.unaware = members.filter(|member| !member.dead_or_left()).count() - 1;
     }
 
     pub(super) fn run_for(&mut self, duration: Duration) {
@@ -163,17 +173,19 @@ impl Cluster {
         self.now = end;
     }
 
-    /// Runs until `done`, at most to `end`.
+    /// Runs until `done` returns true or `end` is reached.
     pub(super) fn run_until(&mut self, end: Instant, done: impl Fn(&Self) -> bool) {
         while !done(self)
-            && let Some(&Reverse((at, _, Wake(index, timer)))) = self.timers.peek()
+            && let Some(&Reverse((at, _, NodeTimer(index, timer)))) = self.timers.peek()
             && at <= end
         {
             self.timers.pop();
             self.now = at;
             let index = index as usize;
             if self.victim != Some(index) {
-                self.with(index, |node, out| node.list.handle_timer(at, timer, &mut node.messages, out));
+                self.with_node(index, |node, out| {
+                    node.memberlist.handle_timer(at, timer, &mut node.relay, out)
+                });
                 self.deliver();
             }
         }
@@ -181,8 +193,10 @@ impl Cluster {
 
     fn deliver(&mut self) {
         let now = self.now;
-        while let Some((to, Mail { from, packet })) = self.mail.pop_front() {
-            self.with(to, |node, out| node.list.handle_packet(now, from, &packet, &mut node.messages, out));
+        while let Some((to, PendingPacket { from, packet })) = self.pending_packets.pop_front() {
+            self.with_node(to, |node, out| {
+                node.memberlist.handle_packet(now, from, &packet, &mut node.relay, out)
+            });
         }
     }
 
@@ -191,68 +205,72 @@ impl Cluster {
             return;
         }
         let now = self.now;
-        let Node { list, messages, .. } = &mut self.nodes[from];
-        let request = list.local_push_pull(messages, join);
+        let Node { memberlist, relay, .. } = &mut self.nodes[from];
+        let request = memberlist.local_push_pull(relay, join);
         let mut reply = None;
-        self.with(to, |Node { list, messages, .. }, out| {
-            reply = Some(list.handle_push_pull(now, &request, messages, out));
+        self.with_node(to, |Node { memberlist, relay, .. }, out| {
+            reply = Some(memberlist.handle_push_pull(now, &request, relay, out));
         });
         if let Some(reply) = reply {
-            self.with(from, |Node { list, messages, .. }, out| {
-                list.handle_push_pull_reply(now, &reply, messages, out);
+            self.with_node(from, |Node { memberlist, relay, .. }, out| {
+                memberlist.handle_push_pull_reply(now, &reply, relay, out);
             });
         }
     }
 
-    /// Passes an event to one node, and carries out what it returns.
-    fn with(&mut self, index: usize, happens: impl FnOnce(&mut Node, &mut Vec<Output<Messages>>)) {
-        let mut out = std::mem::take(&mut self.room);
+    /// Runs `action` on one node and processes the outputs.
+    fn with_node(
+        &mut self,
+        index: usize,
+        action: impl FnOnce(&mut Node, &mut Vec<NodeOutput<MessageRelay>>),
+    ) {
+        let mut out = std::mem::take(&mut self.output_buffer);
         let node = &mut self.nodes[index];
         node.catch_up(self.now, &mut out);
-        let had_message = node.messages.has_message;
-        node.messages.num_members = node.list.num_members();
-        happens(node, &mut out);
-        if node.messages.has_message && !had_message {
+        let had_message = node.relay.has_message;
+        node.relay.num_members = node.memberlist.num_members();
+        action(node, &mut out);
+        if node.relay.has_message && !had_message {
             self.arrivals.push(self.now);
         }
-        let is_quiet = node.is_quiet();
-        if !is_quiet && let Some(at) = node.quiet_until.take() {
-            out.push(Output::Timer { at, timer: Timer::Gossip });
+        let is_idle = node.is_idle();
+        if !is_idle && let Some(at) = node.next_idle_tick.take() {
+            out.push(NodeOutput::Timer { at, timer: MemberlistTimer::Gossip });
         }
-        let from = node.list.address();
+        let from = node.memberlist.address();
         let mut exchange_with = Vec::new();
         for output in out.drain(..) {
             match output {
-                Output::Packet { to, packet } => {
+                NodeOutput::Packet { to, packet } => {
                     let to = index_of(to);
                     if self.victim != Some(to) {
-                        self.mail.push_back((to, Mail { from, packet }));
+                        self.pending_packets.push_back((to, PendingPacket { from, packet }));
                     }
                 }
-                Output::PushPull { to, .. } => exchange_with.push(index_of(to)),
-                Output::Timer { at, timer: Timer::Gossip } if is_quiet => {
-                    self.nodes[index].quiet_until = Some(at);
+                NodeOutput::PushPull { to, .. } => exchange_with.push(index_of(to)),
+                NodeOutput::Timer { at, timer: MemberlistTimer::Gossip } if is_idle => {
+                    self.nodes[index].next_idle_tick = Some(at);
                 }
-                Output::Timer { at, timer } => {
-                    self.timers.push(Reverse((at, self.timers_set, Wake(index as u32, timer))));
-                    self.timers_set += 1;
+                NodeOutput::Timer { at, timer } => {
+                    self.timers.push(Reverse((at, self.next_timer_id, NodeTimer(index as u32, timer))));
+                    self.next_timer_id += 1;
                 }
-                Output::Note(Note::StateChanged { name, from, to })
+                NodeOutput::Note(NodeEvent::StateChanged { name, from, to })
                     if self.victim == Some(name.0 as usize) =>
                 {
-                    let counts = |state| matches!(state, State::Alive | State::Suspect);
-                    self.unaware += usize::from(counts(to));
-                    self.unaware -= usize::from(from.is_some_and(counts));
+                    let counts_as_live = |state| matches!(state, MemberState::Alive | MemberState::Suspect);
+                    self.unaware += usize::from(counts_as_live(to));
+                    self.unaware -= usize::from(from.is_some_and(counts_as_live));
                     match to {
-                        State::Suspect => _ = self.first_suspicion.get_or_insert(self.now),
-                        State::Dead => _ = self.first_death.get_or_insert(self.now),
-                        State::Alive | State::Left => {}
+                        MemberState::Suspect => _ = self.first_suspicion.get_or_insert(self.now),
+                        MemberState::Dead => _ = self.first_death.get_or_insert(self.now),
+                        MemberState::Alive | MemberState::Left => {}
                     }
                 }
-                Output::LeaveDone | Output::Note(_) => {}
+                NodeOutput::LeaveDone | NodeOutput::Note(_) => {}
             }
         }
-        self.room = out;
+        self.output_buffer = out;
         for to in exchange_with {
             self.push_pull(index, to, false);
         }
@@ -260,44 +278,45 @@ impl Cluster {
 }
 
 impl Node {
-    fn is_quiet(&self) -> bool {
-        self.messages.queue.is_empty() && !self.list.has_rumours()
+    fn is_idle(&self) -> bool {
+        self.relay.queue.is_empty() && !self.memberlist.has_rumours()
     }
 
-    /// Catches up on the ticks of gossip until now. With nothing to send, a tick only sets the next one.
-    fn catch_up(&mut self, now: Instant, out: &mut Vec<Output<Messages>>) {
-        while let Some(at) = self.quiet_until.filter(|at| *at < now) {
-            self.list.handle_timer(at, Timer::Gossip, &mut self.messages, out);
-            self.quiet_until = out.drain(..).find_map(|output| match output {
-                Output::Timer { at, .. } => Some(at),
+    /// Replays the skipped gossip ticks up to `now`. With nothing to send, a tick only schedules the next
+    /// one.
+    fn catch_up(&mut self, now: Instant, out: &mut Vec<NodeOutput<MessageRelay>>) {
+        while let Some(at) = self.next_idle_tick.filter(|at| *at < now) {
+            self.memberlist.handle_timer(at, MemberlistTimer::Gossip, &mut self.relay, out);
+            self.next_idle_tick = out.drain(..).find_map(|output| match output {
+                NodeOutput::Timer { at, .. } => Some(at),
                 _ => None,
             });
         }
     }
 }
 
-impl Messages {
-    fn see(&mut self) {
+impl MessageRelay {
+    fn receive(&mut self) {
         if !self.has_message {
             self.has_message = true;
-            self.queue.push_over((), MESSAGE_BYTES, |()| false);
+            self.queue.push_invalidating((), MESSAGE_BYTES, |()| false);
         }
     }
 }
 
-impl Delegate for Messages {
-    type Batch = Sent<()>;
+impl Delegate for MessageRelay {
+    type Batch = BroadcastBatch<()>;
     type State = ();
 
-    fn notify_msg(&mut self, _now: Instant, _batch: &Sent<()>) {
-        self.see();
+    fn notify_msg(&mut self, _now: Instant, _batch: &BroadcastBatch<()>) {
+        self.receive();
     }
 
-    fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Sent<()>> {
+    fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<BroadcastBatch<()>> {
         self.queue.get_broadcasts(self.num_members, overhead, limit)
     }
 
-    fn batch_size(batch: &Sent<()>) -> (usize, usize) {
+    fn batch_size(batch: &BroadcastBatch<()>) -> (usize, usize) {
         (batch.bytes(), batch.len())
     }
 
@@ -306,17 +325,17 @@ impl Delegate for Messages {
     }
 
     fn merge_remote_state(&mut self, _now: Instant, (): &(), _join: bool) {
-        self.see();
+        self.receive();
     }
 }
 
-impl Ord for Wake {
+impl Ord for NodeTimer {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         self.0.cmp(&other.0)
     }
 }
 
-impl PartialOrd for Wake {
+impl PartialOrd for NodeTimer {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }

@@ -2,24 +2,24 @@ use std::time::Duration;
 
 /// Percentiles of a list of samples.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Summary {
-    /// Half of the samples are at most this (nearest rank).
+pub struct Percentiles {
+    /// The median (nearest rank).
     pub p50: Duration,
-    /// 95 % are.
+    /// The 95th percentile (nearest rank).
     pub p95: Duration,
     pub max: Duration,
 }
 
-/// Compares two lists of samples.
+/// A Kolmogorov-Smirnov comparison of simulated and real samples.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Comparison {
     /// Simulated clusters.
-    pub ours: Summary,
+    pub ours: Percentiles,
     /// Real clusters.
-    pub theirs: Summary,
-    /// The largest difference between the two cumulative distributions (Kolmogorov and Smirnov).
+    pub theirs: Percentiles,
+    /// The largest difference between the two cumulative distributions.
     pub distance: f64,
-    /// The limit for the distance. Samples of the same distribution stay below it in 99.9 % of all cases.
+    /// The critical value of the distance. Samples of the same distribution stay below it in 99.9 % of cases.
     pub limit: f64,
 }
 
@@ -33,35 +33,36 @@ impl Comparison {
         });
         let (a, b) = (ours.len() as f64, theirs.len() as f64);
         Self {
-            ours: Summary::of(&ours),
-            theirs: Summary::of(&theirs),
+            ours: Percentiles::from_sorted(&ours),
+            theirs: Percentiles::from_sorted(&theirs),
             distance: ks_distance(&ours, &theirs),
             limit: 1.95 * ((a + b) / (a * b)).sqrt(),
         }
     }
 
-    /// Whether both may come from the same distribution.
+    /// Whether both sets of samples could come from the same distribution.
     pub fn agrees(&self) -> bool {
         self.distance <= self.limit
     }
 }
 
-impl Summary {
-    fn of(sorted: &[Duration]) -> Self {
-        let rank = |percent: usize| {
-            let place = (sorted.len() * percent).div_ceil(100).saturating_sub(1);
-            sorted.get(place).copied().unwrap_or_default()
+impl Percentiles {
+    fn from_sorted(sorted: &[Duration]) -> Self {
+        let percentile = |percent: usize| {
+            let index = (sorted.len() * percent).div_ceil(100).saturating_sub(1);
+            sorted.get(index).copied().unwrap_or_default()
         };
-        Self { p50: rank(50), p95: rank(95), max: rank(100) }
+        Self { p50: percentile(50), p95: percentile(95), max: percentile(100) }
     }
 }
 
-/// The largest difference between the shares of samples at or below a value; both sorted.
+/// The Kolmogorov-Smirnov distance: the largest difference between the two cumulative distributions. Both
+/// slices must be sorted.
 pub fn ks_distance(ours: &[Duration], theirs: &[Duration]) -> f64 {
-    let share = |samples: &[Duration], value| {
+    let cdf = |samples: &[Duration], value| {
         samples.partition_point(|sample| *sample <= value) as f64 / samples.len() as f64
     };
-    let gaps = ours.iter().chain(theirs).map(|&value| (share(ours, value) - share(theirs, value)).abs());
+    let gaps = ours.iter().chain(theirs).map(|&value| (cdf(ours, value) - cdf(theirs, value)).abs());
     gaps.fold(0.0, f64::max)
 }
 
@@ -74,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn the_distance_is_the_largest_gap_between_the_shares() {
+    fn distance_is_the_largest_gap_between_the_cdfs() {
         let four = millis(&[1, 2, 3, 4]);
         assert_eq!(ks_distance(&four, &four), 0.0);
         assert_eq!(ks_distance(&four, &millis(&[3, 4, 5, 6])), 0.5);

@@ -1,15 +1,15 @@
-//! How fast news spreads through a cluster, and how fast a death is noticed.
+//! Measures how fast a message spreads through a cluster, and how fast a dead node is detected.
 //!
-//! The set-up is that of measurements with the real library under a virtual clock: nodes start one after
-//! the other, up to 5 s apart, each joins through the first; packets take no time and none is lost.
+//! The setup matches the measurements of the real library under a virtual clock: nodes start one after
+//! another, up to 5 s apart, and each joins through the first. Packets take no time and are never lost.
 //!
-//! - A message is queued on a random node at a random instant. Every node passes it on when it first sees it,
-//!   through its own queue, and full exchanges carry all messages.
-//! - A node vanishes at a random instant: packets to it are lost silently, streams fail at once.
+//! - A message is queued on a random node at a random instant. Every node rebroadcasts it through its own
+//!   queue when it first sees it, and full state exchanges carry all messages.
+//! - A node vanishes at a random instant. Packets to it are lost silently, and streams fail at once.
 //!
-//! One trial depends on its seed and number alone, so trials may run on as many threads as there are. Each has
-//! a new cluster; the phases of one cluster's gossip shift the median of its messages by some 3 %, so many
-//! messages of one cluster (as the measurements have, it seems) differ a little from one message of many.
+//! A trial depends only on its seed and number, so trials can run on any number of threads. Each trial gets a
+//! new cluster. The gossip phases of a cluster shift its median by about 3 %, so many messages in one cluster
+//! (which the measurements appear to use) differ slightly from one message in each of many clusters.
 
 mod cluster;
 mod compare;
@@ -20,36 +20,35 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::Cluster;
-pub use compare::{Comparison, Summary, ks_distance};
+pub use compare::{Comparison, Percentiles, ks_distance};
 pub use reference::{Reference, ReferenceCase, ReferenceError};
 
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::Config;
 
-/// The longest time between the starts of two nodes.
-const START_GAP: Duration = Duration::from_secs(5);
+const MAX_START_GAP: Duration = Duration::from_secs(5);
 
 /// How long the cluster runs after the last node has joined, before anything is measured.
-const SETTLE: Duration = Duration::from_secs(40);
+const SETTLE_TIME: Duration = Duration::from_secs(40);
 
-/// How long a message is followed at most.
-const MESSAGE_PATIENCE: Duration = Duration::from_secs(120);
+/// A trial stops waiting for the message to spread after this time.
+const MESSAGE_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// How long a death is followed at most.
-const KILL_PATIENCE: Duration = Duration::from_secs(300);
+/// A trial stops waiting for the killed node to be declared dead after this time.
+const KILL_TIMEOUT: Duration = Duration::from_secs(300);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Metric {
     /// From the queueing of a message until more than half of the nodes have it.
     MessageToHalf,
-    /// Until all nodes have it.
+    /// From the queueing of a message until all nodes have it.
     MessageToAll,
-    /// From a node's end until the first survivor suspects it.
+    /// From killing a node until the first survivor suspects it.
     KillToFirstSuspect,
-    /// Until the first survivor declares it dead.
+    /// From killing a node until the first survivor declares it dead.
     KillToFirstDead,
-    /// Until all survivors that know the node have declared it dead.
+    /// From killing a node until all survivors that know it have declared it dead.
     KillToDeadEverywhere,
 }
 
@@ -62,7 +61,7 @@ impl Metric {
         Self::KillToDeadEverywhere,
     ];
 
-    /// Its name, without unit.
+    /// The metric's name, without a unit suffix.
     pub const fn name(self) -> &'static str {
         match self {
             Self::MessageToHalf => "message_to_half",
@@ -79,15 +78,14 @@ impl Metric {
 pub struct Samples([Vec<Duration>; 5]);
 
 impl Samples {
-    /// The samples of one metric.
-    pub fn of(&self, metric: Metric) -> &[Duration] {
+    pub fn get(&self, metric: Metric) -> &[Duration] {
         &self.0[metric as usize]
     }
 
-    /// Adds the trials that come after these.
+    /// Appends the samples of later trials.
     pub fn append(&mut self, later: Self) {
-        for (mine, later) in self.0.iter_mut().zip(later.0) {
-            mine.extend(later);
+        for (samples, later) in self.0.iter_mut().zip(later.0) {
+            samples.extend(later);
         }
     }
 
@@ -96,14 +94,14 @@ impl Samples {
     }
 }
 
-/// Runs the `trials` of these numbers, each with a cluster of its own of `nodes` (at least 2): one message, and
-/// when it has spread, one death.
+/// Runs the trials numbered `trials`, each on a new cluster of `nodes` nodes (at least 2). A trial spreads
+/// one message and then kills one node.
 pub fn run(config: &Config, nodes: usize, seed: u64, trials: Range<u32>) -> Samples {
     measure(config, nodes, seed, trials, Cluster::joined)
 }
 
-/// The same with clusters that begin settled. Joining one by one takes many times the work of a trial once there are
-/// hundreds of nodes.
+/// Like [`run`], but each cluster starts out settled. With hundreds of nodes, joining one by one takes many
+/// times the work of the trial itself.
 pub fn run_settled(config: &Config, nodes: usize, seed: u64, trials: Range<u32>) -> Samples {
     measure(config, nodes, seed, trials, Cluster::settled)
 }
@@ -113,13 +111,13 @@ fn measure(
     nodes: usize,
     seed: u64,
     trials: Range<u32>,
-    begin: fn(&Arc<Config>, usize, &mut Prng) -> Cluster,
+    build_cluster: fn(&Arc<Config>, usize, &mut Prng) -> Cluster,
 ) -> Samples {
     let mut samples = Samples::default();
     let config = Arc::new(config.clone());
     for trial in trials {
         let mut prng = Prng::stream(seed, "convergence", (nodes as u64) << 32 | u64::from(trial));
-        let mut cluster = begin(&config, nodes, &mut prng);
+        let mut cluster = build_cluster(&config, nodes, &mut prng);
         spread_message(&mut cluster, &mut prng, &mut samples);
         kill_one(&mut cluster, &mut prng, &mut samples);
     }
@@ -127,26 +125,29 @@ fn measure(
 }
 
 fn spread_message(cluster: &mut Cluster, prng: &mut Prng, samples: &mut Samples) {
-    cluster.run_for(prng.between(Duration::ZERO, START_GAP));
-    let queued = cluster.now();
+    cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
+    let queued_at = cluster.now();
     cluster.queue_message(prng.index(cluster.len()));
-    cluster.run_until(queued + MESSAGE_PATIENCE, |cluster| cluster.arrivals().len() == cluster.len());
-    let arrival = |place: usize| {
-        cluster.arrivals().get(place).map_or(MESSAGE_PATIENCE, |arrival| arrival.since(queued))
+    cluster.run_until(queued_at + MESSAGE_TIMEOUT, |cluster| cluster.arrivals().len() == cluster.len());
+    let time_to_reach = |index: usize| {
+        cluster.arrivals().get(index).map_or(MESSAGE_TIMEOUT, |arrival| arrival.since(queued_at))
     };
-    samples.push(Metric::MessageToHalf, arrival(cluster.len() / 2));
-    samples.push(Metric::MessageToAll, arrival(cluster.len() - 1));
+    samples.push(Metric::MessageToHalf, time_to_reach(cluster.len() / 2));
+    samples.push(Metric::MessageToAll, time_to_reach(cluster.len() - 1));
 }
 
 fn kill_one(cluster: &mut Cluster, prng: &mut Prng, samples: &mut Samples) {
-    cluster.run_for(prng.between(Duration::ZERO, START_GAP));
-    let killed = cluster.now();
+    cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
+    let killed_at = cluster.now();
     cluster.kill(prng.index(cluster.len()));
-    cluster.run_until(killed + KILL_PATIENCE, Cluster::dead_everywhere);
-    let after =
-        |event: Option<Instant>| event.unwrap_or(killed + KILL_PATIENCE).since(killed).min(KILL_PATIENCE);
-    let everywhere = cluster.dead_everywhere().then_some(cluster.now());
-    samples.push(Metric::KillToFirstSuspect, after(cluster.first_suspicion()));
-    samples.push(Metric::KillToFirstDead, after(cluster.first_death()));
-    samples.push(Metric::KillToDeadEverywhere, after(everywhere));
+    cluster.run_until(killed_at + KILL_TIMEOUT, Cluster::is_dead_everywhere);
+    let since_kill =
+        |event: Option<Instant>| event.unwrap_or(killed_at + KILL_TIMEOUT).since(killed_at).min(KILL_TIMEOUT);
+    let everywhere = cluster.is_dead_everywhere().then_some(cluster.now());
+    samples.push(Metric::KillToFirstSuspect, since_kill(cluster.first_suspicion()));
+    samples.push(Metric::KillToFirstDead, since_kill(cluster.first_death()));
+    samples.push(Metric::KillToDeadEverywhere, since_kill(everywhere));
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_sim_experiment_convergence::*;

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use super::Metric;
 
-/// Samples of real clusters, by size.
+/// Samples measured on real clusters, by cluster size.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Reference {
     /// In the order of the file.
@@ -20,7 +20,7 @@ pub struct ReferenceCase {
 /// Why a file has no usable samples.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReferenceError {
-    /// It is not the format.
+    /// The file is not valid JSON of the expected shape.
     #[error("not a file of convergence samples: {0}")]
     Format(String),
     #[error("no cases: give at least one cluster size with its samples")]
@@ -28,14 +28,14 @@ pub enum ReferenceError {
     /// A size below the minimum, or too large to simulate.
     #[error("case {index}: {nodes} nodes; give 2 to {MAX_NODES}")]
     Nodes {
-        /// Counted from 0.
+        /// The zero-based index of the case.
         index: usize,
         nodes: u64,
     },
     /// No samples, or a negative one.
     #[error("case {index}: {metric} needs samples, each a time that is not negative")]
     Samples {
-        /// Counted from 0.
+        /// The zero-based index of the case.
         index: usize,
         metric: &'static str,
     },
@@ -45,22 +45,22 @@ pub enum ReferenceError {
 const MAX_NODES: u64 = 1000;
 
 #[derive(Deserialize)]
-struct File {
-    cases: Vec<Case>,
+struct RawReference {
+    cases: Vec<RawCase>,
 }
 
 #[derive(Deserialize)]
-struct Case {
+struct RawCase {
     nodes: u64,
-    message_to_half_ms: Listed,
-    message_to_all_ms: Listed,
-    kill_to_first_suspect_s: Listed,
-    kill_to_first_dead_s: Listed,
-    kill_to_dead_everywhere_s: Listed,
+    message_to_half_ms: RawSamples,
+    message_to_all_ms: RawSamples,
+    kill_to_first_suspect_s: RawSamples,
+    kill_to_first_dead_s: RawSamples,
+    kill_to_dead_everywhere_s: RawSamples,
 }
 
 #[derive(Deserialize)]
-struct Listed {
+struct RawSamples {
     samples: Vec<f64>,
 }
 
@@ -68,25 +68,25 @@ impl Reference {
     /// Reads JSON: `{"cases": [{"nodes": N, "message_to_all_ms": {"samples": [..]}, ..}]}`. The name of each metric
     /// ends with its unit. Other fields are ignored.
     pub fn parse(text: &str) -> Result<Self, ReferenceError> {
-        let file: File =
+        let file: RawReference =
             serde_json::from_str(text).map_err(|error| ReferenceError::Format(error.to_string()))?;
         if file.cases.is_empty() {
             return Err(ReferenceError::Empty);
         }
-        let cases = file.cases.into_iter().enumerate().map(|(index, case)| case.checked(index));
+        let cases = file.cases.into_iter().enumerate().map(|(index, case)| case.validate(index));
         Ok(Self { cases: cases.collect::<Result<_, _>>()? })
     }
 }
 
 impl ReferenceCase {
-    /// The samples of one metric, at least one.
-    pub fn of(&self, metric: Metric) -> &[Duration] {
+    /// The samples of one metric, which are never empty.
+    pub fn samples(&self, metric: Metric) -> &[Duration] {
         &self.samples[metric as usize]
     }
 }
 
-impl Case {
-    fn checked(self, index: usize) -> Result<ReferenceCase, ReferenceError> {
+impl RawCase {
+    fn validate(self, index: usize) -> Result<ReferenceCase, ReferenceError> {
         if !(2..=MAX_NODES).contains(&self.nodes) {
             return Err(ReferenceError::Nodes { index, nodes: self.nodes });
         }
@@ -98,8 +98,10 @@ impl Case {
             (self.kill_to_dead_everywhere_s, 1.0),
         ];
         let mut samples = <[Vec<Duration>; 5]>::default();
-        for (((list, per_second), samples), metric) in lists.into_iter().zip(&mut samples).zip(Metric::ALL) {
-            let times = list.samples.iter().map(|time| Duration::try_from_secs_f64(time / per_second));
+        for (((list, units_per_second), samples), metric) in
+            lists.into_iter().zip(&mut samples).zip(Metric::ALL)
+        {
+            let times = list.samples.iter().map(|time| Duration::try_from_secs_f64(time / units_per_second));
             *samples = times.collect::<Result<_, _>>().unwrap_or_default();
             if samples.is_empty() {
                 return Err(ReferenceError::Samples { index, metric: metric.name() });
@@ -126,16 +128,16 @@ mod tests {
         let reference = parse(&format!("{{\"nodes\":3,{METRICS}}}")).unwrap();
         let case = &reference.cases[0];
         assert_eq!(case.nodes, 3);
-        assert_eq!(case.of(Metric::MessageToAll), [103_057, 20_000].map(Duration::from_micros));
-        assert_eq!(case.of(Metric::KillToFirstSuspect), [Duration::from_millis(8340)]);
+        assert_eq!(case.samples(Metric::MessageToAll), [103_057, 20_000].map(Duration::from_micros));
+        assert_eq!(case.samples(Metric::KillToFirstSuspect), [Duration::from_millis(8340)]);
     }
 
     #[test]
-    fn a_file_without_sense_is_refused_with_what_to_do() {
+    fn invalid_files_are_rejected_with_advice() {
         assert!(parse("7").unwrap_err().starts_with("not a file of convergence samples: invalid type"));
         assert_eq!(parse("").unwrap_err(), "no cases: give at least one cluster size with its samples");
-        let one = format!("{{\"nodes\":1,{METRICS}}}");
-        assert_eq!(parse(&one).unwrap_err(), "case 0: 1 nodes; give 2 to 1000");
+        let single_node = format!("{{\"nodes\":1,{METRICS}}}");
+        assert_eq!(parse(&single_node).unwrap_err(), "case 0: 1 nodes; give 2 to 1000");
         for bad in ["[]", "[-1]", "[1e300]"] {
             let case = format!("{{\"nodes\":3,{}}}", METRICS.replace("[8.34]", bad));
             assert_eq!(

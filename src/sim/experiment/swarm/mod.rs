@@ -1,6 +1,6 @@
 //! Runs random clusters with random faults, and checks every invariant.
 //!
-//! A seed defines a scenario. At its end everything is repaired, and then the cluster has to settle.
+//! A seed defines a scenario. All faults are repaired at its end, and the cluster then has to converge.
 
 mod options;
 
@@ -9,76 +9,80 @@ use std::time::Duration;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::sim::{
-    Checker, Command, Group, Options, SETTLING, Scenario, Simulation, SimulationError, Span, StoreKind,
+    Checker, Command, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError, Span, StoreKind,
     TimedCommand,
 };
 
 /// The result of one seed.
 #[derive(Debug, Clone)]
-pub struct Outcome {
+pub struct SwarmOutcome {
     pub seed: u64,
     /// How many events happened.
     pub events: u64,
     pub fingerprint: u64,
-    /// The violated invariant, in words.
+    /// A description of the violated invariant.
     pub failure: Option<String>,
 }
 
 /// Runs the cluster of a seed and checks every invariant.
-pub fn run(seed: u64) -> Outcome {
-    match examine(&scenario(seed)) {
+pub fn run(seed: u64) -> SwarmOutcome {
+    match run_scenario(&scenario(seed)) {
         Ok((outcome, _)) => outcome,
         Err(error) => {
-            Outcome { seed, events: 0, fingerprint: 0, failure: Some(format!("no scenario: {error}")) }
+            SwarmOutcome { seed, events: 0, fingerprint: 0, failure: Some(format!("no scenario: {error}")) }
         }
     }
 }
 
 /// Runs a scenario that ends with everything repaired, and checks every invariant. Returns the result and the final
 /// cluster.
-pub fn examine(scenario: &Scenario) -> Result<(Outcome, Simulation), SimulationError> {
-    let mut simulation = Simulation::of(scenario)?;
+pub fn run_scenario(scenario: &Scenario) -> Result<(SwarmOutcome, Simulation), SimulationError> {
+    let mut simulation = Simulation::from_scenario(scenario)?;
     let mut checker = Checker::default();
     let result = checker
         .run(&mut simulation, Instant::START + scenario.until.0)
         .map_err(|violation| violation.to_string());
-    let failure = result.and_then(|()| come_to_rest(&mut simulation, &mut checker)).err();
+    let failure = result.and_then(|()| await_convergence(&mut simulation, &mut checker)).err();
     let (events, fingerprint) = (simulation.steps(), simulation.fingerprint());
-    Ok((Outcome { seed: scenario.seed, events, fingerprint, failure }, simulation))
+    Ok((SwarmOutcome { seed: scenario.seed, events, fingerprint, failure }, simulation))
 }
 
-/// The processes have to agree at some point. A single check may fail because of heartbeats in flight.
-fn come_to_rest(simulation: &mut Simulation, checker: &mut Checker) -> Result<(), String> {
-    const LOOKS: usize = 60;
-    const BETWEEN: Duration = Duration::from_secs(1);
+/// Waits for the processes to agree. Retries, because a single check may fail while heartbeats are in flight.
+fn await_convergence(simulation: &mut Simulation, checker: &mut Checker) -> Result<(), String> {
+    const MAX_ATTEMPTS: usize = 60;
+    const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-    let mut last = Ok(());
-    for _ in 0..LOOKS {
-        last = simulation.check_liveness();
-        if last.is_ok() {
+    let mut result = Ok(());
+    for _ in 0..MAX_ATTEMPTS {
+        result = simulation.check_liveness();
+        if result.is_ok() {
             return Ok(());
         }
-        let until = simulation.now() + BETWEEN;
+        let until = simulation.now() + RETRY_DELAY;
         checker.run(simulation, until).map_err(|violation| violation.to_string())?;
     }
-    last.map_err(|error| format!("the cluster did not settle after the network was repaired: {error}"))
+    result.map_err(|error| format!("the cluster did not settle after the network was repaired: {error}"))
 }
 
-/// The scenario that a seed makes.
+/// Generates the scenario for a seed.
 pub fn scenario(seed: u64) -> Scenario {
-    let mut draw = Draw(Prng::stream(seed, "swarm", 0));
-    let options = draw.options();
-    let trouble = draw.0.between(Duration::from_secs(40), Duration::from_secs(150));
-    let mut steps = draw.commands(&options, trouble);
-    let healed = Span(Duration::from_secs(5) + trouble);
-    let heals = heal(&options, &steps);
-    steps.extend(heals.into_iter().map(|command| TimedCommand { at: healed, command, note: String::new() }));
+    let mut generator = ScenarioGenerator(Prng::stream(seed, "swarm", 0));
+    let options = generator.options();
+    let fault_period = generator.0.between(Duration::from_secs(40), Duration::from_secs(150));
+    let mut steps = generator.commands(&options, fault_period);
+    let healed_at = Span(Duration::from_secs(5) + fault_period);
+    let repairs = repair_commands(&options, &steps);
+    steps.extend(repairs.into_iter().map(|command| TimedCommand {
+        at: healed_at,
+        command,
+        note: String::new(),
+    }));
     Scenario {
         name: format!("swarm-{seed}"),
         title: "A random cluster".into(),
         about: String::new(),
         seed,
-        until: Span(healed.0 + SETTLING),
+        until: Span(healed_at.0 + SETTLE_TIME),
         options,
         steps,
         watch: Vec::new(),
@@ -86,15 +90,15 @@ pub fn scenario(seed: u64) -> Scenario {
     }
 }
 
-/// Repairs everything: network, DNS, store, disks, and pods that were paused or down.
-fn heal(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
-    let world = [Command::Heal {}, Command::Dns { down: false }, Command::Store { down: false }];
+/// The commands that repair everything: network, DNS, store, disks, and pods that were paused or down.
+fn repair_commands(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
+    let global_repairs = [Command::Heal {}, Command::Dns { down: false }, Command::Store { down: false }];
     // A pod with a wrong address keeps it until it restarts.
-    let rebinds = steps.iter().filter_map(|timed| match &timed.command {
+    let misbound_pods = steps.iter().filter_map(|timed| match &timed.command {
         Command::Bind { pod, .. } => Some(pod.clone()),
         _ => None,
     });
-    let rebound = Vec::from_iter(rebinds).into_iter().flat_map(|pod| {
+    let bind_repairs = Vec::from_iter(misbound_pods).into_iter().flat_map(|pod| {
         let (bind, advertise) = (String::new(), String::new());
         [
             Command::Bind { pod: pod.clone(), bind, advertise, taken: false },
@@ -105,30 +109,30 @@ fn heal(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
         Command::Start { rename, .. } => rename.clone(),
         _ => None,
     });
-    let names = Vec::from_iter(pods(options).into_iter().chain(renamed));
-    let each = names.into_iter().flat_map(|pod| {
+    let names = Vec::from_iter(pod_names(options).into_iter().chain(renamed));
+    let pod_repairs = names.into_iter().flat_map(|pod| {
         [
             Command::Disk { pod: pod.clone(), full: false },
             Command::Resume { pod: pod.clone() },
             Command::Start { pod, rename: None, address: None },
         ]
     });
-    world.into_iter().chain(rebound).chain(each).collect()
+    global_repairs.into_iter().chain(bind_repairs).chain(pod_repairs).collect()
 }
 
-fn pods(options: &Options) -> Vec<String> {
-    let names = |group: &Group| {
+fn pod_names(options: &Options) -> Vec<String> {
+    let names = |group: &PodGroup| {
         let numbers = group.first..group.first + group.count;
         Vec::from_iter(numbers.map(|number| format!("{}-{number}", group.name)))
     };
     options.groups.iter().flat_map(names).collect()
 }
 
-/// Random numbers, and the scenario built from them.
-pub(super) struct Draw(Prng);
+/// Generates random options and commands.
+pub(super) struct ScenarioGenerator(Prng);
 
-impl Draw {
-    /// True once in `n` times.
+impl ScenarioGenerator {
+    /// Returns true with probability 1/`n`.
     fn one_in(&mut self, n: u64) -> bool {
         self.0.below(n) == 0
     }
@@ -141,18 +145,18 @@ impl Draw {
         items[self.0.index(items.len())].clone()
     }
 
-    /// Sometimes returns another value than the current one.
-    fn sometimes<T: Clone>(&mut self, setting: &mut T, others: &[T]) {
+    /// With probability 1/5, replaces `setting` with one of `others`.
+    fn maybe_override<T: Clone>(&mut self, setting: &mut T, others: &[T]) {
         if self.one_in(5) {
             *setting = self.one_of(others);
         }
     }
 
-    fn commands(&mut self, options: &Options, trouble: Duration) -> Vec<TimedCommand> {
-        let pods = pods(options);
+    fn commands(&mut self, options: &Options, fault_period: Duration) -> Vec<TimedCommand> {
+        let pods = pod_names(options);
         let count = self.up_to(8);
         let mut steps = Vec::from_iter((0..count).map(|_| {
-            let at = Span(Duration::from_secs(5) + self.0.between(Duration::ZERO, trouble));
+            let at = Span(Duration::from_secs(5) + self.0.between(Duration::ZERO, fault_period));
             TimedCommand { at, command: self.command(options, &pods), note: String::new() }
         }));
         steps.sort_by_key(|timed| timed.at);
@@ -224,12 +228,15 @@ impl Draw {
     }
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_sim_experiment_swarm::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_seed_makes_one_scenario_that_survives_its_own_file() {
+    fn generated_scenarios_round_trip_through_json() {
         for seed in 0..50 {
             let scenario = scenario(seed);
             assert_eq!(Scenario::parse(&scenario.to_json()).unwrap(), scenario, "seed {seed}");

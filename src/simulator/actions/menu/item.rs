@@ -1,30 +1,29 @@
-//! An action of a menu.
+//! The items of a context menu.
 
-use super::prompt::Question;
+use super::prompt::MenuPrompt;
 use crate::sim::Command;
 
-/// An action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MenuItem {
-    /// Its place in the menu.
-    pub group: Group,
-    /// Its key while the menu is open.
+    /// The section of the menu that the item is in.
+    pub group: MenuGroup,
+    /// The keyboard shortcut while the menu is open.
     pub key: char,
     /// Two or three words.
     pub label: String,
-    /// What happens then, in a sentence.
+    /// A sentence that describes what the action does.
     pub about: String,
-    /// What to do when it is chosen.
-    pub act: Act,
-    /// Whether it causes damage.
+    /// What happens when the item is chosen.
+    pub act: MenuAction,
+    /// Whether the action causes damage.
     pub danger: bool,
-    /// Why it is not possible now.
+    /// Why the item is currently disabled, if it is.
     pub disabled_reason: Option<String>,
 }
 
-/// Parts of a menu.
+/// A section of a menu.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Group {
+pub enum MenuGroup {
     Stop,
     Network,
     Clock,
@@ -33,27 +32,26 @@ pub enum Group {
     Ask,
 }
 
-/// What an action does.
+/// What a menu item does.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Act {
+pub enum MenuAction {
     /// Runs these commands.
     Do(Vec<Command>),
-    /// Asks a question, then runs a command.
-    Ask(Question),
+    /// Prompts for a value, then runs a command.
+    Ask(MenuPrompt),
     /// Follows the next heartbeat of a pod; `None` stops following.
     Follow(Option<String>),
 }
 
 /// Whether an action causes damage.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Weight {
+pub(super) enum Risk {
     Danger,
     Harmless,
 }
 
-impl Group {
-    /// Its heading.
-    pub const fn name(self) -> &'static str {
+impl MenuGroup {
+    pub const fn heading(self) -> &'static str {
         match self {
             Self::Stop => "Process",
             Self::Network => "Network",
@@ -67,18 +65,18 @@ impl Group {
 
 impl MenuItem {
     pub(super) fn new(
-        group: Group,
+        group: MenuGroup,
         (key, label): (char, &str),
-        about: impl Into<String>,
-        weight: Weight,
-        act: Act,
+        description: impl Into<String>,
+        risk: Risk,
+        action: MenuAction,
     ) -> Self {
-        let (label, about) = (label.to_owned(), about.into());
-        Self { group, key, label, about, act, danger: weight == Weight::Danger, disabled_reason: None }
+        let (label, about) = (label.to_owned(), description.into());
+        Self { group, key, label, about, act: action, danger: risk == Risk::Danger, disabled_reason: None }
     }
 
-    /// Disables the action if there is a reason. The first reason stays.
-    pub(super) fn unless(mut self, disabled_reason: Option<String>) -> Self {
+    /// Disables the item if there is a reason. An earlier reason takes precedence.
+    pub(super) fn disabled_if(mut self, disabled_reason: Option<String>) -> Self {
         self.disabled_reason = self.disabled_reason.or(disabled_reason);
         self
     }

@@ -1,43 +1,43 @@
-//! The actions for a selected thing, and why some are not possible now.
+//! The context menu: the actions for a selected element, and why some are currently disabled.
 
 mod item;
 mod network;
 mod node;
 mod prompt;
 
-use item::Weight::{self, Danger, Harmless};
-pub use item::{Act, Group, MenuItem};
-pub use node::ring_page_for;
-pub use prompt::Question;
+use item::Risk::{self, Danger, Harmless};
+pub use item::{MenuAction, MenuGroup, MenuItem};
+pub use node::pod_serving_ring;
+pub use prompt::MenuPrompt;
 
-use super::partition::apart;
+use super::partition::partition_command;
 use crate::base::text;
 use crate::sim::{Command, Pod, Simulation, Span, StoreKind};
 use crate::simulator::story::ingester_names::in_zone;
 
 /// What the actions apply to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Target {
-    /// A pod, by number.
+pub enum MenuTarget {
+    /// A pod, by index.
     Node(u32),
     /// The link from one pod to another.
     Link {
         from: u32,
         to: u32,
     },
-    /// All pods of a zone, by number.
+    /// All pods of a zone, by the zone's index.
     Zone(u16),
-    /// A message under way, by number.
+    /// A message in flight, by ID.
     Message(u64),
     Dns,
     Store,
-    /// Everything, where nothing in particular is selected.
+    /// The whole network, when nothing in particular is selected.
     #[default]
     Network,
 }
 
-impl Target {
-    /// The pod's number, if it is one.
+impl MenuTarget {
+    /// The pod's index, if the target is a pod.
     pub const fn node(self) -> Option<u32> {
         match self {
             Self::Node(pod) => Some(pod),
@@ -46,55 +46,56 @@ impl Target {
     }
 }
 
-/// All actions for a target. If one needs a ring page, `observer`'s is used, or that of any running pod.
-pub fn menu_for(target: Target, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
+/// All actions for a target. Actions that need a `/ring` endpoint use that of `observer`, or else that of any
+/// running pod.
+pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
     match target {
-        Target::Node(pod) => simulation
+        MenuTarget::Node(pod) => simulation
             .pods
             .get(pod as usize)
             .map_or_else(Vec::new, |pod| node::node_items(pod, observer, simulation)),
-        Target::Link { from, to } => network::link_items(from, to, simulation),
-        Target::Zone(zone) => zone_items(zone, simulation),
-        Target::Message(message) => message_items(message, simulation),
-        Target::Dns => vec![dns_item(simulation)],
-        Target::Store => vec![store_item(simulation)],
-        Target::Network => network::network_items(simulation),
+        MenuTarget::Link { from, to } => network::link_items(from, to, simulation),
+        MenuTarget::Zone(zone) => zone_items(zone, simulation),
+        MenuTarget::Message(message) => message_items(message, simulation),
+        MenuTarget::Dns => vec![dns_item(simulation)],
+        MenuTarget::Store => vec![store_item(simulation)],
+        MenuTarget::Network => network::network_items(simulation),
     }
 }
 
-/// The most frequent reason why actions are not possible, to be shown once instead of at each.
-pub fn why_not(items: &[MenuItem]) -> Option<&str> {
+/// The most frequent reason why items are disabled, to be shown once instead of next to each item.
+pub fn common_disabled_reason(items: &[MenuItem]) -> Option<&str> {
     let reasons = Vec::from_iter(items.iter().filter_map(|item| item.disabled_reason.as_deref()));
     let count = |reason: &&str| reasons.iter().filter(|other| *other == reason).count();
-    // Of several equally frequent ones, the first.
+    // On a tie, the first reason wins.
     reasons.iter().copied().rev().max_by_key(count)
 }
 
-/// The two most usual actions for a pod in its present state, by their place among `items`.
-pub fn usual(items: &[MenuItem]) -> Vec<usize> {
+/// The indices in `items` of the two most likely actions for a pod in its current state.
+pub fn primary_actions(items: &[MenuItem]) -> Vec<usize> {
     // A pod that is down is started, a paused one resumed, and a running one stopped.
-    let place = |key: char| {
+    let index_of = |key: char| {
         let is_possible = |item: &MenuItem| item.key == key && item.disabled_reason.is_none();
-        items.iter().position(is_possible).filter(|place| key != 'p' || !items[*place].danger)
+        items.iter().position(is_possible).filter(|index| key != 'p' || !items[*index].danger)
     };
-    ['s', 'p', 'k', 't', 'f'].into_iter().filter_map(place).take(2).collect()
+    ['s', 'p', 'k', 't', 'f'].into_iter().filter_map(index_of).take(2).collect()
 }
 
 fn message_items(message: u64, simulation: &Simulation) -> Vec<MenuItem> {
-    let under_way = simulation.check_now(&Command::Drop { message }).is_ok();
-    let item = |key, about, act| {
-        let over = (!under_way).then(|| "it is no longer in flight".to_owned());
-        MenuItem::new(Group::Network, key, about, Danger, act).unless(over)
+    let is_in_flight = simulation.check_now(&Command::Drop { message }).is_ok();
+    let item = |key, description, action| {
+        let disabled_reason = (!is_in_flight).then(|| "it is no longer in flight".to_owned());
+        MenuItem::new(MenuGroup::Network, key, description, Danger, action).disabled_if(disabled_reason)
     };
-    let later = |seconds| Act::Do(vec![Command::Delay { message, by: Span::secs(seconds) }]);
+    let later = |seconds| MenuAction::Do(vec![Command::Delay { message, by: Span::secs(seconds) }]);
     vec![
-        item(('x', "Drop it"), "It never arrives.", Act::Do(vec![Command::Drop { message }])),
+        item(('x', "Drop it"), "It never arrives.", MenuAction::Do(vec![Command::Drop { message }])),
         item(('1', "1s later"), "It arrives a second later.", later(1)),
         item(('5', "5s later"), "It arrives 5 seconds later.", later(5)),
         item(
             ('d', "Later\u{2026}"),
             "You choose how much later it arrives.",
-            Act::Ask(Question::Later { message }),
+            MenuAction::Ask(MenuPrompt::Later { message }),
         ),
     ]
 }
@@ -103,34 +104,34 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
     let Some(name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
     let pods = || simulation.pods.iter().filter(|pod| pod.zone_number == zone);
     let (up, down): (Vec<_>, Vec<_>) = pods().partition(|pod| pod.is_up());
-    let place = match &**name {
+    let location = match &**name {
         "" => "without a zone".to_owned(),
         name => in_zone(name),
     };
-    let all_down = up.is_empty().then(|| format!("all pods {place} are down"));
+    let all_down = up.is_empty().then(|| format!("all pods {location} are down"));
     let kill = |dark| Vec::from_iter(up.iter().map(|pod| Command::Kill { pod: pod.name.to_string(), dark }));
     let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
-    let is_alone = pods().count() == simulation.pods.len();
+    let is_only_zone = pods().count() == simulation.pods.len();
     let count = |pods: &[&Pod]| text::plain_plural(pods.len(), "pod");
-    let item = |group, key, about: String, weight: Weight, commands| {
-        MenuItem::new(group, key, about, weight, Act::Do(commands))
+    let item = |group, key, description: String, risk: Risk, commands| {
+        MenuItem::new(group, key, description, risk, MenuAction::Do(commands))
     };
-    let all = Vec::from_iter(pods().map(|pod| pod.index));
+    let zone_pods = Vec::from_iter(pods().map(|pod| pod.index));
     let cut = match simulation.world.network.is_partitioned() {
-        true => apart(simulation, &all),
+        true => partition_command(simulation, &zone_pods),
         false => Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{name}")]] },
     };
     vec![
         item(
-            Group::Stop,
+            MenuGroup::Stop,
             ('k', "Kill all"),
             format!("Sends kill -9 to {}.", count(&up)),
             Danger,
             kill(false),
         )
-        .unless(all_down.clone()),
+        .disabled_if(all_down.clone()),
         item(
-            Group::Stop,
+            MenuGroup::Stop,
             ('g', "Lose the zone"),
             match up.len() {
                 1 => "Takes down the node of 1 pod: its address stops answering.".to_owned(),
@@ -139,9 +140,9 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             Danger,
             kill(true),
         )
-        .unless(all_down),
+        .disabled_if(all_down),
         item(
-            Group::Stop,
+            MenuGroup::Stop,
             ('s', "Start all"),
             match down.len() {
                 0 => "Starts all stopped pods.".into(),
@@ -150,28 +151,34 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             Harmless,
             Vec::from_iter(down.iter().map(start)),
         )
-        .unless(down.is_empty().then(|| format!("all pods {place} are running"))),
+        .disabled_if(down.is_empty().then(|| format!("all pods {location} are running"))),
         item(
-            Group::Network,
+            MenuGroup::Network,
             ('x', "Cut it off"),
             "Its pods can only reach each other.".into(),
             Danger,
             vec![cut],
         )
-        .unless(is_alone.then(|| "there are no other pods".to_owned())),
-        network::repair('m', simulation),
+        .disabled_if(is_only_zone.then(|| "there are no other pods".to_owned())),
+        network::heal_network_item('m', simulation),
     ]
 }
 
 fn dns_item(simulation: &Simulation) -> MenuItem {
     let down = simulation.world.dns.is_down();
-    let (label, about, weight) = match down {
+    let (label, description, risk) = match down {
         true => ("Bring DNS back", "Names resolve again.", Harmless),
         false => {
             ("Take DNS down", "No name resolves, so starting pods can\u{2019}t find the others.", Danger)
         }
     };
-    MenuItem::new(Group::Network, ('k', label), about, weight, Act::Do(vec![Command::Dns { down: !down }]))
+    MenuItem::new(
+        MenuGroup::Network,
+        ('k', label),
+        description,
+        risk,
+        MenuAction::Do(vec![Command::Dns { down: !down }]),
+    )
 }
 
 fn store_item(simulation: &Simulation) -> MenuItem {
@@ -190,12 +197,13 @@ fn store_item(simulation: &Simulation) -> MenuItem {
             ),
         ),
     };
-    let (label, about, weight) = match down {
+    let (label, description, risk) = match down {
         true => (format!("Bring {store} back"), "Rings can be read and written again.", Harmless),
         false => (format!("Take {store} down"), "No process can read or write a ring.", Danger),
     };
-    let act = Act::Do(vec![Command::Store { down: !down }]);
-    MenuItem::new(Group::Ring, ('k', &label), about, weight, act).unless(disabled_reason.map(str::to_owned))
+    let action = MenuAction::Do(vec![Command::Store { down: !down }]);
+    MenuItem::new(MenuGroup::Ring, ('k', &label), description, risk, action)
+        .disabled_if(disabled_reason.map(str::to_owned))
 }
 
 #[cfg(test)]

@@ -1,11 +1,11 @@
 use crate::base::go::duration;
 use crate::loki::Labels;
 use crate::sim::{Command, Span};
-use crate::simulator::setup::settings::millionths;
+use crate::simulator::setup::settings::parse_percent;
 
-/// A question to answer before an action.
+/// A value that the user has to enter before an action runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Question {
+pub enum MenuPrompt {
     /// How long a pod's next WAL replay takes.
     WalReplay { pod: String },
     /// How much a pod's clock changes.
@@ -20,12 +20,12 @@ pub enum Question {
     NetworkLoss,
     /// How much a message is delayed.
     Later { message: u64 },
-    /// Which pods to cut off from all others. These are proposed.
+    /// Which pods to cut off from all others. `names` is the suggested answer.
     Part { names: String },
 }
 
-impl Question {
-    pub fn prompt(&self) -> String {
+impl MenuPrompt {
+    pub fn text(&self) -> String {
         match self {
             Self::WalReplay { pod } => {
                 format!("How long should the next WAL replay of {pod} take? (1m30s)")
@@ -48,8 +48,7 @@ impl Question {
         }
     }
 
-    /// The default answer.
-    pub fn proposal(&self) -> &str {
+    pub fn default_answer(&self) -> &str {
         match self {
             Self::WalReplay { .. } => "5m0s",
             Self::Clock { .. } => "1m0s",
@@ -62,21 +61,21 @@ impl Question {
         }
     }
 
-    /// The command for an answer, or why it is invalid.
-    pub fn answer(&self, text: &str) -> Result<Command, String> {
+    /// Parses the user's answer into a command, or explains why it is invalid.
+    pub fn parse_answer(&self, text: &str) -> Result<Command, String> {
         let text = text.trim();
-        let share = |text: &str| {
-            let wrong = || format!("{text:?} is not a percentage; write it like 5 % or 0.1 %, up to 100 %");
-            millionths(text).ok_or_else(wrong)
+        let parse_share = |text: &str| {
+            let error = || format!("{text:?} is not a percentage; write it like 5 % or 0.1 %, up to 100 %");
+            parse_percent(text).ok_or_else(error)
         };
-        let span = |text: &str| {
+        let parse_span = |text: &str| {
             duration::parse(text).map(Span).map_err(|error| format!("{error}; write it like 1m30s or 500ms"))
         };
         Ok(match self {
-            Self::WalReplay { pod } => Command::WalReplay { pod: pod.clone(), takes: span(text)? },
+            Self::WalReplay { pod } => Command::WalReplay { pod: pod.clone(), takes: parse_span(text)? },
             Self::Clock { pod } => {
                 let (sign, length) = text.strip_prefix('-').map_or((1, text), |length| (-1, length));
-                let millis = i64::try_from(span(length)?.0.as_millis())
+                let millis = i64::try_from(parse_span(length)?.0.as_millis())
                     .map_err(|_| format!("{text:?} is too large"))?;
                 Command::Clock { pod: pod.clone(), step_ms: sign * millis }
             }
@@ -85,13 +84,13 @@ impl Question {
                 Command::Push { via: pod.clone(), labels: text.into(), lines: 1 }
             }
             Self::Delay { from, to } => {
-                Command::Clog { from: from.clone(), to: to.clone(), delay: span(text)? }
+                Command::Clog { from: from.clone(), to: to.clone(), delay: parse_span(text)? }
             }
             Self::Loss { from, to } => {
-                Command::LinkLoss { from: from.clone(), to: to.clone(), millionths: share(text)? }
+                Command::LinkLoss { from: from.clone(), to: to.clone(), millionths: parse_share(text)? }
             }
-            Self::NetworkLoss => Command::Loss { millionths: share(text)? },
-            Self::Later { message } => Command::Delay { message: *message, by: span(text)? },
+            Self::NetworkLoss => Command::Loss { millionths: parse_share(text)? },
+            Self::Later { message } => Command::Delay { message: *message, by: parse_span(text)? },
             Self::Part { .. } => {
                 let names = text.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_owned);
                 let names = Vec::from_iter(names);

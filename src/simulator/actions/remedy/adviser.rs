@@ -1,141 +1,145 @@
-//! Tries remedies on copies of a run, a little at a time.
+//! Tries remedies on copies of a run, in small slices of work.
 
 use std::time::Duration;
 
-use super::{Remedy, damage};
+use super::{Remedy, damage_score};
 use crate::base::time::Instant;
-use crate::draw::ring::{Ingester, RingEntry};
+use crate::draw::ring::{IngesterView, RingEntry};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
-use crate::sim::{Advance, Simulation, Span, TimedCommand};
-use crate::simulator::actions::script::done;
-use crate::simulator::run::health_history::Watch;
+use crate::sim::{AdvanceResult, Simulation, Span, TimedCommand};
+use crate::simulator::actions::script::executed_count;
+use crate::simulator::run::health_history::HealthProbe;
 use crate::simulator::story::events;
-use crate::simulator::view::cluster_picture::ClusterPicture;
-use crate::simulator::view::ring_view::Services;
+use crate::simulator::view::cluster_picture::ClusterDiagram;
+use crate::simulator::view::ring_view::ServiceStatus;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// The most work at a time, see [`Simulation::work`].
-const SLICE: u64 = 4_000;
-/// So long a remedy has to end a failure, besides the time that a pod needs to replay its log.
-const PATIENCE: Duration = Duration::from_secs(30);
-/// Where it can't end one, it has to last so long.
-const LASTS: Duration = Duration::from_secs(10);
-/// Pods that have just started may need so long to find each other.
-const START: Duration = Duration::from_secs(75);
+/// The work budget of one call, see [`Simulation::work`].
+const WORK_BUDGET: u64 = 4_000;
+/// How long a remedy gets to end a failure, on top of a pod's WAL replay time.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
+/// If no requests fail, a remedy's improvement has to last this long.
+const MIN_EFFECT_DURATION: Duration = Duration::from_secs(10);
+/// How long freshly started pods may need to find each other.
+const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(75);
 
-/// Finds what helps.
+/// Finds the remedy that works, by trying the candidates in order.
 #[derive(Debug, Default)]
 pub struct Adviser {
-    /// What it is about. Anything else is another question.
-    about: Option<Situation>,
-    all: Vec<Remedy>,
-    /// How many of them were tried.
-    tried: usize,
+    /// The situation that the candidates are for. The search restarts when it changes.
+    situation: Option<Situation>,
+    candidates: Vec<Remedy>,
+    /// How many candidates have been tried.
+    tried_count: usize,
     trial: Option<Trial>,
-    /// The best one so far, by its place.
+    /// The index of the best candidate so far.
     best: Option<usize>,
-    /// The first one that makes things better without ending the failure.
-    lessens: Option<usize>,
+    /// The index of the first candidate that reduces the damage without ending the failure.
+    partial_fix: Option<usize>,
     is_done: bool,
 }
 
 #[derive(Debug, PartialEq)]
 struct Situation {
     ingesters: Vec<(ProcessState, Option<(InstanceState, bool)>)>,
-    rings: usize,
-    fails: bool,
+    ring_count: usize,
+    requests_fail: bool,
     is_network_healthy: bool,
     is_store_down: bool,
-    /// How many commands there are, and how many of them are done.
-    steps: (usize, usize),
+    /// The total number of commands, and how many have run.
+    step_counts: (usize, usize),
 }
 
 #[derive(Debug)]
 struct Trial {
     simulation: Simulation,
-    watch: Watch,
-    looks_at: Instant,
-    ends: Instant,
+    probe: HealthProbe,
+    next_check_at: Instant,
+    deadline: Instant,
 }
 
 impl Situation {
-    fn new(picture: &ClusterPicture, simulation: &Simulation, steps: &[TimedCommand]) -> Self {
-        let entry = |entry: RingEntry| (entry.state, entry.is_unhealthy());
-        let fails = |side: &Services| side.fails() || !side.cut_off.is_empty();
+    fn new(picture: &ClusterDiagram, simulation: &Simulation, steps: &[TimedCommand]) -> Self {
+        let entry_status = |entry_status: RingEntry| (entry_status.state, entry_status.is_unhealthy());
+        let fails = |side: &ServiceStatus| side.fails() || !side.cut_off.is_empty();
         let ingesters = picture.view().ingesters.iter();
         Self {
-            ingesters: ingesters.map(|one: &Ingester| (one.process, one.entry.map(entry))).collect(),
-            rings: picture.rings(),
-            fails: picture.services().any(fails),
+            ingesters: ingesters
+                .map(|ingester: &IngesterView| (ingester.process, ingester.entry.map(entry_status)))
+                .collect(),
+            ring_count: picture.ring_count(),
+            requests_fail: picture.services().any(fails),
             is_network_healthy: simulation.world.network.is_healthy(),
             is_store_down: simulation.world.is_store_down(),
-            steps: (steps.len(), done(steps, simulation.now())),
+            step_counts: (steps.len(), executed_count(steps, simulation.now())),
         }
     }
 }
 
 impl Adviser {
-    /// What helps now, as far as it is known; for a selected pod, what helps that pod.
+    /// Continues the search and returns the best remedy so far. A remedy for the `selected` pod takes
+    /// precedence.
     pub fn advise(
         &mut self,
-        picture: &ClusterPicture,
+        picture: &ClusterDiagram,
         simulation: &Simulation,
         steps: &[TimedCommand],
         selected: Option<u32>,
     ) -> Option<&Remedy> {
         let situation = Situation::new(picture, simulation, steps);
-        if self.about.as_ref() != Some(&situation) {
-            let before = self.best.map(|place| self.all.swap_remove(place));
-            let all = Remedy::all(simulation, steps);
-            // A button that was right a moment ago stays until there is a better one.
-            let best = all.iter().position(|one| Some(one) == before.as_ref());
-            *self = Self { about: Some(situation), all, best, ..Self::default() };
+        if self.situation.as_ref() != Some(&situation) {
+            let previous_best = self.best.map(|index| self.candidates.swap_remove(index));
+            let candidates = Remedy::candidates(simulation, steps);
+            // Keep offering the previous remedy until a better one is found, so that the button doesn't
+            // flicker.
+            let best = candidates.iter().position(|remedy| Some(remedy) == previous_best.as_ref());
+            *self = Self { situation: Some(situation), candidates, best, ..Self::default() };
         }
-        self.go_on(simulation, steps);
-        let own = self.all.iter().find(|one| selected.is_some() && one.pod == selected);
-        let best = self.best.map(|place| &self.all[place]);
-        own.or(best).filter(|remedy| !remedy.commands.is_empty())
+        self.advance_trial(simulation, steps);
+        let for_selected = self.candidates.iter().find(|remedy| selected.is_some() && remedy.pod == selected);
+        let best = self.best.map(|index| &self.candidates[index]);
+        for_selected.or(best).filter(|remedy| !remedy.commands.is_empty())
     }
 
-    /// Whether another look will know more.
-    pub fn is_looking(&self) -> bool {
+    /// Whether another call to `advise` may give a better result.
+    pub fn is_searching(&self) -> bool {
         !self.is_done
     }
 
-    /// Lets the present trial go on, and looks at it every second.
-    fn go_on(&mut self, simulation: &Simulation, steps: &[TimedCommand]) {
-        let fails = self.about.as_ref().is_some_and(|about| about.fails);
+    /// Advances the current trial, or starts the next one. A trial is checked once per simulated second.
+    fn advance_trial(&mut self, simulation: &Simulation, steps: &[TimedCommand]) {
+        let requests_fail = self.situation.as_ref().is_some_and(|situation| situation.requests_fail);
         if self.is_done {
             return;
         }
         let Some(trial) = &mut self.trial else {
-            match self.all.get(self.tried) {
-                Some(remedy) => self.trial = self.begin(remedy, simulation, steps),
-                None => (self.best, self.is_done) = (self.lessens, true),
+            match self.candidates.get(self.tried_count) {
+                Some(remedy) => self.trial = self.start_trial(remedy, simulation, steps),
+                None => (self.best, self.is_done) = (self.partial_fix, true),
             }
-            self.tried += usize::from(self.trial.is_none());
+            self.tried_count += usize::from(self.trial.is_none());
             return;
         };
-        if trial.simulation.advance(trial.looks_at, SLICE) == Advance::OutOfBudget {
+        if trial.simulation.advance(trial.next_check_at, WORK_BUDGET) == AdvanceResult::OutOfBudget {
             return;
         }
-        trial.looks_at = trial.looks_at + SECOND;
-        let helps = fails && trial.watch.look(&trial.simulation).is_served();
-        if !helps && trial.simulation.now() < trial.ends {
+        trial.next_check_at = trial.next_check_at + SECOND;
+        let has_recovered = requests_fail && trial.probe.measure(&trial.simulation).all_requests_work();
+        if !has_recovered && trial.simulation.now() < trial.deadline {
             return;
         }
-        let lessens = damage(&trial.simulation, steps) < damage(simulation, steps);
-        if helps || lessens && !fails {
-            (self.best, self.is_done) = (Some(self.tried), true);
-        } else if lessens {
-            self.lessens = self.lessens.or(Some(self.tried));
+        let reduces_damage = damage_score(&trial.simulation, steps) < damage_score(simulation, steps);
+        if has_recovered || reduces_damage && !requests_fail {
+            (self.best, self.is_done) = (Some(self.tried_count), true);
+        } else if reduces_damage {
+            self.partial_fix = self.partial_fix.or(Some(self.tried_count));
         }
         self.trial = None;
-        self.tried += 1;
+        self.tried_count += 1;
     }
 
-    fn begin(&self, remedy: &Remedy, simulation: &Simulation, steps: &[TimedCommand]) -> Option<Trial> {
+    fn start_trial(&self, remedy: &Remedy, simulation: &Simulation, steps: &[TimedCommand]) -> Option<Trial> {
         let now = simulation.now();
         let mut copy = simulation.clone();
         copy.world.watch_packets = false;
@@ -143,14 +147,14 @@ impl Adviser {
             copy.apply(command.clone()).ok()?;
         }
         let replay = simulation.world.options.ingester.wal_replay.min(Span::secs(90));
-        let patience = match self.about.as_ref() {
-            Some(about) if about.rings > 1 => START,
-            Some(about) if about.fails => PATIENCE + replay.0,
-            _ => LASTS,
+        let timeout = match self.situation.as_ref() {
+            Some(situation) if situation.ring_count > 1 => DISCOVERY_TIMEOUT,
+            Some(situation) if situation.requests_fail => RECOVERY_TIMEOUT + replay.0,
+            _ => MIN_EFFECT_DURATION,
         };
-        // What is planned is not its merit.
-        let next = events(steps).map(|(at, _)| at).filter(|at| *at > now).min();
-        let ends = next.map_or(now + patience, |next| next.min(now + patience));
-        Some(Trial { simulation: copy, watch: Watch::default(), looks_at: now + SECOND, ends })
+        // Stop before the next scheduled command, so that the remedy doesn't get the credit for it.
+        let next_event = events(steps).map(|(at, _)| at).filter(|at| *at > now).min();
+        let deadline = next_event.map_or(now + timeout, |next_event| next_event.min(now + timeout));
+        Some(Trial { simulation: copy, probe: HealthProbe::default(), next_check_at: now + SECOND, deadline })
     }
 }

@@ -1,39 +1,40 @@
-//! What a reader can do against damage. Of several ways, copies of the run show which one ends it.
+//! Fixes that the user can apply to a broken cluster. Where there are several, `Adviser` tries each on a copy
+//! of the run.
 
 mod adviser;
 
 pub use adviser::Adviser;
 
-use super::menu::ring_page_for;
+use super::menu::pod_serving_ring;
 use crate::dskit::ring::InstanceState;
 use crate::sim::{Command, Pod, Simulation, Span, TimedCommand};
 use crate::simulator::run::health_history::is_missing;
 use crate::simulator::story::phrases::store_name;
 use crate::simulator::story::{events, ingester_names};
-use crate::simulator::view::islands::parts;
-use crate::simulator::view::snapshot::look_at_ring;
+use crate::simulator::view::islands::find_islands;
+use crate::simulator::view::snapshot::observe_ring;
 
-/// Commands that take damage back.
+/// Commands that repair a fault.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Remedy {
-    /// What a button with it says, such as `Start ingester-4`.
+    /// The button label, such as `Start ingester-4`.
     pub words: String,
     pub commands: Vec<Command>,
-    /// The pod that it is about; `None` if that is the whole cluster.
+    /// The pod that the remedy applies to; `None` for the whole cluster.
     pub pod: Option<u32>,
 }
 
 impl Remedy {
-    fn new(words: String, commands: Vec<Command>, pod: Option<u32>) -> Self {
-        Self { words, commands, pod }
+    fn new(label: String, commands: Vec<Command>, pod: Option<u32>) -> Self {
+        Self { words: label, commands, pod }
     }
 
-    fn network(simulation: &Simulation) -> Self {
+    fn heal_network(simulation: &Simulation) -> Self {
         let network = &simulation.world.network;
-        // A few cut links are in a place.
-        let place = network.cuts().map(|(_, to)| to).chain(network.blocked_ports()).next();
-        let place = place.filter(|_| !network.is_partitioned());
-        Self::new("Heal the network".into(), vec![Command::Heal {}], place)
+        // Unlike a partition, a few cut links or a blocked port can be attributed to a pod.
+        let pod = network.cuts().map(|(_, to)| to).chain(network.blocked_ports()).next();
+        let pod = pod.filter(|_| !network.is_partitioned());
+        Self::new("Heal the network".into(), vec![Command::Heal {}], pod)
     }
 
     fn resume(pod: &Pod) -> Self {
@@ -41,17 +42,17 @@ impl Remedy {
         Self::new(format!("Resume {}", pod.name), vec![command], Some(pod.index))
     }
 
-    fn start(words: &str, pods: &[&Pod]) -> Self {
+    fn start(subject: &str, pods: &[&Pod]) -> Self {
         let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
         Self::new(
-            format!("Start {words}"),
+            format!("Start {subject}"),
             pods.iter().map(start).collect(),
             pods.first().map(|pod| pod.index),
         )
     }
 
     fn forget(id: &str, simulation: &Simulation) -> Option<Self> {
-        let via = ring_page_for(id, simulation)?.name.to_string();
+        let via = pod_serving_ring(id, simulation)?.name.to_string();
         let command = Command::Forget { via, ring: "ingester".into(), id: id.to_owned() };
         let pod = simulation.pod(id).map(|pod| pod.index);
         Some(Self::new(format!("Forget the entry of {id}"), vec![command], pod))
@@ -64,136 +65,143 @@ impl Remedy {
         Self::new(format!("Restart {}", pod.name), vec![kill, start], Some(pod.index))
     }
 
-    /// All that could be done against what is wrong now, in the order in which it would be tried. One without commands is to
-    /// leave it alone.
-    pub fn all(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<Self> {
+    /// Every possible remedy for the current faults, in the order in which to try them. A remedy without
+    /// commands means waiting.
+    pub fn candidates(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<Self> {
         let world = &simulation.world;
-        let mut all = Vec::new();
+        let mut remedies = Vec::new();
         if !world.network.is_healthy() {
-            all.push(Self::network(simulation));
+            remedies.push(Self::heal_network(simulation));
         }
         if world.network.is_partitioned() {
-            return all;
+            return remedies;
         }
         if world.is_store_down() {
-            let words = format!("Bring {} back", store_name(simulation));
-            all.push(Self::new(words, vec![Command::Store { down: false }], None));
+            let label = format!("Bring {} back", store_name(simulation));
+            remedies.push(Self::new(label, vec![Command::Store { down: false }], None));
         }
-        // A rollout starts again what it stops.
+        // A rollout restarts the pods that it stops.
         if simulation.is_rolling() {
-            return all;
+            return remedies;
         }
-        let lost = Vec::from_iter(missing(simulation, steps));
+        let lost = Vec::from_iter(missing_ingesters(simulation, steps));
         let mut zones = Vec::new();
         for pod in &lost {
             match lost_zone(pod, simulation) {
-                _ if pod.paused => all.push(Self::resume(pod)),
+                _ if pod.paused => remedies.push(Self::resume(pod)),
                 Some(zone) if zones.contains(&zone) => {}
                 Some(zone) => zones.push(zone),
-                None => all.push(Self::start(&pod.name, &[pod])),
+                None => remedies.push(Self::start(&pod.name, &[pod])),
             }
         }
-        // One pod is less to do than a zone.
+        // Zones come after single pods, because starting one pod is the smaller intervention.
         for zone in zones {
             let pods = Vec::from_iter(lost.iter().copied().filter(|pod| *pod.zone == *zone));
-            all.push(Self::start(&ingester_names::zone(zone), &pods));
+            remedies.push(Self::start(&ingester_names::zone_label(zone), &pods));
         }
-        all.extend(orphans(simulation, steps).iter().filter_map(|id| Self::forget(id, simulation)));
-        if all.is_empty() {
-            let parts = parts(simulation);
+        remedies
+            .extend(orphaned_entries(simulation, steps).iter().filter_map(|id| Self::forget(id, simulation)));
+        if remedies.is_empty() {
+            let parts = find_islands(simulation);
             let smallest = parts.iter().filter(|_| parts.len() > 1).min_by_key(|part| part.pods.len());
             let pod = smallest.and_then(|part| simulation.pods.get(*part.pods.first()? as usize));
             if let Some(pod) = pod {
                 // Pods that have just started find each other without help.
-                all.extend([Self::new(String::new(), Vec::new(), None), Self::restart(pod)]);
+                remedies.extend([Self::new(String::new(), Vec::new(), None), Self::restart(pod)]);
             }
         }
-        all
+        remedies
     }
 
-    /// What would be tried first.
+    /// The first candidate that has commands.
     pub fn first(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
-        Self::all(simulation, steps).into_iter().find(|remedy| !remedy.commands.is_empty())
+        Self::candidates(simulation, steps).into_iter().find(|remedy| !remedy.commands.is_empty())
     }
 
-    /// What ends a failure that does not end by itself: nothing is planned, no pod is on its way, and all that run are
-    /// well. `None` if it may end, or if that cannot be said without running on.
+    /// The remedy for a failure that won't recover by itself: no command is scheduled, no pod is starting,
+    /// and all running ingesters are healthy. `None` if the failure may recover, or if only running the
+    /// simulation further can tell.
     pub fn needed(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
         if simulation.is_rolling() || events(steps).any(|(at, _)| at > simulation.now()) {
             return None;
         }
         let world = &simulation.world;
         if world.network.is_partitioned() {
-            return Some(Self::network(simulation));
+            return Some(Self::heal_network(simulation));
         }
         let options = &world.options;
-        let stays = options.deployment.restart_backoff == Span::ZERO
+        let is_permanent = options.deployment.restart_backoff == Span::ZERO
             && !options.ingester.autoforget_unhealthy
             && (world.network.is_healthy() || world.network.cuts().next().is_some())
             && !world.is_store_down();
-        (stays && are_others_well(simulation)).then(|| Self::first(simulation, steps)).flatten()
+        (is_permanent && are_others_healthy(simulation)).then(|| Self::first(simulation, steps)).flatten()
     }
 }
 
-/// How much is wrong: pods that should run, entries without one, faults, and rings too many.
-fn damage(simulation: &Simulation, steps: &[TimedCommand]) -> usize {
+/// A count of what is wrong: missing ingesters, orphaned entries, network and store faults, and separate
+/// rings.
+fn damage_score(simulation: &Simulation, steps: &[TimedCommand]) -> usize {
     let world = &simulation.world;
-    missing(simulation, steps).count()
-        + orphans(simulation, steps).len()
+    missing_ingesters(simulation, steps).count()
+        + orphaned_entries(simulation, steps).len()
         + usize::from(!world.network.is_healthy())
         + usize::from(world.is_store_down())
-        + parts(simulation).len()
+        + find_islands(simulation).len()
 }
 
-/// Ingesters that should run and don't, and may come back.
-fn missing<'s>(simulation: &'s Simulation, steps: &'s [TimedCommand]) -> impl Iterator<Item = &'s Pod> {
+/// Ingesters that should be running but aren't, and that may come back.
+fn missing_ingesters<'s>(
+    simulation: &'s Simulation,
+    steps: &'s [TimedCommand],
+) -> impl Iterator<Item = &'s Pod> {
     let pods = simulation.pods.iter().filter(move |pod| is_missing(simulation, pod));
     pods.filter(move |pod| pod.paused || !is_gone_for_good(pod, simulation, steps))
 }
 
-/// The zone of a pod, if all its ingesters are down and there are others.
+/// The pod's zone, if it has several ingesters, all of them are down, and other zones exist.
 fn lost_zone<'s>(pod: &'s Pod, simulation: &'s Simulation) -> Option<&'s str> {
-    let (own, others): (Vec<_>, Vec<_>) =
+    let (same_zone, other_zones): (Vec<_>, Vec<_>) =
         simulation.pods.iter().filter(|other| other.is_ingester()).partition(|other| other.zone == pod.zone);
-    let is_lost = own.len() > 1 && !others.is_empty() && own.iter().all(|one| !one.is_up());
+    let is_lost =
+        same_zone.len() > 1 && !other_zones.is_empty() && same_zone.iter().all(|ingester| !ingester.is_up());
     is_lost.then_some(&*pod.zone).filter(|zone| !zone.is_empty())
 }
 
-/// Whether a pod never comes back: its story forgets entries, and doesn't start it again.
+/// Whether a pod never comes back: the scenario forgets ring entries and doesn't start the pod again.
 fn is_gone_for_good(pod: &Pod, simulation: &Simulation, steps: &[TimedCommand]) -> bool {
-    let starts = |name: &str| simulation.selected(name).is_ok_and(|pods| pods.contains(&pod.index));
+    let selects_pod = |name: &str| simulation.select_pods(name).is_ok_and(|pods| pods.contains(&pod.index));
     let comes_back = events(steps).any(|(at, command)| {
-        at > simulation.now() && matches!(command, Command::Start { pod, .. } if starts(pod))
+        at > simulation.now() && matches!(command, Command::Start { pod, .. } if selects_pod(pod))
     });
-    // What a reader does has no note.
-    let forgets =
+    // The scenario's own steps have a note; the user's commands don't.
+    let is_scripted_forget =
         |step: &TimedCommand| !step.note.is_empty() && matches!(step.command, Command::Forget { .. });
-    !comes_back && steps.iter().any(forgets)
+    !comes_back && steps.iter().any(is_scripted_forget)
 }
 
 /// The entries in the ring that no process will ever claim.
-fn orphans(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<String> {
+fn orphaned_entries(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<String> {
     let mut ring = None;
-    look_at_ring(simulation, None, &mut ring);
+    observe_ring(simulation, None, &mut ring);
     let ids = ring.iter().flat_map(|ring| ring.instances()).map(|(id, _)| id.to_string());
-    let is_left = |pod: &Pod| {
-        !pod.is_up() && (simulation.is_scaled_away(pod) || is_gone_for_good(pod, simulation, steps))
+    let is_abandoned = |pod: &Pod| {
+        !pod.is_up() && (simulation.is_scaled_down(pod) || is_gone_for_good(pod, simulation, steps))
     };
-    ids.filter(|id| simulation.pod(id).is_none_or(is_left)).collect()
+    ids.filter(|id| simulation.pod(id).is_none_or(is_abandoned)).collect()
 }
 
 /// Whether every ingester that is not missing is ACTIVE and healthy in the ring.
-fn are_others_well(simulation: &Simulation) -> bool {
+fn are_others_healthy(simulation: &Simulation) -> bool {
     let mut ring = None;
-    let now = look_at_ring(simulation, None, &mut ring);
+    let now = observe_ring(simulation, None, &mut ring);
     let Some(ring) = ring else { return false };
     let health = ring.health_at(now);
-    let is_well = |pod: &Pod| {
+    let is_healthy = |pod: &Pod| {
         let entry = ring.index_of(&pod.name).map(|index| ring.instance(index));
-        entry.is_some_and(|entry| entry.state == InstanceState::Active && health.covers(entry.timestamp))
+        entry.is_some_and(|entry| entry.state == InstanceState::Active && health.is_recent(entry.timestamp))
     };
-    let should_run = |pod: &&Pod| pod.is_ingester() && !simulation.is_scaled_away(pod);
-    simulation.pods.iter().filter(should_run).all(|pod| is_missing(simulation, pod) || is_well(pod))
+    let should_run = |pod: &&Pod| pod.is_ingester() && !simulation.is_scaled_down(pod);
+    simulation.pods.iter().filter(should_run).all(|pod| is_missing(simulation, pod) || is_healthy(pod))
 }
 
 #[cfg(test)]

@@ -4,38 +4,39 @@ use super::*;
 use crate::base::time::Instant;
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
-use crate::simulator::Laboratory;
+use crate::simulator::Simulator;
 use crate::simulator::tests::{finish, go_to};
-use crate::simulator::view::cluster_picture::ClusterPicture;
-use crate::simulator::view::ring_view::Traced;
+use crate::simulator::view::cluster_picture::ClusterDiagram;
+use crate::simulator::view::ring_view::StreamSelection;
 
-/// A run a moment after the last of these commands, each with its second.
-fn after(scenario: &str, commands: Vec<(u64, Command)>) -> Laboratory {
-    let mut lab = Laboratory::new(catalog::find(scenario).unwrap()).unwrap();
+/// Runs a scenario until just after the last of the commands. Each command comes with its time in seconds.
+fn run_commands(scenario: &str, commands: Vec<(u64, Command)>) -> Simulator {
+    let mut simulator = Simulator::new(catalog::find(scenario).unwrap()).unwrap();
     for (second, command) in commands {
-        go_to(&mut lab, Instant::START + Duration::from_secs(second));
-        lab.act(vec![command]).unwrap();
-        finish(&mut lab);
+        go_to(&mut simulator, Instant::START + Duration::from_secs(second));
+        simulator.apply_commands(vec![command]).unwrap();
+        finish(&mut simulator);
     }
-    lab
+    simulator
 }
 
-fn at(scenario: &str, second: u64) -> Laboratory {
-    let mut lab = after(scenario, Vec::new());
-    go_to(&mut lab, Instant::START + Duration::from_secs(second));
-    lab
+fn run_until(scenario: &str, second: u64) -> Simulator {
+    let mut simulator = run_commands(scenario, Vec::new());
+    go_to(&mut simulator, Instant::START + Duration::from_secs(second));
+    simulator
 }
 
-/// What the button says beside the damage.
-fn offered(lab: &Laboratory, selected: Option<u32>) -> String {
-    let traced = Traced { tenant: "fake".into(), labels: Labels::parse("{app=\"blog\"}").unwrap() };
-    let mut picture = ClusterPicture::new(traced);
-    picture.observe(lab.simulation(), None, Duration::ZERO);
+/// The label of the remedy that the adviser settles on; empty if there is none.
+fn offered_label(simulator: &Simulator, selected: Option<u32>) -> String {
+    let traced = StreamSelection { tenant: "fake".into(), labels: Labels::parse("{app=\"blog\"}").unwrap() };
+    let mut picture = ClusterDiagram::new(traced);
+    picture.observe(simulator.simulation(), None, Duration::ZERO);
     let mut adviser = Adviser::default();
     loop {
-        let remedy = adviser.advise(&picture, lab.simulation(), lab.current().steps(), selected).cloned();
-        if !adviser.is_looking() {
-            return words(remedy);
+        let remedy =
+            adviser.advise(&picture, simulator.simulation(), simulator.current().steps(), selected).cloned();
+        if !adviser.is_searching() {
+            return label(remedy);
         }
     }
 }
@@ -44,63 +45,70 @@ fn kill(pod: &str) -> (u64, Command) {
     (60, Command::Kill { pod: pod.into(), dark: false })
 }
 
-fn words(remedy: Option<Remedy>) -> String {
+fn label(remedy: Option<Remedy>) -> String {
     remedy.map(|remedy| remedy.words).unwrap_or_default()
 }
 
-fn needed(lab: &Laboratory, steps: &[TimedCommand]) -> String {
-    words(Remedy::needed(lab.simulation(), steps))
+fn needed_label(simulator: &Simulator, steps: &[TimedCommand]) -> String {
+    label(Remedy::needed(simulator.simulation(), steps))
 }
 
 #[test]
-fn of_several_missing_ingesters_the_selected_one_has_the_button() {
-    let two =
-        after("six-ingesters", vec![kill("ingester-4"), (60, Command::Pause { pod: "ingester-1".into() })]);
-    assert_eq!(offered(&two, Some(4)), "Start ingester-4");
-    assert_eq!(offered(&two, Some(1)), "Resume ingester-1");
-    assert_ne!(offered(&two, None), "", "one of them is enough");
+fn the_remedy_for_the_selected_ingester_takes_precedence() {
+    let two_missing = run_commands(
+        "six-ingesters",
+        vec![kill("ingester-4"), (60, Command::Pause { pod: "ingester-1".into() })],
+    );
+    assert_eq!(offered_label(&two_missing, Some(4)), "Start ingester-4");
+    assert_eq!(offered_label(&two_missing, Some(1)), "Resume ingester-1");
+    assert_ne!(offered_label(&two_missing, None), "", "one of them is enough");
     let parts = vec![vec!["ingester-0".into()], vec!["ingester-1".into()]];
-    let cut = after("six-ingesters", vec![kill("ingester-4"), (60, Command::Partition { parts })]);
-    assert_eq!(offered(&cut, Some(4)), "Heal the network");
+    let partitioned =
+        run_commands("six-ingesters", vec![kill("ingester-4"), (60, Command::Partition { parts })]);
+    assert_eq!(offered_label(&partitioned, Some(4)), "Heal the network");
 }
 
 #[test]
-fn what_is_offered_is_what_helps_in_the_run() {
+fn the_offered_remedy_is_the_one_that_works() {
     for (scenario, second, expected) in [
         ("six-ingesters", 60, ""),
-        // Its node is lost for good, and so is the second one.
+        // The ingester's node is lost for good, as is a second node later.
         ("second-ghost", 70, "Forget the entry of ingester-4"),
         ("second-ghost", 210, "Forget the entry of ingester-4"),
         ("sigkill-one-of-three", 70, "Start loki-2"),
         ("sigkill-one-of-three", 250, "Forget the entry of loki-2"),
         ("scale-down-leaves-entries", 100, "Forget the entry of ingester-3"),
-        // Forgotten, it is back at once.
+        // A forgotten entry would come back immediately.
         ("clock-ahead", 100, ""),
         ("zone-outage", 100, "Start zone-b"),
         ("zone-outage", 200, "Start ingester-2"),
         ("one-way-cut", 40, "Heal the network"),
         ("consul-outage", 130, "Bring Consul back"),
         ("split-that-stays", 400, "Restart loki-0"),
-        // These end by themselves, or not by anything that a button could do.
+        // These either recover by themselves or can't be fixed by any remedy.
         ("all-at-once-late-dns", 20, ""),
         ("wal-replay-blackout", 60, ""),
         ("wrong-join-list", 200, ""),
     ] {
-        assert_eq!(offered(&at(scenario, second), None), expected, "{scenario} at {second} s");
+        assert_eq!(offered_label(&run_until(scenario, second), None), expected, "{scenario} at {second} s");
     }
 }
 
 #[test]
-fn a_failure_needs_help_if_nothing_planned_and_no_pod_on_its_way_can_end_it() {
-    let dead = || vec![kill("ingester-4"), kill("ingester-5")];
-    let lab = after("six-ingesters", dead());
-    assert_eq!(needed(&lab, lab.current().steps()), "Start ingester-4");
+fn a_remedy_is_needed_only_if_the_failure_cannot_recover_by_itself() {
+    let kill_two = || vec![kill("ingester-4"), kill("ingester-5")];
+    let simulator = run_commands("six-ingesters", kill_two());
+    assert_eq!(needed_label(&simulator, simulator.current().steps()), "Start ingester-4");
     let start = Command::Start { pod: "ingester-4".into(), rename: None, address: None };
     let later = TimedCommand { at: Span::secs(90), command: start.clone(), note: String::new() };
-    assert_eq!(needed(&lab, &[later]), "");
-    let comes = after("six-ingesters", [dead(), vec![(130, start)]].concat());
-    assert_eq!(needed(&comes, comes.current().steps()), "", "its first heartbeat is on the way");
-    // There, Kubernetes restarts what was killed.
-    let restarts = after("all-at-once-late-dns", vec![kill("loki-1"), kill("loki-2")]);
-    assert_eq!(needed(&restarts, restarts.current().steps()), "");
+    assert_eq!(needed_label(&simulator, &[later]), "");
+    let recovering = run_commands("six-ingesters", [kill_two(), vec![(130, start)]].concat());
+    assert_eq!(
+        needed_label(&recovering, recovering.current().steps()),
+        "",
+        "its first heartbeat is on the way"
+    );
+    // In this scenario, Kubernetes restarts killed pods.
+    let auto_restarting = run_commands("all-at-once-late-dns", vec![kill("loki-1"), kill("loki-2")]);
+    assert_eq!(needed_label(&auto_restarting, auto_restarting.current().steps()), "");
 }

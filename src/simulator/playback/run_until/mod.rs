@@ -10,22 +10,22 @@ mod views;
 
 use std::time::Duration;
 
-use served::Served;
-use stale::Stale;
-pub use text::UntilError;
-use views::Agreement;
+use served::ServedCheck;
+use stale::StalenessCheck;
+pub use text::ParseConditionError;
+use views::AgreementCheck;
 
 use crate::base::time::Instant;
-use crate::draw::snapshot::Topic;
+use crate::draw::snapshot::MilestoneTopic;
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::State;
+use crate::dskit::memberlist::MemberState;
 use crate::sim::{JournalEntry, JournalEvent, Simulation, Span, Timeline};
 use crate::simulator::actions::remedy::Remedy;
 use crate::simulator::run::branch::Branch;
 
 /// A condition to wait for.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Until {
+pub enum StopCondition {
     FirstFailedPush,
     FirstFailedQuery,
     /// Pushes of all streams and queries work.
@@ -40,173 +40,173 @@ pub enum Until {
     Suspected {
         pod: String,
     },
-    /// A process logs a line with this text, in any case.
+    /// A process logs a line that contains this text, ignoring case.
     LogLine {
         text: String,
     },
     At(Instant),
-    /// The timeline has another milestone.
+    /// The timeline reaches its next milestone.
     NextMilestone,
 }
 
-/// What happened.
+/// When and where a condition was met.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Found {
+pub struct SearchHit {
     pub at: Instant,
     /// A description in one sentence.
     pub why: String,
-    /// The pod, if there is one.
+    /// The pod involved, if any.
     pub pod: Option<u32>,
 }
 
-/// The state of a search.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Progress {
+pub enum SearchProgress {
     /// The condition is met, and the run is at that event.
-    Found(Found),
+    Found(SearchHit),
     /// Not met yet; call again.
     Going,
-    /// It will not be met: nothing else is scheduled, or the time limit is reached. With the reason.
+    /// The condition won't be met, for the given reason: nothing else is scheduled, or the time limit is
+    /// reached.
     Nothing(String),
 }
 
-/// A search in progress.
+/// A running search for the event that meets a condition.
 #[derive(Debug, Clone)]
-pub struct Search {
-    until: Until,
-    began: Instant,
+pub struct ConditionSearch {
+    condition: StopCondition,
+    started_at: Instant,
     /// Number of journal entries already checked.
-    seen: u64,
+    entries_checked: u64,
     pushes_failed: u64,
     queries_failed: u64,
-    is_fresh: bool,
-    agreement: Agreement,
-    stale: Stale,
-    served: Served,
+    is_first_check: bool,
+    agreement: AgreementCheck,
+    staleness: StalenessCheck,
+    served: ServedCheck,
 }
 
-/// Maximum virtual time of a search.
-pub const LONGEST: Duration = Duration::from_secs(3600);
-const NOTHING_PLANNED: &str = "nothing else is scheduled";
+/// The limit is in virtual time.
+pub const MAX_SEARCH_TIME: Duration = Duration::from_secs(3600);
+const NOTHING_SCHEDULED: &str = "nothing else is scheduled";
 
-impl Search {
-    /// A search from the simulation's current instant.
-    pub fn new(until: Until, simulation: &Simulation) -> Self {
+impl ConditionSearch {
+    /// Starts a search at the simulation's current time.
+    pub fn new(condition: StopCondition, simulation: &Simulation) -> Self {
         let journal = &simulation.world.journal;
         let tally = simulation.world.ledger.tally;
         Self {
-            until,
-            began: simulation.now(),
-            seen: journal.written(),
+            condition,
+            started_at: simulation.now(),
+            entries_checked: journal.total_written(),
             pushes_failed: tally.pushes_failed,
             queries_failed: tally.queries_failed,
-            is_fresh: true,
-            agreement: Agreement::default(),
-            stale: Stale::default(),
-            served: Served::default(),
+            is_first_check: true,
+            agreement: AgreementCheck::default(),
+            staleness: StalenessCheck::default(),
+            served: ServedCheck::default(),
         }
     }
 
-    /// The condition.
-    pub fn until(&self) -> &Until {
-        &self.until
+    pub fn condition(&self) -> &StopCondition {
+        &self.condition
     }
 
-    /// When the search began.
-    pub fn began(&self) -> Instant {
-        self.began
+    pub fn started_at(&self) -> Instant {
+        self.started_at
     }
 
     /// When the search gives up.
     pub fn limit(&self) -> Instant {
-        match self.until {
-            Until::At(_) => Instant::NEVER,
-            _ => self.began + LONGEST,
+        match self.condition {
+            StopCondition::At(_) => Instant::NEVER,
+            _ => self.started_at + MAX_SEARCH_TIME,
         }
     }
 
     /// Whether the condition is met. Call this after every event and at every deadline.
-    fn check(&mut self, simulation: &Simulation) -> Option<Found> {
+    fn check(&mut self, simulation: &Simulation) -> Option<SearchHit> {
         let at = simulation.now();
-        let is_first = std::mem::replace(&mut self.is_fresh, false);
-        let found = |why: String, pod: Option<u32>| Some(Found { at, why, pod });
-        match &self.until {
-            Until::At(instant) => {
-                (at >= *instant).then(|| Found { at, why: format!("it is {}", at.in_short()), pod: None })
-            }
-            Until::FirstFailedPush => {
+        let is_first = std::mem::replace(&mut self.is_first_check, false);
+        let hit = |why: String, pod: Option<u32>| Some(SearchHit { at, why, pod });
+        match &self.condition {
+            StopCondition::At(instant) => (at >= *instant).then(|| SearchHit {
+                at,
+                why: format!("it is {}", at.format_compact()),
+                pod: None,
+            }),
+            StopCondition::FirstFailedPush => {
                 let failed = simulation.world.ledger.tally.pushes_failed;
                 if failed == self.pushes_failed {
                     return None;
                 }
                 self.pushes_failed = failed;
-                let (why, pod) = failure(simulation, "a push", is_push);
-                found(why, pod)
+                let (why, pod) = latest_failure(simulation, "a push", push_error);
+                hit(why, pod)
             }
-            Until::FirstFailedQuery => {
+            StopCondition::FirstFailedQuery => {
                 let failed = simulation.world.ledger.tally.queries_failed;
                 if failed == self.queries_failed {
                     return None;
                 }
                 self.queries_failed = failed;
-                let (why, pod) = failure(simulation, "a query", is_query);
-                found(why, pod)
+                let (why, pod) = latest_failure(simulation, "a query", query_error);
+                hit(why, pod)
             }
-            Until::Served => self.served.check(simulation).and_then(|why| found(why, None)),
-            Until::ViewsAgree => {
-                let news = self.news(simulation);
-                self.agreement.check(simulation, news || is_first).and_then(|why| found(why, None))
+            StopCondition::Served => self.served.check(simulation).and_then(|why| hit(why, None)),
+            StopCondition::ViewsAgree => {
+                let has_changes = self.poll_changes(simulation);
+                self.agreement.check(simulation, has_changes || is_first).and_then(|why| hit(why, None))
             }
-            Until::Unhealthy { .. } => {
-                let news = self.news(simulation);
-                let Until::Unhealthy { id } = &self.until else { return None };
-                self.stale
-                    .check(id, simulation, news || is_first)
-                    .and_then(|(why, pod)| found(why, Some(pod)))
+            StopCondition::Unhealthy { .. } => {
+                let has_changes = self.poll_changes(simulation);
+                let StopCondition::Unhealthy { id } = &self.condition else { return None };
+                self.staleness
+                    .check(id, simulation, has_changes || is_first)
+                    .and_then(|(why, pod)| hit(why, Some(pod)))
             }
-            Until::Suspected { pod } if is_first => {
+            StopCondition::Suspected { pod } if is_first => {
                 let pod = pod.clone();
-                self.seen = simulation.world.journal.written();
-                suspected_already(&pod, simulation).and_then(|(why, pod)| found(why, Some(pod)))
+                self.entries_checked = simulation.world.journal.total_written();
+                existing_suspicion(&pod, simulation).and_then(|(why, pod)| hit(why, Some(pod)))
             }
-            Until::Suspected { .. } | Until::LogLine { .. } => self.check_journal(simulation),
-            // The record knows them: see `to_milestone`.
-            Until::NextMilestone => None,
+            StopCondition::Suspected { .. } | StopCondition::LogLine { .. } => self.check_journal(simulation),
+            // Milestones come from the record: see `run_to_milestone`.
+            StopCondition::NextMilestone => None,
         }
     }
 
-    /// When the condition may be met by time alone.
+    /// The next time at which the condition may be met without any event.
     fn deadline(&mut self, simulation: &Simulation) -> Option<Instant> {
-        match &self.until {
-            Until::At(instant) => Some(*instant),
-            Until::Unhealthy { id } => self.stale.deadline(id, simulation),
-            Until::Served => Some(self.served.due),
+        match &self.condition {
+            StopCondition::At(instant) => Some(*instant),
+            StopCondition::Unhealthy { id } => self.staleness.deadline(id, simulation),
+            StopCondition::Served => Some(self.served.next_check_at),
             _ => None,
         }
     }
 
     /// Runs until the condition is met, but for at most a `budget` of [`Simulation::work`].
-    pub fn run(&mut self, branch: &mut Branch, budget: u64) -> Progress {
-        let progress = match self.until {
-            Until::NextMilestone => self.to_milestone(branch, budget),
+    pub fn run(&mut self, branch: &mut Branch, budget: u64) -> SearchProgress {
+        let progress = match self.condition {
+            StopCondition::NextMilestone => self.run_to_milestone(branch, budget),
             _ => self.run_to_event(branch.timeline_mut(), budget),
         };
-        branch.collect();
+        branch.record_events();
         progress
     }
 
-    /// Goes on to the first milestone of the record after the beginning, but for details: one that is known from an earlier
-    /// visit, or the next that is written down.
-    fn to_milestone(&self, branch: &mut Branch, budget: u64) -> Progress {
-        let mut left = budget;
-        while left > 0 {
+    /// Runs to the first milestone after the search's start, skipping details. The milestone may be on record
+    /// from an earlier visit, or be the next one recorded.
+    fn run_to_milestone(&self, branch: &mut Branch, budget: u64) -> SearchProgress {
+        let mut remaining = budget;
+        while remaining > 0 {
             let work = branch.simulation().work();
             let milestones = &branch.record().history.milestones;
-            let first = milestones.partition_point(|milestone| milestone.at <= self.began);
-            let next = milestones[first..].iter().find(|milestone| milestone.topic != Topic::Detail);
+            let first = milestones.partition_point(|milestone| milestone.at <= self.started_at);
+            let next = milestones[first..].iter().find(|milestone| milestone.topic != MilestoneTopic::Detail);
             match (next, branch.simulation().next_at()) {
                 (Some(next), _) if next.at <= branch.now() => {
-                    return Progress::Found(Found {
+                    return SearchProgress::Found(SearchHit {
                         at: next.at,
                         why: next.text.to_string(),
                         pod: next.node,
@@ -216,42 +216,42 @@ impl Search {
                     let at = next.at;
                     branch.advance(at, || false);
                 }
-                (None, None) => return Progress::Nothing(NOTHING_PLANNED.into()),
+                (None, None) => return SearchProgress::Nothing(NOTHING_SCHEDULED.into()),
                 (None, Some(next)) if next > self.limit() => {
                     branch.advance(self.limit(), || true);
-                    return Progress::Nothing(format!("not within {}", Span(LONGEST)));
+                    return SearchProgress::Nothing(format!("not within {}", Span(MAX_SEARCH_TIME)));
                 }
                 (None, Some(_)) => branch.step(),
             }
-            left = left.saturating_sub(branch.simulation().work() - work + 1);
+            remaining = remaining.saturating_sub(branch.simulation().work() - work + 1);
         }
-        Progress::Going
+        SearchProgress::Going
     }
 
-    fn run_to_event(&mut self, timeline: &mut Timeline, budget: u64) -> Progress {
-        if self.is_fresh {
+    fn run_to_event(&mut self, timeline: &mut Timeline, budget: u64) -> SearchProgress {
+        if self.is_first_check {
             if let Some(found) = self.check(timeline.present()) {
-                return Progress::Found(found);
+                return SearchProgress::Found(found);
             }
-            // An hour that changes nothing isn't worth the wait.
-            if self.until == Until::Served
+            // Don't simulate an hour of an outage that only the user can end.
+            if self.condition == StopCondition::Served
                 && let Some(remedy) = Remedy::needed(timeline.present(), timeline.steps())
             {
-                return Progress::Nothing(remedy.words);
+                return SearchProgress::Nothing(remedy.words);
             }
         }
-        let mut left = budget;
-        while left > 0 {
-            let (work, seen) = (timeline.present().work(), self.seen);
+        let mut remaining = budget;
+        while remaining > 0 {
+            let (work, checked_before) = (timeline.present().work(), self.entries_checked);
             let deadline = self.deadline(timeline.present());
             let limit = self.limit();
             let next = timeline.present().next_at();
             let to = [next, deadline].into_iter().flatten().min();
             match to {
-                None => return Progress::Nothing(NOTHING_PLANNED.into()),
+                None => return SearchProgress::Nothing(NOTHING_SCHEDULED.into()),
                 Some(to) if to > limit => {
                     timeline.advance(limit, u64::MAX);
-                    return Progress::Nothing(format!("not within {}", Span(LONGEST)));
+                    return SearchProgress::Nothing(format!("not within {}", Span(MAX_SEARCH_TIME)));
                 }
                 // Events at the deadline come first, as they may postpone it.
                 Some(to) if next == Some(to) => timeline.step(),
@@ -260,28 +260,28 @@ impl Search {
                 }
             }
             if let Some(found) = self.check(timeline.present()) {
-                return Progress::Found(found);
+                return SearchProgress::Found(found);
             }
             let pods = timeline.present().pods.len() as u64;
             // Comparing all copies of the ring counts as work too.
-            let looked = if self.seen == seen { 1 } else { 1 + pods * pods / 100 };
-            left = left.saturating_sub(timeline.present().work() - work + looked);
+            let check_cost = if self.entries_checked == checked_before { 1 } else { 1 + pods * pods / 100 };
+            remaining = remaining.saturating_sub(timeline.present().work() - work + check_cost);
         }
-        Progress::Going
+        SearchProgress::Going
     }
 
-    /// Whether the journal has anything new about rings or running processes.
-    fn news(&mut self, simulation: &Simulation) -> bool {
+    /// Whether there are new journal entries about rings or running processes. Marks all entries as checked.
+    fn poll_changes(&mut self, simulation: &Simulation) -> bool {
         let journal = &simulation.world.journal;
-        let written = journal.written();
-        if written == self.seen {
+        let written = journal.total_written();
+        if written == self.entries_checked {
             return false;
         }
-        let mut fresh = 0;
-        let mut tells = false;
-        for entry in journal.since(self.seen) {
-            fresh += 1;
-            tells |= matches!(
+        let mut new_entries = 0;
+        let mut has_changes = false;
+        for entry in journal.since(self.entries_checked) {
+            new_entries += 1;
+            has_changes |= matches!(
                 entry.what,
                 JournalEvent::Instance { .. }
                     | JournalEvent::Started { .. }
@@ -290,101 +290,102 @@ impl Search {
             );
         }
         // Dropped entries may have contained anything.
-        tells |= fresh < written - self.seen;
-        self.seen = written;
-        tells
+        has_changes |= new_entries < written - self.entries_checked;
+        self.entries_checked = written;
+        has_changes
     }
 
-    fn check_journal(&mut self, simulation: &Simulation) -> Option<Found> {
+    fn check_journal(&mut self, simulation: &Simulation) -> Option<SearchHit> {
         let journal = &simulation.world.journal;
-        let written = journal.written();
-        if written == self.seen {
+        let written = journal.total_written();
+        if written == self.entries_checked {
             return None;
         }
-        let seen = std::mem::replace(&mut self.seen, written);
-        for entry in journal.since(seen) {
-            let why = match &self.until {
-                Until::Suspected { pod } => suspicion(pod, entry, simulation),
-                Until::LogLine { text } => line_with(text, entry, simulation),
+        let first_unchecked = std::mem::replace(&mut self.entries_checked, written);
+        for entry in journal.since(first_unchecked) {
+            let why = match &self.condition {
+                StopCondition::Suspected { pod } => match_suspicion(pod, entry, simulation),
+                StopCondition::LogLine { text } => match_log_line(text, entry, simulation),
                 _ => None,
             };
             if let Some(why) = why {
-                return Some(Found { at: entry.at, why, pod: entry.pod });
+                return Some(SearchHit { at: entry.at, why, pod: entry.pod });
             }
         }
         None
     }
 }
 
-fn is_push(what: &JournalEvent) -> Option<&String> {
-    match what {
+fn push_error(event: &JournalEvent) -> Option<&String> {
+    match event {
         JournalEvent::Push { error, .. } => error.as_ref(),
         _ => None,
     }
 }
 
-fn is_query(what: &JournalEvent) -> Option<&String> {
-    match what {
+fn query_error(event: &JournalEvent) -> Option<&String> {
+    match event {
         JournalEvent::Query { error, .. } => error.as_ref(),
         _ => None,
     }
 }
 
-/// The latest failure of this kind in words, and the pod involved.
-fn failure(
+/// A description of the latest failure that `error_of` matches, and the pod involved.
+fn latest_failure(
     simulation: &Simulation,
-    what: &str,
-    error: impl Fn(&JournalEvent) -> Option<&String>,
+    request: &str,
+    error_of: impl Fn(&JournalEvent) -> Option<&String>,
 ) -> (String, Option<u32>) {
     let newest = simulation.world.journal.entries().rev().take(1000);
-    let failed = newest.filter_map(|entry| Some((error(&entry.what)?, entry.pod))).next();
+    let failed = newest.filter_map(|entry| Some((error_of(&entry.what)?, entry.pod))).next();
     match failed {
         Some((error, Some(pod))) => {
-            (format!("{what} through {} failed: {error}", name(simulation, pod)), Some(pod))
+            (format!("{request} through {} failed: {error}", pod_name(simulation, pod)), Some(pod))
         }
-        Some((error, None)) => (format!("{what} failed: {error}"), None),
-        None => (format!("{what} failed"), None),
+        Some((error, None)) => (format!("{request} failed: {error}"), None),
+        None => (format!("{request} failed"), None),
     }
 }
 
-fn name(simulation: &Simulation, pod: u32) -> &str {
+fn pod_name(simulation: &Simulation, pod: u32) -> &str {
     simulation.pods.get(pod as usize).map_or("no pod", |pod| &pod.name)
 }
 
-/// Whether a memberlist name belongs to a pod: its own, or with a random suffix of eight digits.
+/// Whether a memberlist name belongs to a pod: the pod's name, optionally with a random suffix of eight hex
+/// digits.
 fn is_node_of(node: &str, pod: &str) -> bool {
     let Some(rest) = node.strip_prefix(pod) else { return false };
     let is_suffix = |digits: &str| digits.len() == 8 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
     rest.is_empty() || rest.strip_prefix('-').is_some_and(is_suffix)
 }
 
-fn suspected_already(pod: &str, simulation: &Simulation) -> Option<(String, u32)> {
+fn existing_suspicion(pod: &str, simulation: &Simulation) -> Option<(String, u32)> {
     let names = &simulation.world.names;
     simulation.pods.iter().find_map(|observer| {
         let swim = observer.process.as_ref()?.swim.as_ref()?;
-        let mut suspects = swim.members().iter().filter(|member| member.state == State::Suspect);
+        let mut suspects = swim.members().iter().filter(|member| member.state == MemberState::Suspect);
         let suspect = suspects.find(|member| is_node_of(&names[member.name.0 as usize], pod))?;
         let node = &names[suspect.name.0 as usize];
         Some((format!("{} already suspects {node}", observer.name), observer.index))
     })
 }
 
-fn suspicion(pod: &str, entry: &JournalEntry, simulation: &Simulation) -> Option<String> {
+fn match_suspicion(pod: &str, entry: &JournalEntry, simulation: &Simulation) -> Option<String> {
     match (&entry.what, entry.pod) {
-        (JournalEvent::Member { name: node, state: State::Suspect }, Some(observer))
+        (JournalEvent::Member { name: node, state: MemberState::Suspect }, Some(observer))
             if is_node_of(node, pod) =>
         {
-            Some(format!("{} suspects {node}", name(simulation, observer)))
+            Some(format!("{} suspects {node}", pod_name(simulation, observer)))
         }
         _ => None,
     }
 }
 
-fn line_with(text: &str, entry: &JournalEntry, simulation: &Simulation) -> Option<String> {
+fn match_log_line(text: &str, entry: &JournalEntry, simulation: &Simulation) -> Option<String> {
     let (JournalEvent::Log { line, .. }, Some(pod)) = (&entry.what, entry.pod) else { return None };
-    let said = line.to_string();
-    let matches = said.to_ascii_lowercase().contains(&text.to_ascii_lowercase());
-    matches.then(|| format!("{} says: {said}", name(simulation, pod)))
+    let line_text = line.to_string();
+    let matches = line_text.to_ascii_lowercase().contains(&text.to_ascii_lowercase());
+    matches.then(|| format!("{} says: {line_text}", pod_name(simulation, pod)))
 }
 
 /// The ring that conditions refer to.

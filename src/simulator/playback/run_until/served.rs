@@ -2,25 +2,24 @@ use std::time::Duration;
 
 use crate::base::time::Instant;
 use crate::sim::Simulation;
-use crate::simulator::run::health_history::Watch;
+use crate::simulator::run::health_history::HealthProbe;
 
-/// Finds out whether pushes of all streams and queries work, in every part of the cluster.
+/// Checks whether queries and pushes of all streams work, in every part of the cluster.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Served {
-    /// When it is looked at next.
-    pub(super) due: Instant,
-    watch: Watch,
+pub(super) struct ServedCheck {
+    pub(super) next_check_at: Instant,
+    probe: HealthProbe,
 }
 
-/// How often it is looked at: most of it changes with no event, when heartbeats grow too old.
-const EVERY: Duration = Duration::from_secs(1);
+/// Polling is needed because heartbeats expire without any event.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-impl Served {
+impl ServedCheck {
     pub(super) fn check(&mut self, simulation: &Simulation) -> Option<String> {
-        if simulation.now() < self.due {
+        if simulation.now() < self.next_check_at {
             return None;
         }
-        self.due = simulation.now() + EVERY;
-        self.watch.look(simulation).is_served().then(|| "pushes and queries work".to_owned())
+        self.next_check_at = simulation.now() + POLL_INTERVAL;
+        self.probe.measure(simulation).all_requests_work().then(|| "pushes and queries work".to_owned())
     }
 }

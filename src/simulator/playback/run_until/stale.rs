@@ -2,7 +2,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::RING;
-use crate::base::time::{Instant, WallTime, age_text};
+use crate::base::time::{Instant, WallTime, format_age};
 use crate::dskit::ring::{HeartbeatHealth, InstanceState};
 use crate::sim::{Pod, Process, Simulation, Span, StoreKind};
 
@@ -11,83 +11,88 @@ use crate::sim::{Pod, Process, Simulation, Span, StoreKind};
 /// Heartbeats in a copy only get newer, except for state changes, which are in the journal. So a computed time is
 /// never too late; when it is reached, all processes are checked again.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Stale {
+pub(super) struct StalenessCheck {
     /// The earliest instant at which a heartbeat can become too old.
-    next: Option<Instant>,
-    is_known: bool,
-    /// Number of updates from the central store, which are not in the journal.
-    told: usize,
+    next_expiry: Option<Instant>,
+    is_expiry_cached: bool,
+    /// A fingerprint of the copies received from the central store, whose updates aren't in the journal.
+    store_fingerprint: usize,
 }
 
-impl Stale {
-    /// Which process sees it as UNHEALTHY now, in words. `news`: the journal has something about rings or running
-    /// processes.
-    pub(super) fn check(&mut self, id: &str, simulation: &Simulation, news: bool) -> Option<(String, u32)> {
-        if news || self.was_told(simulation) {
-            self.is_known = false;
+impl StalenessCheck {
+    /// If a process sees the instance as UNHEALTHY, returns a description and that process's pod.
+    /// `has_changes` says whether the journal has new entries about rings or running processes.
+    pub(super) fn check(
+        &mut self,
+        id: &str,
+        simulation: &Simulation,
+        has_changes: bool,
+    ) -> Option<(String, u32)> {
+        if has_changes || self.poll_store_update(simulation) {
+            self.is_expiry_cached = false;
         }
-        self.deadline(id, simulation).filter(|due| *due <= simulation.now())?;
-        let stale = |pod: &Pod| {
-            let process = observer(pod)?;
+        self.deadline(id, simulation).filter(|expiry| *expiry <= simulation.now())?;
+        let check_pod = |pod: &Pod| {
+            let process = watching_process(pod)?;
             let entry = process.desc(RING)?.ingesters.get(id)?;
             let timeout = process.heartbeat_timeout;
-            let wall = process.wall(&simulation.world);
+            let wall = process.wall_time(&simulation.world);
             let is_stale = entry.state != InstanceState::Left
-                && !HeartbeatHealth::at(wall, timeout).covers(entry.timestamp);
+                && !HeartbeatHealth::at(wall, timeout).is_recent(entry.timestamp);
             let age = wall.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default();
             is_stale.then(|| {
                 let why = format!(
                     "{} sees {id} as UNHEALTHY: its last heartbeat is {} old, the limit is {}",
                     pod.name,
-                    age_text(age),
+                    format_age(age),
                     Span(timeout)
                 );
                 (why, pod.index)
             })
         };
-        let found = simulation.pods.iter().find_map(stale);
-        // It was due, but a new heartbeat has arrived.
-        self.is_known = found.is_some();
+        let found = simulation.pods.iter().find_map(check_pod);
+        // If nothing was found, a new heartbeat has arrived, and the expiry has to be recomputed.
+        self.is_expiry_cached = found.is_some();
         found
     }
 
-    /// When the first process may see it as UNHEALTHY.
+    /// The earliest time at which a process may see the instance as UNHEALTHY.
     pub(super) fn deadline(&mut self, id: &str, simulation: &Simulation) -> Option<Instant> {
-        if !self.is_known || self.next.is_some_and(|due| due <= simulation.now()) {
-            self.next = simulation.pods.iter().filter_map(|pod| due(pod, id, simulation)).min();
-            self.is_known = true;
+        if !self.is_expiry_cached || self.next_expiry.is_some_and(|expiry| expiry <= simulation.now()) {
+            self.next_expiry = simulation.pods.iter().filter_map(|pod| expires_at(pod, id, simulation)).min();
+            self.is_expiry_cached = true;
         }
-        self.next
+        self.next_expiry
     }
 
-    fn was_told(&mut self, simulation: &Simulation) -> bool {
+    fn poll_store_update(&mut self, simulation: &Simulation) -> bool {
         if simulation.world.options.store == StoreKind::Memberlist {
             return false;
         }
-        let watched = |pod: &Pod| {
+        let pod_fingerprint = |pod: &Pod| {
             let slot = pod.process.as_ref()?.slot(RING)?;
             slot.watched
                 .as_ref()
                 .map(|desc| Arc::as_ptr(desc).addr().wrapping_mul(2 * pod.index as usize + 1))
         };
-        let told = simulation.pods.iter().filter_map(watched).fold(0, usize::wrapping_add);
-        std::mem::replace(&mut self.told, told) != told
+        let fingerprint = simulation.pods.iter().filter_map(pod_fingerprint).fold(0, usize::wrapping_add);
+        std::mem::replace(&mut self.store_fingerprint, fingerprint) != fingerprint
     }
 }
 
-/// A process and its clock.
-fn observer(pod: &Pod) -> Option<&Process> {
+/// The pod's process, if it is running in this cluster and watches the ring.
+fn watching_process(pod: &Pod) -> Option<&Process> {
     let process = pod.process.as_deref().filter(|_| !pod.paused && !pod.foreign)?;
     process.slot(RING).map(|_| process)
 }
 
 /// The first nanosecond at which a pod's process sees the instance as UNHEALTHY.
-fn due(pod: &Pod, id: &str, simulation: &Simulation) -> Option<Instant> {
-    let process = observer(pod)?;
+fn expires_at(pod: &Pod, id: &str, simulation: &Simulation) -> Option<Instant> {
+    let process = watching_process(pod)?;
     let entry = process.desc(RING)?.ingesters.get(id).filter(|entry| entry.state != InstanceState::Left)?;
     let timeout = process.heartbeat_timeout;
     let last_good = WallTime::from_unix_secs(entry.timestamp).unix_nanos() + timeout.as_nanos() as i128;
-    let began = simulation.world.clock(process.clock_offset).at(Instant::START).unix_nanos();
-    let nanos = u64::try_from((last_good - began + 1).max(0)).unwrap_or(u64::MAX);
+    let start_nanos = simulation.world.clock(process.clock_offset).at(Instant::START).unix_nanos();
+    let nanos = u64::try_from((last_good - start_nanos + 1).max(0)).unwrap_or(u64::MAX);
     Some(Instant::START + Duration::from_nanos(nanos))
 }

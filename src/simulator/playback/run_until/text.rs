@@ -2,7 +2,7 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-use super::Until;
+use super::StopCondition;
 use crate::base::go::duration;
 use crate::base::time::Instant;
 use crate::sim::Span;
@@ -13,17 +13,17 @@ use crate::sim::Span;
     "{text:?} is not a condition; use push-fails, query-fails, served, views-agree, milestone, unhealthy:ID, \
      suspected:POD, log:TEXT or at:1m30s"
 )]
-pub struct UntilError {
+pub struct ParseConditionError {
     pub text: String,
 }
 
 /// Prefixes of conditions with a parameter.
-const UNHEALTHY: &str = "unhealthy:";
-const SUSPECTED: &str = "suspected:";
-const LOG: &str = "log:";
-const AT: &str = "at:";
+const UNHEALTHY_PREFIX: &str = "unhealthy:";
+const SUSPECTED_PREFIX: &str = "suspected:";
+const LOG_PREFIX: &str = "log:";
+const AT_PREFIX: &str = "at:";
 
-impl fmt::Display for Until {
+impl fmt::Display for StopCondition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::FirstFailedPush => f.write_str("a push fails"),
@@ -33,15 +33,15 @@ impl fmt::Display for Until {
             Self::Unhealthy { id } => write!(f, "any node sees {id} as UNHEALTHY"),
             Self::Suspected { pod } => write!(f, "any node suspects {pod}"),
             Self::LogLine { text } => write!(f, "a log line contains \u{201c}{text}\u{201d}"),
-            Self::At(at) => write!(f, "it is {}", at.in_short()),
+            Self::At(at) => write!(f, "it is {}", at.format_compact()),
             Self::NextMilestone => f.write_str("something interesting happens"),
         }
     }
 }
 
-impl Until {
-    /// That it didn't happen, and why the search ended.
-    pub(crate) fn missed(&self, why: &str) -> String {
+impl StopCondition {
+    /// The message for a condition that wasn't met. `reason` says why the search ended.
+    pub(crate) fn not_met_message(&self, reason: &str) -> String {
         match self {
             Self::Served => "This doesn\u{2019}t end by itself. Pushes or queries fail until you start a pod that is down, heal the \
                              network, or forget the entry of a pod that is gone for good."
@@ -49,32 +49,32 @@ impl Until {
             Self::NextMilestone => {
                 "Nothing more will happen within an hour unless you change something. The run stays here.".to_owned()
             }
-            _ => format!("It did not come to this ({why}): {self}."),
+            _ => format!("It did not come to this ({reason}): {self}."),
         }
     }
 
-    /// The notation in links; [`Self::from_str`] reads it.
+    /// The notation used in links; [`Self::from_str`] parses it.
     pub fn to_link(&self) -> String {
         match self {
             Self::FirstFailedPush => "push-fails".into(),
             Self::FirstFailedQuery => "query-fails".into(),
             Self::Served => "served".into(),
             Self::ViewsAgree => "views-agree".into(),
-            Self::Unhealthy { id } => format!("{UNHEALTHY}{id}"),
-            Self::Suspected { pod } => format!("{SUSPECTED}{pod}"),
-            Self::LogLine { text } => format!("{LOG}{text}"),
-            Self::At(at) => format!("{AT}{}", time(*at)),
+            Self::Unhealthy { id } => format!("{UNHEALTHY_PREFIX}{id}"),
+            Self::Suspected { pod } => format!("{SUSPECTED_PREFIX}{pod}"),
+            Self::LogLine { text } => format!("{LOG_PREFIX}{text}"),
+            Self::At(at) => format!("{AT_PREFIX}{}", since_start(*at)),
             Self::NextMilestone => "milestone".into(),
         }
     }
 }
 
-impl FromStr for Until {
-    type Err = UntilError;
+impl FromStr for StopCondition {
+    type Err = ParseConditionError;
 
-    fn from_str(text: &str) -> Result<Self, UntilError> {
-        let wrong = || UntilError { text: text.chars().take(80).collect() };
-        let some = |rest: &str| if rest.is_empty() { Err(wrong()) } else { Ok(rest.to_owned()) };
+    fn from_str(text: &str) -> Result<Self, ParseConditionError> {
+        let invalid = || ParseConditionError { text: text.chars().take(80).collect() };
+        let non_empty = |rest: &str| if rest.is_empty() { Err(invalid()) } else { Ok(rest.to_owned()) };
         Ok(match text {
             "push-fails" => Self::FirstFailedPush,
             "query-fails" => Self::FirstFailedQuery,
@@ -82,24 +82,23 @@ impl FromStr for Until {
             "views-agree" => Self::ViewsAgree,
             "milestone" => Self::NextMilestone,
             _ => {
-                if let Some(id) = text.strip_prefix(UNHEALTHY) {
-                    Self::Unhealthy { id: some(id)? }
-                } else if let Some(pod) = text.strip_prefix(SUSPECTED) {
-                    Self::Suspected { pod: some(pod)? }
-                } else if let Some(line) = text.strip_prefix(LOG) {
-                    Self::LogLine { text: some(line)? }
-                } else if let Some(at) = text.strip_prefix(AT) {
-                    Self::At(Instant::START + duration::parse(at).map_err(|_| wrong())?)
+                if let Some(id) = text.strip_prefix(UNHEALTHY_PREFIX) {
+                    Self::Unhealthy { id: non_empty(id)? }
+                } else if let Some(pod) = text.strip_prefix(SUSPECTED_PREFIX) {
+                    Self::Suspected { pod: non_empty(pod)? }
+                } else if let Some(line) = text.strip_prefix(LOG_PREFIX) {
+                    Self::LogLine { text: non_empty(line)? }
+                } else if let Some(at) = text.strip_prefix(AT_PREFIX) {
+                    Self::At(Instant::START + duration::parse(at).map_err(|_| invalid())?)
                 } else {
-                    return Err(wrong());
+                    return Err(invalid());
                 }
             }
         })
     }
 }
 
-/// An instant as the time since the start.
-fn time(at: Instant) -> Span {
+fn since_start(at: Instant) -> Span {
     Span(Duration::from_nanos(at.nanos()))
 }
 
@@ -108,27 +107,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_reads_back_what_it_says() {
-        let all = [
-            Until::FirstFailedPush,
-            Until::FirstFailedQuery,
-            Until::Served,
-            Until::ViewsAgree,
-            Until::Unhealthy { id: "loki-1".into() },
-            Until::Suspected { pod: "loki:1".into() },
-            Until::LogLine { text: "msg=\"a: b\"".into() },
-            Until::At(Instant::from_nanos(90_000_000_001)),
-            Until::NextMilestone,
+    fn conditions_round_trip_through_their_link_notation() {
+        let conditions = [
+            StopCondition::FirstFailedPush,
+            StopCondition::FirstFailedQuery,
+            StopCondition::Served,
+            StopCondition::ViewsAgree,
+            StopCondition::Unhealthy { id: "loki-1".into() },
+            StopCondition::Suspected { pod: "loki:1".into() },
+            StopCondition::LogLine { text: "msg=\"a: b\"".into() },
+            StopCondition::At(Instant::from_nanos(90_000_000_001)),
+            StopCondition::NextMilestone,
         ];
-        for until in all {
-            assert_eq!(until.to_link().parse::<Until>().unwrap(), until);
+        for condition in conditions {
+            assert_eq!(condition.to_link().parse::<StopCondition>().unwrap(), condition);
         }
     }
 
     #[test]
-    fn a_text_that_names_nothing_is_refused_with_what_is_allowed() {
+    fn an_invalid_condition_is_rejected_with_the_allowed_forms() {
         for text in ["", "push", "log:", "unhealthy:", "at:soon", "at:"] {
-            let error = text.parse::<Until>().unwrap_err().to_string();
+            let error = text.parse::<StopCondition>().unwrap_err().to_string();
             assert!(error.contains("views-agree"), "{error}");
         }
     }

@@ -1,21 +1,20 @@
-//! Changes to a running cluster: some apply at once, others wait for a new run.
+//! Changes to a running cluster's settings: some apply immediately, others wait in a draft for a new run.
 
-use super::{Values, add_group, find, group_number, live_command, remove_group, set};
+use super::{SettingValues, add_group, find, group_index, live_command, remove_group, set};
 use crate::base::time::Instant;
 use crate::sim::{Command, Scenario, ScenarioError, Target, TimedCommand};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Edit {
-    /// A setting gets another value.
+pub enum SettingEdit {
     Set {
         path: String,
         /// The new value, as text.
         text: String,
     },
-    /// One more group of 3 pods.
+    /// Adds a group of three pods.
     AddGroup(Target),
     RemoveGroup {
-        /// Its number at that time.
+        /// The group's index at the time of the edit.
         number: usize,
         name: String,
     },
@@ -23,117 +22,123 @@ pub enum Edit {
 
 /// Changes that wait for a new run, in the order in which they were made.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Draft(Vec<Edit>);
+pub struct SettingsDraft(Vec<SettingEdit>);
 
 /// How a change was applied.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ChangeEffect {
-    /// The running cluster has it now.
+    /// This command applies the change to the running cluster.
     AtOnce(Command),
-    /// It waits in the draft for a new run.
+    /// The change waits in the draft for a new run.
     Later,
-    /// Everything is as in the running cluster again.
+    /// The draft is empty: the settings match the running cluster again.
     Nothing,
 }
 
-impl Draft {
-    /// Whether there are no changes that wait for a restart.
+impl SettingsDraft {
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// The changes that wait for a restart.
-    pub fn edits(&self) -> &[Edit] {
+    pub fn edits(&self) -> &[SettingEdit] {
         &self.0
     }
 
-    /// A scenario with all waiting changes.
+    /// `base` with all pending edits applied.
     pub fn apply(&self, base: &Scenario) -> Result<Scenario, ScenarioError> {
         self.0.iter().try_fold(base.clone(), |scenario, edit| edit.apply(&scenario))
     }
 
-    /// The scenario of a new run with all that waits. If the reader has chosen who runs in it, they run already when it
-    /// begins, unless the reader wants to see them start.
-    pub fn begin(&self, base: &Scenario) -> Result<Scenario, ScenarioError> {
-        let wanted = self.apply(base)?;
-        let says_how = |edit: &Edit| matches!(edit, Edit::Set { path, .. } if path == "settled");
-        if self.0.iter().any(says_how) || wanted.options.groups == base.options.groups {
-            return Ok(wanted);
+    /// The scenario for a new run with all pending edits. If the user changed the pod groups, the run starts
+    /// settled, unless the user set `settled` explicitly.
+    pub fn scenario_for_new_run(&self, base: &Scenario) -> Result<Scenario, ScenarioError> {
+        let edited = self.apply(base)?;
+        let sets_settled =
+            |edit: &SettingEdit| matches!(edit, SettingEdit::Set { path, .. } if path == "settled");
+        if self.0.iter().any(sets_settled) || edited.options.groups == base.options.groups {
+            return Ok(edited);
         }
-        let mut settled = wanted.clone();
+        let mut settled = edited.clone();
         settled.options.settled = true;
-        // Not every cluster comes to rest.
-        Ok(if settled.check().is_ok() { settled } else { wanted })
+        // Some clusters never settle.
+        Ok(if settled.check().is_ok() { settled } else { edited })
     }
 
-    /// Adds a change to the cluster that runs as `running`. After an error, nothing has changed.
-    pub fn take(&mut self, running: &Scenario, edit: Edit) -> Result<ChangeEffect, ScenarioError> {
-        let mut wanted = self.clone();
-        if let Edit::Set { path, .. } = &edit {
-            wanted.forget(path);
+    /// Adds an edit for the cluster that runs as `running`. On an error, the draft is unchanged.
+    pub fn add(&mut self, running: &Scenario, edit: SettingEdit) -> Result<ChangeEffect, ScenarioError> {
+        let mut updated = self.clone();
+        if let SettingEdit::Set { path, .. } = &edit {
+            updated.remove_edits_of(path);
         }
-        let before = wanted.apply(running)?;
+        let before = updated.apply(running)?;
         let after = edit.apply(&before)?;
-        if let Edit::Set { path, text } = &edit {
-            // The numbers of groups are those of the running cluster until a group is removed.
-            let alone = if self.removes_groups() { None } else { set(running, path, text).ok() };
-            let command =
-                alone.as_ref().filter(|alone| *alone != running).and_then(|alone| live_command(alone, path));
+        if let SettingEdit::Set { path, text } = &edit {
+            // Group indices match those of the running cluster only until a group is removed.
+            let only_this_edit = if self.removes_groups() { None } else { set(running, path, text).ok() };
+            let command = only_this_edit
+                .as_ref()
+                .filter(|scenario| *scenario != running)
+                .and_then(|scenario| live_command(scenario, path));
             if let Some(command) = command {
-                *self = wanted;
+                *self = updated;
                 return Ok(ChangeEffect::AtOnce(command));
             }
         }
         if after != before {
-            wanted.0.push(edit);
+            updated.0.push(edit);
         }
-        *self = if wanted.apply(running)? == *running { Self::default() } else { wanted };
+        *self = if updated.apply(running)? == *running { Self::default() } else { updated };
         Ok(if self.is_empty() { ChangeEffect::Nothing } else { ChangeEffect::Later })
     }
 
-    /// The waiting changes in words: `Replication factor: 3 → 1`.
+    /// Describes each pending edit, such as `Replication factor: 3 → 1`.
     pub fn describe(&self, running: &Scenario) -> Vec<String> {
-        let values = Values::of(running);
-        let or_none = |text: String| if text.is_empty() { "nothing".to_owned() } else { text };
-        let words = |edit: &Edit| match edit {
-            Edit::Set { path, text } => {
+        let values = SettingValues::from_scenario(running);
+        let or_nothing = |text: String| if text.is_empty() { "nothing".to_owned() } else { text };
+        let describe_edit = |edit: &SettingEdit| match edit {
+            SettingEdit::Set { path, text } => {
                 let label = find(path).map_or("", |setting| setting.label);
-                let number = group_number(path);
-                let group = number.and_then(|number| running.options.groups.get(number));
-                let of = match (number, group) {
+                let group_position = group_index(path);
+                let group = group_position.and_then(|index| running.options.groups.get(index));
+                let group_suffix = match (group_position, group) {
                     (Some(_), Some(group)) if !self.removes_groups() => format!(" of {}", group.name),
-                    (Some(number), _) => format!(" of group {}", number + 1),
+                    (Some(index), _) => format!(" of group {}", index + 1),
                     (None, _) => String::new(),
                 };
-                let before =
-                    if group.is_some() || number.is_none() { values.text(path) } else { String::new() };
-                format!("{label}{of}: {} \u{2192} {}", or_none(before), or_none(text.clone()))
+                let before = if group.is_some() || group_position.is_none() {
+                    values.text(path)
+                } else {
+                    String::new()
+                };
+                format!("{label}{group_suffix}: {} \u{2192} {}", or_nothing(before), or_nothing(text.clone()))
             }
-            Edit::AddGroup(target) => format!("3 more pods with target {}", target.name()),
-            Edit::RemoveGroup { name, .. } => format!("Without the group {name}"),
+            SettingEdit::AddGroup(target) => format!("3 more pods with target {}", target.name()),
+            SettingEdit::RemoveGroup { name, .. } => format!("Without the group {name}"),
         };
-        self.0.iter().map(words).collect()
+        self.0.iter().map(describe_edit).collect()
     }
 
     fn removes_groups(&self) -> bool {
-        self.0.iter().any(|edit| matches!(edit, Edit::RemoveGroup { .. }))
+        self.0.iter().any(|edit| matches!(edit, SettingEdit::RemoveGroup { .. }))
     }
 
-    /// Forgets an earlier change of the same setting, unless its path has come to mean something else.
-    fn forget(&mut self, path: &str) {
-        let is_same = |edit: &Edit| matches!(edit, Edit::Set { path: known, .. } if known == path);
+    /// Removes earlier edits of the same setting, except where a group's removal has changed what the path
+    /// refers to.
+    fn remove_edits_of(&mut self, path: &str) {
+        let is_same = |edit: &SettingEdit| matches!(edit, SettingEdit::Set { path: edit_path, .. } if edit_path == path);
         let is_group = path.starts_with("groups.");
-        let renumbered = self.0.iter().rposition(|edit| matches!(edit, Edit::RemoveGroup { .. }));
-        let from = if is_group { renumbered.map_or(0, |place| place + 1) } else { 0 };
-        let mut place = 0;
+        let last_removal = self.0.iter().rposition(|edit| matches!(edit, SettingEdit::RemoveGroup { .. }));
+        let first_removable = if is_group { last_removal.map_or(0, |index| index + 1) } else { 0 };
+        let mut count = 0;
         self.0.retain(|edit| {
-            place += 1;
-            place <= from || !is_same(edit)
+            count += 1;
+            count <= first_removable || !is_same(edit)
         });
     }
 }
 
-impl Edit {
+impl SettingEdit {
     fn apply(&self, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
         match self {
             Self::Set { path, text } => set(scenario, path, text),
@@ -143,15 +148,15 @@ impl Edit {
     }
 }
 
-/// A scenario with the settings that its own commands have changed up to an instant.
-pub fn running(scenario: &Scenario, at: Instant) -> Scenario {
+/// The scenario with the settings in effect at `at`, after the changes made by its own commands.
+pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
     let mut scenario = scenario.clone();
-    let mut done: Vec<&TimedCommand> =
+    let mut executed: Vec<&TimedCommand> =
         scenario.steps.iter().filter(|timed| Instant::START + timed.at.0 <= at).collect();
-    done.sort_by_key(|timed| timed.at);
+    executed.sort_by_key(|timed| timed.at);
     let loss = scenario.options.network.loss;
     let mut options = scenario.options.clone();
-    for TimedCommand { command, .. } in done {
+    for TimedCommand { command, .. } in executed {
         match command {
             Command::Loss { millionths } => options.network.loss = *millionths,
             Command::Heal {} => options.network.loss = loss,
@@ -159,10 +164,10 @@ pub fn running(scenario: &Scenario, at: Instant) -> Scenario {
                 options
                     .groups
                     .iter_mut()
-                    .filter(|known| known.name == *group)
+                    .filter(|candidate| candidate.name == *group)
                     .for_each(|group| group.count = *count);
             }
-            other => other.change(&mut options),
+            other => other.update_options(&mut options),
         }
     }
     scenario.options = options;
@@ -175,86 +180,89 @@ mod tests {
     use crate::sim::experiment::catalog;
     use crate::sim::{Simulation, Span, WorkloadChange};
 
-    fn three() -> Scenario {
+    fn three_ingesters() -> Scenario {
         catalog::find("healthy-3").unwrap()
     }
 
-    fn put(path: &str, text: &str) -> Edit {
-        Edit::Set { path: path.into(), text: text.into() }
+    fn set_edit(path: &str, text: &str) -> SettingEdit {
+        SettingEdit::Set { path: path.into(), text: text.into() }
     }
 
     #[test]
-    fn what_the_cluster_can_take_is_a_command_and_the_rest_waits() {
-        let (running, mut draft) = (three(), Draft::default());
-        let taken = draft.take(&running, put("network.latency_max", "3ms")).unwrap();
-        let ChangeEffect::AtOnce(command @ Command::Network { .. }) = taken else { panic!("{taken:?}") };
-        Simulation::of(&running).unwrap().check(&command).unwrap();
-        let taken = draft.take(&running, put("workload.streams", "7")).unwrap();
+    fn live_settings_become_commands_and_others_wait_in_the_draft() {
+        let (running, mut draft) = (three_ingesters(), SettingsDraft::default());
+        let effect = draft.add(&running, set_edit("network.latency_max", "3ms")).unwrap();
+        let ChangeEffect::AtOnce(command @ Command::Network { .. }) = effect else { panic!("{effect:?}") };
+        Simulation::from_scenario(&running).unwrap().check(&command).unwrap();
+        let effect = draft.add(&running, set_edit("workload.streams", "7")).unwrap();
         let change = WorkloadChange { streams: Some(7), ..WorkloadChange::default() };
-        assert_eq!(taken, ChangeEffect::AtOnce(Command::Workload(change)));
+        assert_eq!(effect, ChangeEffect::AtOnce(Command::Workload(change)));
         assert!(draft.is_empty());
 
-        assert_eq!(draft.take(&running, put("replication_factor", "1")), Ok(ChangeEffect::Later));
-        assert_eq!(draft.take(&running, put("replication_factor", "2")), Ok(ChangeEffect::Later));
+        assert_eq!(draft.add(&running, set_edit("replication_factor", "1")), Ok(ChangeEffect::Later));
+        assert_eq!(draft.add(&running, set_edit("replication_factor", "2")), Ok(ChangeEffect::Later));
         assert_eq!(draft.describe(&running), ["Replication factor: 3 \u{2192} 2"]);
         assert_eq!(draft.apply(&running).unwrap().options.replication_factor, 2);
-        assert_eq!(draft.take(&running, put("replication_factor", "3")), Ok(ChangeEffect::Nothing));
+        assert_eq!(draft.add(&running, set_edit("replication_factor", "3")), Ok(ChangeEffect::Nothing));
         assert!(draft.is_empty());
     }
 
     #[test]
-    fn a_new_run_of_other_pods_begins_with_all_of_them_running_unless_that_is_unwanted_or_impossible() {
-        let (running, mut draft) = (three(), Draft::default());
-        draft.take(&running, put("replication_factor", "1")).unwrap();
-        assert!(!draft.begin(&running).unwrap().options.settled, "the same pods begin as before");
-        draft.take(&running, Edit::AddGroup(Target::Querier)).unwrap();
-        assert!(draft.begin(&running).unwrap().options.settled);
-        let mut alone = draft.clone();
-        alone.take(&running, put("groups.1.join_members", "nowhere")).unwrap();
-        assert!(!alone.begin(&running).unwrap().options.settled, "it never settles");
+    fn a_run_with_changed_groups_starts_settled_unless_disabled_or_impossible() {
+        let (running, mut draft) = (three_ingesters(), SettingsDraft::default());
+        draft.add(&running, set_edit("replication_factor", "1")).unwrap();
+        assert!(
+            !draft.scenario_for_new_run(&running).unwrap().options.settled,
+            "the same pods begin as before"
+        );
+        draft.add(&running, SettingEdit::AddGroup(Target::Querier)).unwrap();
+        assert!(draft.scenario_for_new_run(&running).unwrap().options.settled);
+        let mut isolated = draft.clone();
+        isolated.add(&running, set_edit("groups.1.join_members", "nowhere")).unwrap();
+        assert!(!isolated.scenario_for_new_run(&running).unwrap().options.settled, "it never settles");
 
-        let already = Scenario {
+        let settled = Scenario {
             options: crate::sim::Options { settled: true, ..running.options.clone() },
             ..running.clone()
         };
-        draft.take(&already, put("settled", "false")).unwrap();
-        assert!(!draft.begin(&already).unwrap().options.settled);
+        draft.add(&settled, set_edit("settled", "false")).unwrap();
+        assert!(!draft.scenario_for_new_run(&settled).unwrap().options.settled);
     }
 
     #[test]
     fn an_impossible_change_leaves_the_draft_as_it_was() {
-        let (running, mut draft) = (three(), Draft::default());
-        draft.take(&running, put("lifecycler.num_tokens", "64")).unwrap();
+        let (running, mut draft) = (three_ingesters(), SettingsDraft::default());
+        draft.add(&running, set_edit("lifecycler.num_tokens", "64")).unwrap();
         let before = draft.clone();
-        assert!(draft.take(&running, put("lifecycler.num_tokens", "many")).is_err());
-        assert!(draft.take(&running, Edit::RemoveGroup { number: 7, name: "x".into() }).is_err());
+        assert!(draft.add(&running, set_edit("lifecycler.num_tokens", "many")).is_err());
+        assert!(draft.add(&running, SettingEdit::RemoveGroup { number: 7, name: "x".into() }).is_err());
         assert_eq!(draft, before);
     }
 
     #[test]
-    fn numbers_of_groups_are_those_of_the_time_of_the_change() {
-        let (running, mut draft) = (three(), Draft::default());
-        draft.take(&running, put("groups.0.zones", "a, b")).unwrap();
-        draft.take(&running, Edit::AddGroup(Target::Querier)).unwrap();
-        draft.take(&running, put("groups.1.count", "5")).unwrap();
-        let wanted = draft.apply(&running).unwrap();
-        assert_eq!((wanted.options.groups.len(), wanted.options.groups[1].count), (2, 5));
-        let only = Scenario {
-            options: crate::sim::Options { groups: wanted.options.groups, ..running.options },
+    fn group_indices_refer_to_the_time_of_the_edit() {
+        let (running, mut draft) = (three_ingesters(), SettingsDraft::default());
+        draft.add(&running, set_edit("groups.0.zones", "a, b")).unwrap();
+        draft.add(&running, SettingEdit::AddGroup(Target::Querier)).unwrap();
+        draft.add(&running, set_edit("groups.1.count", "5")).unwrap();
+        let edited = draft.apply(&running).unwrap();
+        assert_eq!((edited.options.groups.len(), edited.options.groups[1].count), (2, 5));
+        let two_groups = Scenario {
+            options: crate::sim::Options { groups: edited.options.groups, ..running.options },
             ..running
         };
-        let mut draft = Draft::default();
-        let name = only.options.groups[1].name.clone();
-        draft.take(&only, put("groups.1.foreign", "true")).unwrap();
-        draft.take(&only, Edit::RemoveGroup { number: 1, name }).unwrap();
-        draft.take(&only, put("groups.0.count", "4")).unwrap();
-        assert_eq!(draft.apply(&only).unwrap().options.groups.len(), 1);
-        assert_eq!(draft.describe(&only).last().unwrap(), "Pods of group 1: 3 \u{2192} 4");
+        let mut draft = SettingsDraft::default();
+        let name = two_groups.options.groups[1].name.clone();
+        draft.add(&two_groups, set_edit("groups.1.foreign", "true")).unwrap();
+        draft.add(&two_groups, SettingEdit::RemoveGroup { number: 1, name }).unwrap();
+        draft.add(&two_groups, set_edit("groups.0.count", "4")).unwrap();
+        assert_eq!(draft.apply(&two_groups).unwrap().options.groups.len(), 1);
+        assert_eq!(draft.describe(&two_groups).last().unwrap(), "Pods of group 1: 3 \u{2192} 4");
     }
 
     #[test]
-    fn settings_that_commands_change_are_those_of_the_instant() {
-        let mut scenario = three();
+    fn effective_settings_include_the_commands_run_so_far() {
+        let mut scenario = three_ingesters();
         let step =
             |at: u64, command: Command| TimedCommand { at: Span::secs(at), command, note: String::new() };
         let change = WorkloadChange { skew: Some(2), ..WorkloadChange::default() };
@@ -265,7 +273,7 @@ mod tests {
             step(40, Command::Heal {}),
         ];
         let at = |secs: u64| {
-            let options = running(&scenario, Instant::START + Span::secs(secs).0).options;
+            let options = effective_scenario(&scenario, Instant::START + Span::secs(secs).0).options;
             (options.groups[0].count, options.workload.skew, options.network.loss)
         };
         assert_eq!(

@@ -1,6 +1,8 @@
-//! Every setting of a run that readers can change: its name, its allowed values, and what breaks if it is wrong.
+//! Every setting of a run that users can change: its name, its allowed values, and what breaks if it is
+//! wrong.
 //!
-//! Values are text as configurations write them: `200ms`, `true`, `3`, `2%`, `dns+gossip-ring:7946, other`.
+//! Values are text, written as in a configuration file: `200ms`, `true`, `3`, `2%`,
+//! `dns+gossip-ring:7946, other`.
 
 mod draft;
 mod groups;
@@ -9,56 +11,55 @@ mod text;
 
 use std::iter;
 
-pub use draft::{ChangeEffect, Draft, Edit, running};
-pub(crate) use groups::group_number;
-pub use groups::{Front, add_group, front, remove_group, with_ingesters, with_zones};
+pub use draft::{ChangeEffect, SettingEdit, SettingsDraft, effective_scenario};
+pub(crate) use groups::group_index;
+pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_ingesters, with_zones};
 use serde_json::Value;
-pub(crate) use text::{in_percent, millionths};
+pub(crate) use text::{format_percent, parse_percent};
 
 use crate::sim::{Command, Options, OptionsError, Scenario, ScenarioError, Span, WorkloadChange};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Setting {
-    /// Where it is: as [`Scenario::with_settings`] takes it; of a group of pods, the part after `groups.N.`.
+    /// The path as [`Scenario::with_settings`] takes it. For a group's setting, only the part after
+    /// `groups.N.`.
     pub path: &'static str,
-    /// The heading it belongs to.
-    pub section: Section,
-    /// The key in Loki's own configuration; `None` if the setting is about the world around Loki.
+    pub section: SettingSection,
+    /// The key in Loki's own configuration; `None` if the setting describes Loki's environment.
     pub loki: Option<&'static str>,
-    /// Its name for people.
+    /// The name shown in the UI.
     pub label: &'static str,
     /// The allowed values.
-    pub kind: Kind,
-    /// The default.
+    pub kind: SettingKind,
     pub default: &'static str,
-    /// What it does, or what breaks when it is wrong.
+    /// What the setting does, or what breaks when it is wrong.
     pub help: &'static str,
 }
 
 impl Setting {
-    /// Whether all words are somewhere in its names or its help.
-    pub fn has(&self, words: &str) -> bool {
+    /// Whether each word of `query` occurs in the path, Loki key, label or help, ignoring case.
+    pub fn matches_query(&self, query: &str) -> bool {
         let texts = [self.path, self.loki.unwrap_or_default(), self.label, self.help].map(str::to_lowercase);
-        let mut words = words.split_whitespace().map(str::to_lowercase);
+        let mut words = query.split_whitespace().map(str::to_lowercase);
         words.all(|word| texts.iter().any(|text| text.contains(&word)))
     }
 }
 
 /// The headings of the cluster panel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Section {
-    /// What runs, and where.
+pub enum SettingSection {
+    /// Which pods run, and in which zones.
     Cluster,
-    /// How instances enter, stay in and leave rings.
+    /// How instances join, stay in and leave rings.
     Ring,
-    /// How members find and tell each other.
+    /// How members discover each other and gossip.
     Memberlist,
-    /// What ingesters do with lines.
+    /// The WAL, flushing and auto-forget.
     Ingester,
     /// Consul or etcd, when they hold the rings.
     Store,
     Network,
-    /// How names are found.
+    /// How DNS names are resolved.
     Dns,
     /// How pods are started and restarted.
     Deployment,
@@ -67,8 +68,8 @@ pub enum Section {
     Run,
 }
 
-impl Section {
-    /// All of them, in the order of the panel.
+impl SettingSection {
+    /// All sections, in the order of the panel.
     pub const ALL: [Self; 10] = [
         Self::Cluster,
         Self::Ring,
@@ -98,47 +99,47 @@ impl Section {
     }
 }
 
-/// The kinds of values.
+/// The type and allowed range of a setting's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub enum SettingKind {
     /// `true` or `false`.
     Bool,
     Count {
         min: u64,
         max: u64,
     },
-    /// A length of time as Go writes it, `1m30s`.
+    /// A duration in Go's format, such as `1m30s`.
     Duration {
         min: Span,
     },
-    /// Per cent, with up to four decimals; the scenario has millionths.
+    /// A percentage with up to four decimals; the scenario stores millionths.
     Percent,
     Text,
     Choice(&'static [&'static str]),
-    /// Any of these, with commas between them.
+    /// A comma-separated selection of these values.
     Subset(&'static [&'static str]),
-    /// Texts with commas between them.
+    /// Comma-separated strings.
     List,
 }
 
-/// A setting whose value differs from another scenario.
+/// A setting whose value differs from that in a baseline scenario.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Change {
-    /// Its whole path: `memberlist.gossip_interval`, `groups.0.count`.
+pub struct SettingChange {
+    /// The full path, such as `memberlist.gossip_interval` or `groups.0.count`.
     pub path: String,
     pub setting: &'static Setting,
     pub value: String,
-    /// The value in the other scenario.
+    /// The value in the baseline scenario.
     pub before: String,
 }
 
-/// All settings of the cluster as a whole, by section.
+/// All cluster-wide settings, ordered by section.
 pub fn all() -> impl Iterator<Item = &'static Setting> + Clone {
-    table::CLUSTER.iter().chain(table::MEMBERLIST).chain(table::WORLD)
+    table::CLUSTER.iter().chain(table::MEMBERLIST).chain(table::ENVIRONMENT)
 }
 
 /// The settings that every group of pods has for itself.
-pub const fn of_group() -> &'static [Setting] {
+pub const fn group_settings() -> &'static [Setting] {
     table::GROUP
 }
 
@@ -146,93 +147,94 @@ pub const fn of_group() -> &'static [Setting] {
 pub fn find(path: &str) -> Option<&'static Setting> {
     let path = path.strip_prefix("options.").unwrap_or(path);
     match path.strip_prefix("groups.").and_then(|rest| rest.split_once('.')) {
-        Some((number, field)) => {
-            number.parse::<usize>().ok()?;
-            of_group().iter().find(|setting| setting.path == field)
+        Some((index, field)) => {
+            index.parse::<usize>().ok()?;
+            group_settings().iter().find(|setting| setting.path == field)
         }
         None => all().find(|setting| setting.path == path),
     }
 }
 
-/// The settings that have all words somewhere in their names or their help, in the order of the panel.
-pub fn search(words: &str) -> Vec<&'static Setting> {
-    all().filter(|setting| setting.has(words)).collect()
+/// The cluster-wide settings that match every word of `query`, in the order of the panel.
+pub fn search(query: &str) -> Vec<&'static Setting> {
+    all().filter(|setting| setting.matches_query(query)).collect()
 }
 
-/// The settings of a scenario as text, to be asked many times.
+/// A scenario's settings, serialized once so that many values can be looked up cheaply.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Values(Value);
+pub struct SettingValues(Value);
 
-impl Values {
-    /// The values of a scenario.
-    pub fn of(scenario: &Scenario) -> Self {
+impl SettingValues {
+    pub fn from_scenario(scenario: &Scenario) -> Self {
         Self(scenario.to_value())
     }
 
-    /// The defaults of Loki and of the world around it.
+    /// The defaults of Loki and of its environment.
     pub fn defaults() -> Self {
-        Self::of(&plain())
+        Self::from_scenario(&default_scenario())
     }
 
     /// The value at a path; empty when there is none.
     pub fn text(&self, path: &str) -> String {
-        let value = find(path).and_then(|setting| Some((setting, self.0.pointer(&pointer(path))?)));
-        value.map(|(setting, value)| text::written(setting.kind, value)).unwrap_or_default()
+        let value = find(path).and_then(|setting| Some((setting, self.0.pointer(&json_pointer(path))?)));
+        value.map(|(setting, value)| text::format_value(setting.kind, value)).unwrap_or_default()
     }
 
-    /// Whether the value at a path is the default.
     pub fn is_default(&self, path: &str) -> bool {
         find(path).is_some_and(|setting| self.text(path) == setting.default)
     }
 
     /// The settings that differ from their defaults.
-    pub fn changed(&self) -> Vec<Change> {
+    pub fn changed(&self) -> Vec<SettingChange> {
         self.changed_since(&Self::defaults())
     }
 
     /// The settings that differ from `before`. Those of new groups are compared with the defaults.
-    pub fn changed_since(&self, before: &Self) -> Vec<Change> {
-        let groups = self.0.pointer("/options/groups").and_then(Value::as_array).map_or(0, Vec::len);
-        let of_groups = (0..groups).flat_map(|number| {
-            of_group().iter().map(move |setting| (format!("groups.{number}.{}", setting.path), setting))
+    pub fn changed_since(&self, before: &Self) -> Vec<SettingChange> {
+        let group_count = self.0.pointer("/options/groups").and_then(Value::as_array).map_or(0, Vec::len);
+        let group_paths = (0..group_count).flat_map(|index| {
+            group_settings().iter().map(move |setting| (format!("groups.{index}.{}", setting.path), setting))
         });
-        let paths = all().map(|setting| (setting.path.to_owned(), setting)).chain(of_groups);
+        let paths = all().map(|setting| (setting.path.to_owned(), setting)).chain(group_paths);
         let compared = paths.map(|(path, setting)| {
-            let old = match before.0.pointer(&pointer(&path)) {
-                Some(value) => text::written(setting.kind, value),
+            let old = match before.0.pointer(&json_pointer(&path)) {
+                Some(value) => text::format_value(setting.kind, value),
                 None => setting.default.to_owned(),
             };
-            Change { value: self.text(&path), before: old, path, setting }
+            SettingChange { value: self.text(&path), before: old, path, setting }
         });
         compared.filter(|change| change.value != change.before).collect()
     }
 }
 
-/// The scenario with one setting changed; everything else stays, or nothing does.
+/// A copy of the scenario with one setting changed. Fails if the setting is unknown or the result is invalid.
 pub fn set(scenario: &Scenario, path: &str, text: &str) -> Result<Scenario, ScenarioError> {
-    let no_such = || ScenarioError::NoSuchSetting { path: path.to_owned() };
-    let setting = find(path).ok_or_else(no_such)?;
-    let value = text::read(setting, text).map_err(|allowed| {
-        let short = text.chars().take(80).collect();
-        OptionsError { field: path.to_owned(), value: short, allowed }
+    let no_such_setting = || ScenarioError::NoSuchSetting { path: path.to_owned() };
+    let setting = find(path).ok_or_else(no_such_setting)?;
+    let value = text::parse_value(setting, text).map_err(|allowed| {
+        let truncated = text.chars().take(80).collect();
+        OptionsError { field: path.to_owned(), value: truncated, allowed }
     })?;
-    let mut values = Values::of(scenario);
-    *values.0.pointer_mut(&pointer(path)).ok_or_else(no_such)? = value;
+    let mut values = SettingValues::from_scenario(scenario);
+    *values.0.pointer_mut(&json_pointer(path)).ok_or_else(no_such_setting)? = value;
     Scenario::from_value(&values.0)
 }
 
-/// The command that gives a running cluster the value of `changed` at `path`; `None` if that takes a new run.
+/// The command that applies the value of `changed` at `path` to a running cluster; `None` if that needs a new
+/// run.
 pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
-    const MOST_IN_A_GROUP: usize = 1000;
+    const MAX_GROUP_SIZE: usize = 1000;
 
     let Options { network, workload, groups, .. } = &changed.options;
     let change = WorkloadChange::default();
     let command = match path.strip_prefix("options.").unwrap_or(path) {
         "network.loss" => Command::Loss { millionths: network.loss },
-        "network.latency_min" => of_network(Some(network.latency_min), None, None, None),
-        "network.latency_max" => of_network(None, Some(network.latency_max), None, None),
-        "network.latency_between_zones" => of_network(None, None, Some(network.latency_between_zones), None),
-        "network.duplication" => of_network(None, None, None, Some(network.duplication)),
+        "network.latency_min" => network_command(Some(network.latency_min), None, None, None),
+        "network.latency_max" => network_command(None, Some(network.latency_max), None, None),
+        "network.latency_between_zones" => {
+            network_command(None, None, Some(network.latency_between_zones), None)
+        }
+        "network.duplication" => network_command(None, None, None, Some(network.duplication)),
         "workload.pushes_per_second" => Command::Workload(WorkloadChange {
             pushes_per_second: Some(workload.pushes_per_second),
             ..change
@@ -251,23 +253,23 @@ pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
         "workload.skew" => Command::Workload(WorkloadChange { skew: Some(workload.skew), ..change }),
         "workload.shards" => Command::Workload(WorkloadChange { shards: Some(workload.shards), ..change }),
         path => {
-            let group = groups.get(group_number(path.strip_suffix(".count")?)?);
-            let group = group.filter(|group| group.count <= MOST_IN_A_GROUP)?;
+            let group = groups.get(group_index(path.strip_suffix(".count")?)?);
+            let group = group.filter(|group| group.count <= MAX_GROUP_SIZE)?;
             Command::Scale { group: group.name.clone(), count: group.count }
         }
     };
     Some(command)
 }
 
-/// Whether a running cluster can take another value at `path`.
+/// Whether the setting at `path` can be changed in a running cluster.
 pub fn is_live(path: &str) -> bool {
     let path = path.strip_prefix("options.").unwrap_or(path);
     let is_count = path.starts_with("groups.") && path.ends_with(".count");
-    let is_of_client = matches!(path, "workload.push_timeout" | "workload.tenant");
-    is_count || path.starts_with("network.") || path.starts_with("workload.") && !is_of_client
+    let needs_new_run = matches!(path, "workload.push_timeout" | "workload.tenant");
+    is_count || path.starts_with("network.") || path.starts_with("workload.") && !needs_new_run
 }
 
-const fn of_network(
+const fn network_command(
     latency_min: Option<Span>,
     latency_max: Option<Span>,
     latency_between_zones: Option<Span>,
@@ -276,8 +278,7 @@ const fn of_network(
     Command::Network { latency_min, latency_max, latency_between_zones, duplication }
 }
 
-/// A scenario with only defaults.
-fn plain() -> Scenario {
+fn default_scenario() -> Scenario {
     Scenario {
         name: String::new(),
         title: String::new(),
@@ -291,8 +292,8 @@ fn plain() -> Scenario {
     }
 }
 
-/// Where the JSON of a scenario has a setting.
-fn pointer(path: &str) -> String {
+/// The JSON pointer to a setting in a serialized scenario.
+fn json_pointer(path: &str) -> String {
     let path = path.strip_prefix("options.").unwrap_or(path);
     let root = if matches!(path, "seed" | "until") { "" } else { "/options" };
     iter::once(root).chain(path.split('.')).collect::<Vec<_>>().join("/")

@@ -3,10 +3,10 @@ use std::collections::BTreeSet;
 use super::*;
 use crate::doctor::config::examine;
 use crate::dskit::settings as loki;
-use crate::sim::{Group, Target};
+use crate::sim::{PodGroup, Target};
 use crate::simulator::setup::yaml::to_loki_yaml;
 
-/// Options that are no setting of the panel, and why.
+/// Options that have no setting in the panel, each with the reason.
 const EXCEPTIONS: [(&str, &str); 4] = [
     ("groups", "each group has its own settings"),
     ("epoch", "the date only shows in texts of time"),
@@ -16,7 +16,7 @@ const EXCEPTIONS: [(&str, &str); 4] = [
 
 #[test]
 fn every_option_is_a_setting_or_an_exception_with_a_reason() {
-    let values = plain().to_value();
+    let values = default_scenario().to_value();
     let options = &values["options"];
     let mut paths = BTreeSet::new();
     for (name, value) in options.as_object().unwrap() {
@@ -26,22 +26,22 @@ fn every_option_is_a_setting_or_an_exception_with_a_reason() {
         }
     }
     paths.extend(["seed", "until"].map(String::from));
-    let known = all().map(|setting| setting.path).chain(EXCEPTIONS.map(|(path, _)| path));
+    let listed = all().map(|setting| setting.path).chain(EXCEPTIONS.map(|(path, _)| path));
     assert_eq!(
-        Vec::from_iter(known.clone().map(String::from).collect::<BTreeSet<_>>()),
+        Vec::from_iter(listed.clone().map(String::from).collect::<BTreeSet<_>>()),
         Vec::from_iter(paths)
     );
-    assert_eq!(known.clone().count(), known.collect::<BTreeSet<_>>().len(), "each is there once");
+    assert_eq!(listed.clone().count(), listed.collect::<BTreeSet<_>>().len(), "each is there once");
 
-    let group = serde_json::to_value(Group::default()).unwrap();
+    let group = serde_json::to_value(PodGroup::default()).unwrap();
     let fields = BTreeSet::from_iter(group.as_object().unwrap().keys().map(String::as_str));
-    assert_eq!(BTreeSet::from_iter(of_group().iter().map(|setting| setting.path)), fields);
+    assert_eq!(BTreeSet::from_iter(group_settings().iter().map(|setting| setting.path)), fields);
 }
 
 #[test]
 fn every_default_is_the_one_that_options_have() {
-    let defaults = Values::defaults();
-    for (path, setting) in everything() {
+    let defaults = SettingValues::defaults();
+    for (path, setting) in settings_with_paths() {
         assert_eq!(defaults.text(&path), setting.default, "{path}");
         assert!(defaults.is_default(&path));
     }
@@ -49,80 +49,83 @@ fn every_default_is_the_one_that_options_have() {
 }
 
 #[test]
-fn a_cluster_without_changes_runs_as_the_doctor_says_that_loki_does() {
-    /// What a scenario sets for all rings, and the ingesters' own key for it.
-    const SHARED: [(&str, &str); 2] = [
+fn defaults_match_the_loki_defaults_that_the_doctor_reports() {
+    /// Keys that a scenario sets for all rings, each with the ingester-specific key.
+    const COMMON_KEYS: [(&str, &str); 2] = [
         ("common.ring.kvstore.store", "ingester.lifecycler.ring.kvstore.store"),
         ("common.ring.heartbeat_period", "ingester.lifecycler.heartbeat_period"),
     ];
 
-    let examined = examine(&to_loki_yaml(&Options::default(), false)).unwrap();
+    let report = examine(&to_loki_yaml(&Options::default(), false)).unwrap();
     for setting in all() {
         let Some(key) = setting.loki else { continue };
-        let key = SHARED.iter().find(|(shared, _)| *shared == key).map_or(key, |(_, own)| own);
-        let value = match examined.get(key) {
-            Some(known) => known.value.to_string(),
+        let key = COMMON_KEYS
+            .iter()
+            .find(|(common, _)| *common == key)
+            .map_or(key, |(_, ingester_key)| ingester_key);
+        let value = match report.get(key) {
+            Some(effective) => effective.value.to_string(),
             None => loki::get(key).default.to_owned(),
         };
         assert_eq!(value.trim_matches(['"', '[', ']']), setting.default, "{key}");
     }
-    for key in of_group().iter().filter_map(|setting| setting.loki) {
+    for key in group_settings().iter().filter_map(|setting| setting.loki) {
         assert!(loki::find(key).is_some(), "{key}");
     }
 }
 
 #[test]
-fn every_setting_takes_another_value_and_says_it_again() {
-    let scenario = plain();
-    for (path, setting) in everything() {
-        let other = another(setting);
-        assert_ne!(other, setting.default, "{path}");
-        let changed = set(&scenario, &path, &other).unwrap_or_else(|error| panic!("{path}: {error}"));
-        let values = Values::of(&changed);
-        assert_eq!(values.text(&path), other, "{path}");
+fn every_setting_round_trips_a_non_default_value() {
+    let scenario = default_scenario();
+    for (path, setting) in settings_with_paths() {
+        let value = non_default_value(setting);
+        assert_ne!(value, setting.default, "{path}");
+        let changed = set(&scenario, &path, &value).unwrap_or_else(|error| panic!("{path}: {error}"));
+        let values = SettingValues::from_scenario(&changed);
+        assert_eq!(values.text(&path), value, "{path}");
         let changes = values.changed();
         assert_eq!(changes.len(), 1, "{path}: {changes:?}");
         assert_eq!(
             (&*changes[0].path, &*changes[0].value, &*changes[0].before),
-            (&*path, &*other, setting.default)
+            (&*path, &*value, setting.default)
         );
-        let back = set(&changed, &path, setting.default).unwrap();
-        assert_eq!(back, scenario, "{path}");
+        let restored = set(&changed, &path, setting.default).unwrap();
+        assert_eq!(restored, scenario, "{path}");
     }
 }
 
 #[test]
 fn the_bounds_of_a_setting_are_those_of_the_engine() {
-    for (path, setting) in everything() {
-        let scenario = plain();
-        let (least, most) = match setting.kind {
-            Kind::Count { min, max } => (min.to_string(), max.to_string()),
-            Kind::Duration { min } => (min.to_string(), "24h0m0s".into()),
-            Kind::Percent => ("0%".into(), "100%".into()),
+    for (path, setting) in settings_with_paths() {
+        let scenario = default_scenario();
+        let (min_text, max_text) = match setting.kind {
+            SettingKind::Count { min, max } => (min.to_string(), max.to_string()),
+            SettingKind::Duration { min } => (min.to_string(), "24h0m0s".into()),
+            SettingKind::Percent => ("0%".into(), "100%".into()),
             _ => continue,
         };
-        let is_bound_to_another = ["groups.0.count", "central.latency_max", "network.latency_max"];
-        let is_bound_below = ["central.latency_min", "network.latency_min", "memberlist.min_join_backoff"];
-        if !is_bound_to_another.contains(&&*path) && path != "memberlist.max_join_backoff" {
-            set(&scenario, &path, &least).unwrap_or_else(|error| panic!("{path}: {error}"));
+        let has_dependent_min = ["groups.0.count", "central.latency_max", "network.latency_max"];
+        let has_dependent_max = ["central.latency_min", "network.latency_min", "memberlist.min_join_backoff"];
+        if !has_dependent_min.contains(&&*path) && path != "memberlist.max_join_backoff" {
+            set(&scenario, &path, &min_text).unwrap_or_else(|error| panic!("{path}: {error}"));
         }
-        if !is_bound_below.contains(&&*path) {
-            // The most of one value may be too much together with the others, and then it says what would do.
-            let result = set(&scenario, &path, &most).map_err(|error| error.to_string());
+        if !has_dependent_max.contains(&&*path) {
+            // A maximum may be too large in combination with other settings. The error then suggests a value.
+            let result = set(&scenario, &path, &max_text).map_err(|error| error.to_string());
             assert!(result.as_ref().err().is_none_or(|error| error.contains("; use ")), "{path}: {result:?}");
         }
-        // The engine takes nothing that the panel would not.
-        let raw = |text: &str| scenario.with_settings(&[(path.clone(), text.into())]);
-        if let Kind::Count { min: 1.., max } = setting.kind {
-            assert!(raw("0").is_err(), "{path}");
-            assert!(raw(&(max + 1).to_string()).is_err(), "{path}");
+        // The engine rejects every value that the panel rejects.
+        let set_in_engine = |text: &str| scenario.with_settings(&[(path.clone(), text.into())]);
+        if let SettingKind::Count { min: 1.., max } = setting.kind {
+            assert!(set_in_engine("0").is_err(), "{path}");
+            assert!(set_in_engine(&(max + 1).to_string()).is_err(), "{path}");
         }
     }
 }
 
 #[test]
-fn what_may_not_stand_there_is_refused_with_what_may() {
-    let error = |path: &str, text: &str| set(&plain(), path, text).unwrap_err().to_string();
+fn an_invalid_value_is_rejected_with_the_allowed_values() {
+    let error = |path: &str, text: &str| set(&default_scenario(), path, text).unwrap_err().to_string();
     assert_eq!(
         error("replication_factor", "101"),
         "replication_factor: 101 is not allowed; expected a whole number from 1 to 100"
@@ -140,16 +143,16 @@ fn what_may_not_stand_there_is_refused_with_what_may() {
 }
 
 #[test]
-fn a_group_has_no_value_where_that_of_the_cluster_applies() {
-    let labelled = set(&plain(), "groups.0.cluster_label", "5").unwrap();
+fn a_blank_group_setting_falls_back_to_the_cluster_value() {
+    let labelled = set(&default_scenario(), "groups.0.cluster_label", "5").unwrap();
     assert_eq!(labelled.options.groups[0].cluster_label.as_deref(), Some("5"));
-    let again = set(&labelled, "groups.0.cluster_label", " ").unwrap();
-    assert_eq!(again.options.groups[0].cluster_label, None);
+    let cleared = set(&labelled, "groups.0.cluster_label", " ").unwrap();
+    assert_eq!(cleared.options.groups[0].cluster_label, None);
 }
 
 #[test]
 fn settings_are_found_by_lokis_names_and_by_words() {
-    let paths = |words: &str| Vec::from_iter(search(words).iter().map(|setting| setting.path));
+    let paths = |query: &str| Vec::from_iter(search(query).iter().map(|setting| setting.path));
     assert_eq!(paths("ingester_client.remote_timeout"), ["workload.push_timeout"]);
     assert_eq!(paths("pull push interval"), ["memberlist.pull_push_interval"]);
     assert!(paths("HEARTBEAT old").contains(&"lifecycler.heartbeat_timeout"));
@@ -158,64 +161,65 @@ fn settings_are_found_by_lokis_names_and_by_words() {
 }
 
 #[test]
-fn one_group_of_ingesters_is_two_numbers() {
-    let scenario = plain();
-    assert_eq!(front(&scenario), Some(Front { group: 0, ingesters: 3, zones: 1 }));
+fn a_single_ingester_group_is_edited_by_count_and_zones() {
+    let scenario = default_scenario();
+    assert_eq!(ingester_layout(&scenario), Some(IngesterLayout { group: 0, ingesters: 3, zones: 1 }));
     let wider = with_zones(&with_ingesters(&scenario, 6).unwrap(), 3).unwrap();
-    assert_eq!(front(&wider), Some(Front { group: 0, ingesters: 6, zones: 3 }));
+    assert_eq!(ingester_layout(&wider), Some(IngesterLayout { group: 0, ingesters: 6, zones: 3 }));
     assert_eq!(wider.options.groups[0].zones, ["zone-a", "zone-b", "zone-c"]);
     assert_eq!(with_ingesters(&with_zones(&wider, 1).unwrap(), 3).unwrap(), scenario);
     assert!(with_zones(&scenario, 0).is_err() && with_zones(&scenario, 27).is_err());
     assert!(with_ingesters(&scenario, 0).is_err());
 
-    let queried = add_group(&wider, Target::Querier).unwrap();
-    assert_eq!(front(&queried), front(&wider));
-    let mixed = add_group(&add_group(&queried, Target::All).unwrap(), Target::Querier).unwrap();
+    let with_querier = add_group(&wider, Target::Querier).unwrap();
+    assert_eq!(ingester_layout(&with_querier), ingester_layout(&wider));
+    let mixed = add_group(&add_group(&with_querier, Target::All).unwrap(), Target::Querier).unwrap();
     let names = Vec::from_iter(mixed.options.groups.iter().map(|group| &*group.name));
     assert_eq!(names, ["loki", "querier", "loki-2", "querier-2"]);
-    assert_eq!(front(&mixed), None);
+    assert_eq!(ingester_layout(&mixed), None);
     assert_eq!(with_ingesters(&mixed, 9).unwrap(), mixed);
-    assert_eq!(remove_group(&queried, 1).unwrap(), wider);
+    assert_eq!(remove_group(&with_querier, 1).unwrap(), wider);
     assert!(remove_group(&scenario, 0).is_err() && remove_group(&scenario, 1).is_err());
 }
 
 #[test]
-fn what_a_running_cluster_takes_is_a_command() {
-    let command = |path: &str, text: &str| live_command(&set(&plain(), path, text).unwrap(), path);
+fn live_settings_have_a_command() {
+    let command = |path: &str, text: &str| live_command(&set(&default_scenario(), path, text).unwrap(), path);
     assert_eq!(command("network.loss", "2%"), Some(Command::Loss { millionths: 20_000 }));
     assert_eq!(command("groups.0.count", "5"), Some(Command::Scale { group: "loki".into(), count: 5 }));
     assert_eq!(command("groups.0.count", "1001"), None);
     assert_eq!(command("memberlist.gossip_interval", "1s"), None);
-    for (path, setting) in everything() {
-        let command = command(&path, &another(setting));
+    for (path, setting) in settings_with_paths() {
+        let command = command(&path, &non_default_value(setting));
         assert_eq!(command.is_some(), is_live(&path), "{path}");
         if let Some(command) = command {
-            crate::sim::Simulation::of(&plain()).unwrap().check(&command).unwrap();
+            crate::sim::Simulation::from_scenario(&default_scenario()).unwrap().check(&command).unwrap();
         }
     }
 }
 
-fn everything() -> impl Iterator<Item = (String, &'static Setting)> {
-    let of_groups = of_group().iter().map(|setting| (format!("groups.0.{}", setting.path), setting));
-    all().map(|setting| (setting.path.to_owned(), setting)).chain(of_groups)
+fn settings_with_paths() -> impl Iterator<Item = (String, &'static Setting)> {
+    let group_paths = group_settings().iter().map(|setting| (format!("groups.0.{}", setting.path), setting));
+    all().map(|setting| (setting.path.to_owned(), setting)).chain(group_paths)
 }
 
-/// A value that is allowed and not the default.
-fn another(setting: &Setting) -> String {
+fn non_default_value(setting: &Setting) -> String {
     match setting.kind {
-        Kind::Bool => (setting.default == "false").to_string(),
-        Kind::Count { min, max } => {
+        SettingKind::Bool => (setting.default == "false").to_string(),
+        SettingKind::Count { min, max } => {
             let default = setting.default.parse().unwrap_or(max);
             if default < max { (default + 1).to_string() } else { min.max(2).to_string() }
         }
-        Kind::Duration { .. } if setting.path.ends_with("_min") => "200\u{b5}s".into(),
-        Kind::Duration { .. } if setting.path.contains(".min_") => "1.5s".into(),
-        Kind::Duration { .. } => "2m0.5s".into(),
-        Kind::Percent => "2.5%".into(),
-        Kind::Choice(choices) => (*choices.iter().find(|choice| **choice != setting.default).unwrap()).into(),
-        Kind::Subset(choices) => choices[choices.len() - 1].into(),
-        Kind::List => "zone-a, 7".into(),
-        Kind::Text if setting.path == "address" => "10.1.2.3".into(),
-        Kind::Text => "true".into(),
+        SettingKind::Duration { .. } if setting.path.ends_with("_min") => "200\u{b5}s".into(),
+        SettingKind::Duration { .. } if setting.path.contains(".min_") => "1.5s".into(),
+        SettingKind::Duration { .. } => "2m0.5s".into(),
+        SettingKind::Percent => "2.5%".into(),
+        SettingKind::Choice(choices) => {
+            (*choices.iter().find(|choice| **choice != setting.default).unwrap()).into()
+        }
+        SettingKind::Subset(choices) => choices[choices.len() - 1].into(),
+        SettingKind::List => "zone-a, 7".into(),
+        SettingKind::Text if setting.path == "address" => "10.1.2.3".into(),
+        SettingKind::Text => "true".into(),
     }
 }

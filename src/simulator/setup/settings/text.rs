@@ -1,16 +1,15 @@
-//! Values of settings as text, and back.
+//! Formats and parses the values of settings.
 
 use serde_json::Value;
 
-use super::{Kind, Setting};
+use super::{Setting, SettingKind};
 use crate::base::go::duration;
 use crate::sim::Span;
 
-/// The text of a value.
-pub(super) fn written(kind: Kind, value: &Value) -> String {
+pub(super) fn format_value(kind: SettingKind, value: &Value) -> String {
     match (kind, value) {
-        (Kind::Percent, Value::Number(millionths)) => {
-            format!("{}%", in_percent(millionths.as_u64().unwrap_or_default() as u32))
+        (SettingKind::Percent, Value::Number(millionths)) => {
+            format!("{}%", format_percent(millionths.as_u64().unwrap_or_default() as u32))
         }
         (_, Value::String(text)) => text.clone(),
         (_, Value::Null) => String::new(),
@@ -22,61 +21,63 @@ pub(super) fn written(kind: Kind, value: &Value) -> String {
     }
 }
 
-/// Parses a value. The error says what is allowed.
-pub(super) fn read(setting: &Setting, text: &str) -> Result<Value, String> {
+/// The error describes the allowed values.
+pub(super) fn parse_value(setting: &Setting, text: &str) -> Result<Value, String> {
     let trimmed = text.trim();
     if trimmed.is_empty() && setting.is_optional() {
         return Ok(Value::Null);
     }
     let value = match setting.kind {
-        Kind::Bool => trimmed.parse().ok().map(Value::Bool),
-        Kind::Count { min, max } => {
+        SettingKind::Bool => trimmed.parse().ok().map(Value::Bool),
+        SettingKind::Count { min, max } => {
             trimmed.parse().ok().filter(|count| (min..=max).contains(count)).map(|count: u64| count.into())
         }
-        Kind::Duration { min } => {
+        SettingKind::Duration { min } => {
             let parsed = duration::parse(trimmed).ok().map(Span);
             parsed.filter(|span| *span >= min).map(|span| span.to_string().into())
         }
-        Kind::Percent => millionths(trimmed).map(Value::from),
-        Kind::Text => Some(text.into()),
-        Kind::Choice(choices) => choices.contains(&trimmed).then(|| trimmed.into()),
-        Kind::Subset(choices) => {
-            let items = Vec::from_iter(items(trimmed));
+        SettingKind::Percent => parse_percent(trimmed).map(Value::from),
+        SettingKind::Text => Some(text.into()),
+        SettingKind::Choice(choices) => choices.contains(&trimmed).then(|| trimmed.into()),
+        SettingKind::Subset(choices) => {
+            let items = Vec::from_iter(split_list(trimmed));
             items.iter().all(|item| choices.contains(item)).then(|| items.into())
         }
-        Kind::List => Some(items(trimmed).collect()),
+        SettingKind::List => Some(split_list(trimmed).collect()),
     };
-    value.ok_or_else(|| allowed(setting.kind))
+    value.ok_or_else(|| describe_allowed(setting.kind))
 }
 
-fn items(text: &str) -> impl Iterator<Item = &str> {
+fn split_list(text: &str) -> impl Iterator<Item = &str> {
     text.split([',', '\n']).map(str::trim).filter(|item| !item.is_empty())
 }
 
-fn allowed(kind: Kind) -> String {
+fn describe_allowed(kind: SettingKind) -> String {
     match kind {
-        Kind::Bool => "true or false".into(),
-        Kind::Count { min, max: u64::MAX } => format!("a whole number from {min}"),
-        Kind::Count { min, max } => format!("a whole number from {min} to {max}"),
-        Kind::Duration { min: Span::ZERO } => "a number with a unit, such as 200ms, 15s, 1m or 1h30m".into(),
-        Kind::Duration { min } => {
+        SettingKind::Bool => "true or false".into(),
+        SettingKind::Count { min, max: u64::MAX } => format!("a whole number from {min}"),
+        SettingKind::Count { min, max } => format!("a whole number from {min} to {max}"),
+        SettingKind::Duration { min: Span::ZERO } => {
+            "a number with a unit, such as 200ms, 15s, 1m or 1h30m".into()
+        }
+        SettingKind::Duration { min } => {
             format!("a number with a unit, such as 200ms, 15s, 1m or 1h30m; at least {min}")
         }
-        Kind::Percent => "0% to 100%, with at most four decimals".into(),
-        Kind::Text | Kind::List => "any text".into(),
-        Kind::Choice(choices) => choices.join(", "),
-        Kind::Subset(choices) => format!("any of {}, with commas between them", choices.join(", ")),
+        SettingKind::Percent => "0% to 100%, with at most four decimals".into(),
+        SettingKind::Text | SettingKind::List => "any text".into(),
+        SettingKind::Choice(choices) => choices.join(", "),
+        SettingKind::Subset(choices) => format!("any of {}, with commas between them", choices.join(", ")),
     }
 }
 
-/// Millionths in per cent: `2`, `0.25`.
-pub(crate) fn in_percent(millionths: u32) -> String {
+/// Formats millionths as a percentage without the sign: `2`, `0.25`.
+pub(crate) fn format_percent(millionths: u32) -> String {
     let number = format!("{}.{:04}", millionths / 10_000, millionths % 10_000);
     number.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
-/// A percentage with up to four decimals, in millionths.
-pub(crate) fn millionths(text: &str) -> Option<u32> {
+/// Parses a percentage with up to four decimals into millionths.
+pub(crate) fn parse_percent(text: &str) -> Option<u32> {
     const DECIMALS: usize = 4;
 
     let number = text.strip_suffix('%').unwrap_or(text).trim_end();
@@ -94,17 +95,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn per_cent_reads_and_prints_to_the_millionth() {
+    fn percentages_round_trip_to_the_millionth() {
         for (text, count) in
             [("0%", 0), ("2%", 20_000), ("0.25%", 2_500), ("0.0001%", 1), ("100%", 1_000_000)]
         {
-            assert_eq!(millionths(text), Some(count));
-            assert_eq!(format!("{}%", in_percent(count)), text);
+            assert_eq!(parse_percent(text), Some(count));
+            assert_eq!(format!("{}%", format_percent(count)), text);
         }
-        assert_eq!(millionths("2.50 %"), Some(25_000));
-        assert_eq!(millionths("7"), Some(70_000));
+        assert_eq!(parse_percent("2.50 %"), Some(25_000));
+        assert_eq!(parse_percent("7"), Some(70_000));
         for text in ["", "%", "-1%", "100.1%", "0.00001%", ".5%", "1e2%", "5%%", "+5%", "99999999999%"] {
-            assert_eq!(millionths(text), None, "{text}");
+            assert_eq!(parse_percent(text), None, "{text}");
         }
     }
 }

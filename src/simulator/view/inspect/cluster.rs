@@ -1,65 +1,68 @@
 use std::borrow::Cow;
 
-use super::gossip::bytes;
-use super::{Section, Tone, name};
+use super::gossip::byte_size;
+use super::{InspectorSection, RowTone, pod_name};
 use crate::base::text::plain_plural;
 use crate::base::time::Instant;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::{Pod, Simulation, Span};
 use crate::simulator::Sample;
-use crate::simulator::setup::settings::in_percent;
+use crate::simulator::setup::settings::format_percent;
 use crate::simulator::view::snapshot::process_state;
 
-/// Maximum number of rows.
-const LISTED: usize = 10;
-/// Number of samples that rates are averaged over.
-const RECENT: usize = 10;
+const MAX_ROWS: usize = 10;
+/// The number of samples that rates are averaged over.
+const RATE_SAMPLES: usize = 10;
 
-/// An overview of the cluster. `samples` are the run's numbers so far, oldest first.
-pub fn cluster(simulation: &Simulation, samples: &[Sample]) -> Vec<Section> {
+/// An overview of the cluster. `samples` are the run's measurements so far, oldest first.
+pub fn cluster(simulation: &Simulation, samples: &[Sample]) -> Vec<InspectorSection> {
     let now = simulation.now().nanos();
-    let seen = &samples[..samples.partition_point(|sample| sample.at_nanos <= now)];
-    vec![nodes(simulation, seen), wrong(simulation), requests(simulation, seen)]
+    let past_samples = &samples[..samples.partition_point(|sample| sample.at_nanos <= now)];
+    vec![
+        nodes_section(simulation, past_samples),
+        faults_section(simulation),
+        traffic_section(simulation, past_samples),
+    ]
 }
 
 /// The pods of a zone; empty if there is no such zone.
-pub fn zone(simulation: &Simulation, zone: u16) -> Vec<Section> {
+pub fn zone(simulation: &Simulation, zone: u16) -> Vec<InspectorSection> {
     if usize::from(zone) >= simulation.world.zones.len() {
         return Vec::new();
     }
     let pods = Vec::from_iter(simulation.pods.iter().filter(|pod| pod.zone_number == zone));
-    let mut section = Section::new("Zone");
-    section.fact("Pods", pods.len().to_string());
+    let mut section = InspectorSection::new("Zone");
+    section.add_row("Pods", pods.len().to_string());
     let ready = pods.iter().filter(|pod| pod.ready).count();
-    section.fact("Ready", format!("{ready} of {}", pods.len()));
+    section.add_row("Ready", format!("{ready} of {}", pods.len()));
     let row = |pod: &&Pod| {
         let state = process_state(pod);
         (Cow::from(pod.name.to_string()), state.name().to_owned(), tone_of(state))
     };
-    section.some(pods.iter().map(row), LISTED);
+    section.add_rows(pods.iter().map(row), MAX_ROWS);
     vec![section]
 }
 
-const fn tone_of(process: ProcessState) -> Tone {
+const fn tone_of(process: ProcessState) -> RowTone {
     match process {
-        ProcessState::Up => Tone::Good,
-        ProcessState::Waiting | ProcessState::Unknown => Tone::Warn,
-        ProcessState::Paused | ProcessState::Down => Tone::Bad,
+        ProcessState::Up => RowTone::Good,
+        ProcessState::Waiting | ProcessState::Unknown => RowTone::Warn,
+        ProcessState::Paused | ProcessState::Down => RowTone::Bad,
     }
 }
 
-fn nodes(simulation: &Simulation, samples: &[Sample]) -> Section {
-    let mut section = Section::new("Cluster");
+fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSection {
+    let mut section = InspectorSection::new("Cluster");
     let pods = || simulation.pods.iter().filter(|pod| !pod.foreign);
-    let number = |state: ProcessState| pods().filter(|pod| process_state(pod) == state).count();
+    let count_in = |state: ProcessState| pods().filter(|pod| process_state(pod) == state).count();
     let mut states = vec![ProcessState::Up, ProcessState::Paused, ProcessState::Down, ProcessState::Waiting];
-    states.retain(|state| number(*state) > 0);
-    let text = states.iter().map(|state| format!("{} {}", number(*state), state.name()));
+    states.retain(|state| count_in(*state) > 0);
+    let text = states.iter().map(|state| format!("{} {}", count_in(*state), state.name()));
     let tone = states.iter().map(|state| tone_of(*state)).max().unwrap_or_default();
-    section.fact("Processes", Vec::from_iter(text).join(", ")).tone(tone);
+    section.add_row("Processes", Vec::from_iter(text).join(", ")).tone(tone);
     let ready = pods().filter(|pod| pod.ready).count();
-    section.fact("Ready", format!("{ready} of {}", pods().count())).help(
+    section.add_row("Ready", format!("{ready} of {}", pods().count())).help(
         "Pods that Kubernetes considers ready. Clients, and DNS names that list only ready pods, go by that.",
     );
     let ingesters = pods().filter_map(|pod| {
@@ -68,32 +71,31 @@ fn nodes(simulation: &Simulation, samples: &[Sample]) -> Section {
     });
     let mut states: Vec<(&str, usize)> = Vec::new();
     for state in ingesters {
-        match states.iter_mut().find(|(known, _)| *known == state) {
-            Some((_, number)) => *number += 1,
+        match states.iter_mut().find(|(existing, _)| *existing == state) {
+            Some((_, count)) => *count += 1,
             None => states.push((state, 1)),
         }
     }
-    let text = states.iter().map(|(state, number)| format!("{number} {state}"));
+    let text = states.iter().map(|(state, count)| format!("{count} {state}"));
     let text = Vec::from_iter(text).join(", ");
     section
-        .fact("Ingesters", if text.is_empty() { "none in the ring".into() } else { text })
+        .add_row("Ingesters", if text.is_empty() { "none in the ring".into() } else { text })
         .help("The state each instance has for itself.");
     let zones = simulation.world.zones.iter().filter(|zone| !zone.is_empty()).count();
-    section.fact("Zones", if zones == 0 { "none".into() } else { zones.to_string() });
+    section.add_row("Zones", if zones == 0 { "none".into() } else { zones.to_string() });
     if let Some(last) = samples.last() {
-        let (agreeing, all) = (last.agreeing, last.observers);
-        let at = Instant::from_nanos(last.at_nanos).in_short();
+        let (agreeing, observers) = (last.agreeing, last.observers);
+        let at = Instant::from_nanos(last.at_nanos).format_compact();
         section
-            .fact("Correct copies", format!("{agreeing} of {all}, at {at}"))
-            .tone(if agreeing == all { Tone::Good } else { Tone::Warn })
+            .add_row("Correct copies", format!("{agreeing} of {observers}, at {at}"))
+            .tone(if agreeing == observers { RowTone::Good } else { RowTone::Warn })
             .help("Processes whose copy of the ingesters' ring is correct, ignoring heartbeats.");
     }
     section
 }
 
-/// All faults at the moment.
-fn wrong(simulation: &Simulation) -> Section {
-    let mut section = Section::new("Active faults");
+fn faults_section(simulation: &Simulation) -> InspectorSection {
+    let mut section = InspectorSection::new("Active faults");
     let world = &simulation.world;
     let pods = |text: fn(&Pod) -> Option<&'static str>| {
         let rows = simulation.pods.iter().filter_map(move |pod| Some((pod, text(pod)?)));
@@ -107,21 +109,26 @@ fn wrong(simulation: &Simulation) -> Section {
     if network.is_partitioned() {
         rows.push("The network is partitioned.".into());
     }
-    let link = |from: u32, to: u32| format!("from {} to {}", name(simulation, from), name(simulation, to));
+    let link =
+        |from: u32, to: u32| format!("from {} to {}", pod_name(simulation, from), pod_name(simulation, to));
     rows.extend(network.cuts().map(|(from, to)| format!("No traffic gets through {}.", link(from, to))));
-    let slow =
-        |(from, to, by): (u32, u32, _)| format!("Traffic takes {} longer {}.", Span(by), link(from, to));
-    rows.extend(network.clogs().map(slow));
-    rows.extend(network.losses().map(|(from, to, loss)| {
-        format!("{}\u{202f}% of the packets {} are lost.", in_percent(loss.millionths()), link(from, to))
+    let describe_delay = |(from, to, delay): (u32, u32, _)| {
+        format!("Traffic takes {} longer {}.", Span(delay), link(from, to))
+    };
+    rows.extend(network.link_delays().map(describe_delay));
+    rows.extend(network.link_losses().map(|(from, to, loss)| {
+        format!("{}\u{202f}% of the packets {} are lost.", format_percent(loss.millionths()), link(from, to))
     }));
     rows.extend(
         network
             .blocked_ports()
-            .map(|host| format!("The memberlist port of {} is blocked.", name(simulation, host))),
+            .map(|host| format!("The memberlist port of {} is blocked.", pod_name(simulation, host))),
     );
     if network.loss().millionths() > 0 {
-        rows.push(format!("{}\u{202f}% of all packets are lost.", in_percent(network.loss().millionths())));
+        rows.push(format!(
+            "{}\u{202f}% of all packets are lost.",
+            format_percent(network.loss().millionths())
+        ));
     }
     if world.dns.is_down() {
         rows.push("DNS is down.".into());
@@ -130,17 +137,17 @@ fn wrong(simulation: &Simulation) -> Section {
         rows.push("The ring store is down.".into());
     }
     if rows.is_empty() {
-        section.sentence("No active faults.").tone(Tone::Good);
+        section.add_sentence("No active faults.").tone(RowTone::Good);
     }
-    section.sentences(rows, Tone::Bad, LISTED);
+    section.add_sentences(rows, RowTone::Bad, MAX_ROWS);
     section
 }
 
-fn requests(simulation: &Simulation, samples: &[Sample]) -> Section {
-    let mut section = Section::new("Traffic since the start");
+fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSection {
+    let mut section = InspectorSection::new("Traffic since the start");
     let ledger = &simulation.world.ledger;
     let tally = &ledger.tally;
-    for (what, ok, failed) in [
+    for (label, ok, failed) in [
         ("Pushes", tally.pushes_ok, tally.pushes_failed),
         ("Queries", tally.queries_ok, tally.queries_failed),
     ] {
@@ -149,32 +156,32 @@ fn requests(simulation: &Simulation, samples: &[Sample]) -> Section {
             _ => format!("{ok} ok, {failed} failed"),
         };
         let tone = match (ok, failed) {
-            (0, 0) => Tone::Plain,
-            (_, 0) => Tone::Good,
-            _ => Tone::Warn,
+            (0, 0) => RowTone::Plain,
+            (_, 0) => RowTone::Good,
+            _ => RowTone::Warn,
         };
-        section.fact(what, text).tone(tone).help("Since the start.");
+        section.add_row(label, text).tone(tone).help("Since the start.");
     }
     if tally.lines_accepted > 0 {
         let lost = tally.lines_lost;
         section
-            .fact("Log lines", format!("{} accepted, {lost} of them lost", tally.lines_accepted))
-            .tone(if lost == 0 { Tone::Good } else { Tone::Bad })
+            .add_row("Log lines", format!("{} accepted, {lost} of them lost", tally.lines_accepted))
+            .tone(if lost == 0 { RowTone::Good } else { RowTone::Bad })
             .help("Lost means: the push succeeded, but no copy of the line exists any more.");
     }
     let mut errors = Vec::from_iter(&ledger.errors);
     errors.sort_by_key(|(_, times)| std::cmp::Reverse(**times));
     let row = |(text, times): (&String, &u64)| {
-        (Cow::from(plain_plural(*times as usize, "time")), text.clone(), Tone::Warn)
+        (Cow::from(plain_plural(*times as usize, "time")), text.clone(), RowTone::Warn)
     };
-    section.some(errors.into_iter().map(row), 3);
-    let recent = &samples[samples.len().saturating_sub(RECENT + 1)..];
+    section.add_rows(errors.into_iter().map(row), 3);
+    let recent = &samples[samples.len().saturating_sub(RATE_SAMPLES + 1)..];
     if let [before, .., last] = recent {
         let seconds = last.at_nanos.saturating_sub(before.at_nanos).max(1) as f64 / 1e9;
         let rate = |total: fn(&Sample) -> u64| total(last).saturating_sub(total(before)) as f64 / seconds;
         let messages = rate(|sample| sample.messages.iter().sum());
         let sent = rate(|sample| sample.bytes.iter().sum());
-        section.fact("Gossip", format!("{messages:.1} messages/s, {}/s", bytes(sent as u64))).help(
+        section.add_row("Gossip", format!("{messages:.1} messages/s, {}/s", byte_size(sent as u64))).help(
             "Sent by all nodes together, averaged over the last ten samples (at first one per second).",
         );
     }

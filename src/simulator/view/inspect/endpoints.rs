@@ -1,24 +1,25 @@
-//! The pages of a process, for the panel.
+//! Fetches a simulated process's HTTP endpoints for the inspector panel.
 
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::{self, Response, Simulation};
 
-/// The response of a pod to `GET path`. Unlike a real request this does not affect the run: a real one to `/ready`
-/// starts `min_ready_duration`.
-pub fn ask(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
+/// A pod's response to `GET path`. Unlike a real request, this doesn't affect the run: a real request to
+/// `/ready` starts `min_ready_duration`.
+pub fn peek(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
     if path != "/ready" {
-        return sim::page(simulation, pod, path);
+        return sim::http_get(simulation, pod, path);
     }
-    // Whether the process responds is the same for all pages.
-    let any = sim::page(simulation, pod, "/services");
-    if any.status != 200 {
-        return any;
+    // Any endpoint shows whether the process responds at all.
+    let probe = sim::http_get(simulation, pod, "/services");
+    if probe.status != 200 {
+        return probe;
     }
-    let (status, body) = simulation.copy_ready(pod);
-    Response { status, body, ..any }
+    let (status, body) = simulation.peek_ready(pod);
+    Response { status, body, ..probe }
 }
 
-/// The ring-related paths that a pod serves, or if it is down those that every process has.
+/// The ring-related paths that a pod serves. If the pod is down, these are the paths that every process
+/// serves.
 pub fn paths(simulation: &Simulation, pod: u32) -> Vec<String> {
     let process = simulation.pods.get(pod as usize).and_then(|pod| pod.process.as_ref());
     let mut kinds = Vec::from_iter(process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind));
@@ -38,16 +39,16 @@ pub fn paths(simulation: &Simulation, pod: u32) -> Vec<String> {
     paths
 }
 
-/// JSON with one member per line and an indentation of two spaces. Other text is returned unchanged. Nothing else is
-/// changed.
-pub fn pretty(json: &str) -> String {
+/// Indents JSON by two spaces, with one member per line, and leaves the values and their order as they are.
+/// Other text is returned unchanged.
+pub fn pretty_json(json: &str) -> String {
     if serde_json::from_str::<serde::de::IgnoredAny>(json).is_err() {
         return json.to_owned();
     }
     let mut out = String::with_capacity(json.len() * 2);
     let mut depth = 0_usize;
     let mut rest = json.chars().peekable();
-    let line = |out: &mut String, depth: usize| {
+    let newline = |out: &mut String, depth: usize| {
         out.push('\n');
         out.extend(std::iter::repeat_n("  ", depth));
     };
@@ -71,18 +72,18 @@ pub fn pretty(json: &str) -> String {
                     Some(end) => out.push(end),
                     None => {
                         depth += 1;
-                        line(&mut out, depth);
+                        newline(&mut out, depth);
                     }
                 }
             }
             '}' | ']' => {
                 depth = depth.saturating_sub(1);
-                line(&mut out, depth);
+                newline(&mut out, depth);
                 out.push(char);
             }
             ',' => {
                 out.push(',');
-                line(&mut out, depth);
+                newline(&mut out, depth);
             }
             ':' => out.push_str(": "),
             char if char.is_ascii_whitespace() => {}
@@ -109,40 +110,40 @@ mod tests {
     }
 
     #[test]
-    fn every_path_that_is_offered_is_answered_and_asking_changes_nothing() {
+    fn every_offered_path_responds_without_affecting_the_run() {
         let mut timeline = timeline(40);
-        let mut same = timeline.fork();
+        let mut untouched = timeline.fork();
         let paths = paths(timeline.present(), 0);
         assert_eq!(paths[0], "/ring");
         for path in paths {
-            let response = ask(timeline.present_mut(), 0, &path);
+            let response = peek(timeline.present_mut(), 0, &path);
             assert!(response.status == 200 && !response.body.is_empty(), "{path}: {response:?}");
         }
-        for timeline in [&mut timeline, &mut same] {
+        for timeline in [&mut timeline, &mut untouched] {
             timeline.seek(Instant::START + Duration::from_secs(100));
         }
-        assert_eq!(timeline.present().fingerprint(), same.present().fingerprint());
+        assert_eq!(timeline.present().fingerprint(), untouched.present().fingerprint());
     }
 
     #[test]
-    fn a_page_of_readiness_is_the_real_one_without_its_consequences() {
+    fn peeking_at_ready_gives_the_real_response() {
         let mut timeline = timeline(12);
-        let asked = ask(timeline.present_mut(), 0, "/ready");
-        let real = sim::page(timeline.fork().present_mut(), 0, "/ready");
-        assert_eq!(asked, real);
+        let peeked = peek(timeline.present_mut(), 0, "/ready");
+        let real = sim::http_get(timeline.fork().present_mut(), 0, "/ready");
+        assert_eq!(peeked, real);
         timeline.apply(Command::Kill { pod: "loki-0".into(), dark: false }).unwrap();
         timeline.seek(timeline.now() + Duration::from_nanos(1));
         for path in ["/ready", "/ring"] {
-            assert_eq!(ask(timeline.present_mut(), 0, path).body, "loki-0 is down");
+            assert_eq!(peek(timeline.present_mut(), 0, path).body, "loki-0 is down");
         }
     }
 
     #[test]
-    fn json_is_broken_into_lines_and_nothing_else() {
+    fn pretty_json_only_changes_whitespace() {
         let json = r#"{"b":[1,2.50,{"a":"x, y: \"{z}\""}],"a":{},"c":[]}"#;
         let text = "{\n  \"b\": [\n    1,\n    2.50,\n    {\n      \"a\": \"x, y: \\\"{z}\\\"\"\n    }\n  ],\n  \"a\": {},\n  \"c\": []\n}\n";
-        assert_eq!(pretty(json), text);
-        assert_eq!(pretty(text), text);
-        assert_eq!(pretty("ready\n"), "ready\n");
+        assert_eq!(pretty_json(json), text);
+        assert_eq!(pretty_json(text), text);
+        assert_eq!(pretty_json("ready\n"), "ready\n");
     }
 }

@@ -1,80 +1,98 @@
 use std::time::Duration;
 
-use super::{Section, Tone, ago};
+use super::{InspectorSection, RowTone, relative_time};
 use crate::base::go::duration;
-use crate::base::text::percent;
+use crate::base::text::format_percent;
 use crate::base::time::WallTime;
-use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, Ring, ShownState, ownership_percent};
+use crate::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc, Ring, ownership_percent};
 
 /// An instance as a reader of the ring sees it at `now`; empty if there is no such index.
-pub fn instance(ring: &Ring, index: u32, now: WallTime) -> Vec<Section> {
+pub fn instance(ring: &Ring, index: u32, now: WallTime) -> Vec<InspectorSection> {
     let Some((id, desc)) = ring.instances().get(index as usize) else { return Vec::new() };
-    let mut section = Section::new(format!("Instance {id}"));
-    entry(&mut section, desc, now, ring.config().heartbeat_timeout);
-    owns(&mut section, ring, index);
+    let mut section = InspectorSection::new(format!("Instance {id}"));
+    add_entry_rows(&mut section, desc, now, ring.config().heartbeat_timeout);
+    add_ownership_row(&mut section, ring, index);
     vec![section]
 }
 
-/// The content of its entry.
-pub(super) fn entry(section: &mut Section, desc: &InstanceDesc, now: WallTime, timeout: Duration) {
+/// Adds rows for the fields of a ring entry.
+pub(super) fn add_entry_rows(
+    section: &mut InspectorSection,
+    desc: &InstanceDesc,
+    now: WallTime,
+    timeout: Duration,
+) {
     let health = HeartbeatHealth::at(now, timeout);
-    let shown = ShownState::of(desc, health);
-    let says = match shown {
-        ShownState::Unhealthy => format!("{shown}; its own state is {}", desc.state),
-        ShownState::Stated(_) => shown.to_string(),
+    let state = DisplayedState::from_instance(desc, health);
+    let state_text = match state {
+        DisplayedState::Unhealthy => format!("{state}; its own state is {}", desc.state),
+        DisplayedState::Stated(_) => state.to_string(),
     };
-    let tone = match shown {
-        ShownState::Unhealthy => Tone::Bad,
-        ShownState::ACTIVE => Tone::Good,
-        ShownState::Stated(_) => Tone::Warn,
+    let tone = match state {
+        DisplayedState::Unhealthy => RowTone::Bad,
+        DisplayedState::ACTIVE => RowTone::Good,
+        DisplayedState::Stated(_) => RowTone::Warn,
     };
-    section.fact("State", says).tone(tone).help(
+    section.add_row("State", state_text).tone(tone).help(
         "The state the instance wrote. UNHEALTHY is never written: readers derive it from the age of the heartbeat.",
     );
     let is_ahead = now.since(WallTime::from_unix_secs(desc.timestamp)).is_none();
-    let tone = match (health.covers(desc.timestamp), is_ahead) {
-        (false, _) => Tone::Bad,
-        (true, true) => Tone::Warn,
-        (true, false) => Tone::Good,
+    let tone = match (health.is_recent(desc.timestamp), is_ahead) {
+        (false, _) => RowTone::Bad,
+        (true, true) => RowTone::Warn,
+        (true, false) => RowTone::Good,
     };
     let heartbeat = format!(
         "{} ({}), limit {}",
-        ago(desc.timestamp, now),
+        relative_time(desc.timestamp, now),
         WallTime::from_unix_secs(desc.timestamp).time_of_day(),
         duration::format(timeout)
     );
-    section.fact("Heartbeat", heartbeat).tone(tone).help(
+    section.add_row("Heartbeat", heartbeat).tone(tone).help(
         "In whole seconds of the instance's own clock. When two copies differ, the one with the newer heartbeat wins.",
     );
-    section.fact("Address", &*desc.addr);
+    section.add_row("Address", &*desc.addr);
     let zone = if desc.zone.is_empty() { "none" } else { &desc.zone };
-    section.fact("Zone", zone);
+    section.add_row("Zone", zone);
     if desc.registered_timestamp != 0 {
         let registered = desc.registered_timestamp;
-        section.fact(
+        section.add_row(
             "Registered",
-            format!("{} ({})", ago(registered, now), WallTime::from_unix_secs(registered).time_of_day()),
+            format!(
+                "{} ({})",
+                relative_time(registered, now),
+                WallTime::from_unix_secs(registered).time_of_day()
+            ),
         );
     }
     if desc.read_only {
-        section.fact("Read-only", "yes").tone(Tone::Warn);
+        section.add_row("Read-only", "yes").tone(RowTone::Warn);
     }
     let tokens = desc.tokens.len();
-    section.fact("Tokens", tokens.to_string()).tone(if tokens == 0 { Tone::Warn } else { Tone::Plain });
+    section.add_row("Tokens", tokens.to_string()).tone(if tokens == 0 {
+        RowTone::Warn
+    } else {
+        RowTone::Plain
+    });
 }
 
-/// Its share of the token space.
-pub(super) fn owns(section: &mut Section, ring: &Ring, index: u32) {
+/// Adds a row for an instance's share of the token space.
+pub(super) fn add_ownership_row(section: &mut InspectorSection, ring: &Ring, index: u32) {
     let topology = ring.topology();
     let owned = topology.owned_keys().get(index as usize).copied().unwrap_or(0);
     let in_zone = |other: &usize| topology.zone_of(*other as u32) == topology.zone_of(index);
     let tokens = |other: usize| ring.instances()[other].1.tokens.len();
-    let all: usize = (0..ring.instances().len()).filter(in_zone).map(tokens).sum();
-    let even = if all == 0 { 0.0 } else { tokens(index as usize) as f64 / all as f64 * 100.0 };
+    let zone_tokens: usize = (0..ring.instances().len()).filter(in_zone).map(tokens).sum();
+    let even_percent =
+        if zone_tokens == 0 { 0.0 } else { tokens(index as usize) as f64 / zone_tokens as f64 * 100.0 };
     section
-        .fact(
+        .add_row(
             "Owns",
-            format!("{}; {} if tokens were spread evenly", percent(ownership_percent(owned)), percent(even)),
+            format!(
+                "{}; {} if tokens were spread evenly",
+                format_percent(ownership_percent(owned)),
+                format_percent(even_percent)
+            ),
         )
         .help(
             "Its share of the tokens within its zone, as the ring page shows it. Replicas are not counted.",

@@ -1,61 +1,60 @@
-use super::{Section, Tone, messages_between, name};
+use super::{InspectorSection, RowTone, messages_between, pod_name};
 use crate::base::text::plain_plural;
-use crate::base::time::age_text;
+use crate::base::time::format_age;
 use crate::sim::{Simulation, Span};
-use crate::simulator::setup::settings::in_percent;
+use crate::simulator::setup::settings::format_percent;
 
-/// Maximum number of messages shown.
-const LISTED: usize = 6;
+const MAX_MESSAGES: usize = 6;
 
-/// Both directions between two pods; empty if one does not exist.
-pub fn link(simulation: &Simulation, from: u32, to: u32) -> Vec<Section> {
+/// One section for each direction between two pods; empty if either pod doesn't exist.
+pub fn link(simulation: &Simulation, from: u32, to: u32) -> Vec<InspectorSection> {
     let pods = simulation.pods.len() as u32;
     if from >= pods || to >= pods {
         return Vec::new();
     }
-    vec![direction(simulation, from, to), direction(simulation, to, from)]
+    vec![direction_section(simulation, from, to), direction_section(simulation, to, from)]
 }
 
-fn direction(simulation: &Simulation, from: u32, to: u32) -> Section {
+fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSection {
     let network = &simulation.world.network;
-    let (a, b) = (name(simulation, from), name(simulation, to));
-    let mut section = Section::new(format!("From {a} to {b}"));
+    let (from_name, to_name) = (pod_name(simulation, from), pod_name(simulation, to));
+    let mut section = InspectorSection::new(format!("From {from_name} to {to_name}"));
     let is_cut = network.cuts().any(|cut| cut == (from, to));
-    let delay = network.clogs().find(|(one, other, _)| (*one, *other) == (from, to));
-    let loss = network.losses().find(|(one, other, _)| (*one, *other) == (from, to));
-    let mut words = Vec::new();
+    let delay = network.link_delays().find(|(source, target, _)| (*source, *target) == (from, to));
+    let loss = network.link_losses().find(|(source, target, _)| (*source, *target) == (from, to));
+    let mut parts = Vec::new();
     let tone = if is_cut {
-        words.push("cut: nothing gets through".to_owned());
-        Tone::Bad
-    } else if !network.is_same_part(from, to) {
-        words.push("cut: the network is partitioned".to_owned());
-        Tone::Bad
+        parts.push("cut: nothing gets through".to_owned());
+        RowTone::Bad
+    } else if !network.in_same_partition(from, to) {
+        parts.push("cut: the network is partitioned".to_owned());
+        RowTone::Bad
     } else if network.blocked_ports().any(|host| host == to) {
-        words.push(format!("the memberlist port of {b} is blocked"));
-        Tone::Bad
+        parts.push(format!("the memberlist port of {to_name} is blocked"));
+        RowTone::Bad
     } else if delay.is_none() && loss.is_none() {
-        words.push("open".to_owned());
-        Tone::Good
+        parts.push("open".to_owned());
+        RowTone::Good
     } else {
-        words.push("open".to_owned());
-        Tone::Warn
+        parts.push("open".to_owned());
+        RowTone::Warn
     };
     if let Some((_, _, delay)) = delay {
-        words.push(format!("{} slower", Span(delay)));
+        parts.push(format!("{} slower", Span(delay)));
     }
     if let Some((_, _, loss)) = loss {
-        words.push(format!("{}\u{202f}% of all packets are lost", in_percent(loss.millionths())));
+        parts.push(format!("{}\u{202f}% of all packets are lost", format_percent(loss.millionths())));
     }
-    section.fact("State", words.join("; ")).tone(tone);
-    let found = messages_between(simulation, from, to);
-    section.fact(
+    section.add_row("State", parts.join("; ")).tone(tone);
+    let in_flight = messages_between(simulation, from, to);
+    section.add_row(
         "In flight",
-        if found.is_empty() { "nothing".into() } else { plain_plural(found.len(), "message") },
+        if in_flight.is_empty() { "nothing".into() } else { plain_plural(in_flight.len(), "message") },
     );
-    let text = |message: &super::InFlight| {
-        let left = age_text(message.arrives.since(simulation.now()));
-        format!("{} {}, arrives in {left}", message.kind, message.id)
+    let text = |message: &super::InFlightMessage| {
+        let remaining = format_age(message.arrives.since(simulation.now()));
+        format!("{} {}, arrives in {remaining}", message.kind, message.id)
     };
-    section.sentences(found.iter().map(text), Tone::Plain, LISTED);
+    section.add_sentences(in_flight.iter().map(text), RowTone::Plain, MAX_MESSAGES);
     section
 }

@@ -1,6 +1,7 @@
-//! The content of the inspector for a node, instance, link, message or the whole cluster: rows of text with units.
+//! The inspector's content for a node, an instance, a link, a message or the whole cluster, as rows of text
+//! with units.
 //!
-//! Nothing is decided here. States, ages and answers are the same as on the process's own pages.
+//! This module only formats. States, ages and responses are the same as on the process's own endpoints.
 
 mod cluster;
 pub mod endpoints;
@@ -18,34 +19,33 @@ use std::borrow::Cow;
 pub use cluster::{cluster, zone};
 pub use instance::instance;
 pub use link::link;
-pub use message::{InFlight, message, messages_between};
+pub use message::{InFlightMessage, message, messages_between};
 pub use node::node;
-pub use summary::brief;
+pub use summary::summary;
 
-use crate::base::time::{WallTime, age_text};
+use crate::base::time::{WallTime, format_age};
 use crate::sim::Simulation;
 
-/// Rows with a heading.
+/// A group of rows under a heading.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Section {
+pub struct InspectorSection {
     pub title: String,
-    pub rows: Vec<Fact>,
+    pub rows: Vec<InspectorRow>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Fact {
+pub struct InspectorRow {
     /// The label; empty if the value is a whole sentence.
     pub label: Cow<'static, str>,
-    /// The value.
     pub value: String,
-    pub tone: Tone,
-    /// Explains the label.
+    pub tone: RowTone,
+    /// A tooltip that explains the label.
     pub help: Option<&'static str>,
 }
 
-/// How good or bad a fact is.
+/// Whether a row shows something good or bad.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub enum Tone {
+pub enum RowTone {
     /// Neutral.
     #[default]
     Plain,
@@ -55,46 +55,54 @@ pub enum Tone {
     Bad,
 }
 
-impl Section {
+impl InspectorSection {
     fn new(title: impl Into<String>) -> Self {
         Self { title: title.into(), rows: Vec::new() }
     }
 
-    fn fact(&mut self, label: impl Into<Cow<'static, str>>, value: impl Into<String>) -> &mut Fact {
-        let fact = Fact { label: label.into(), value: value.into(), tone: Tone::Plain, help: None };
-        self.rows.push(fact);
+    fn add_row(
+        &mut self,
+        label: impl Into<Cow<'static, str>>,
+        value: impl Into<String>,
+    ) -> &mut InspectorRow {
+        let row = InspectorRow { label: label.into(), value: value.into(), tone: RowTone::Plain, help: None };
+        self.rows.push(row);
         let last = self.rows.len() - 1;
         &mut self.rows[last]
     }
 
-    /// Adds a row with a whole sentence.
-    fn sentence(&mut self, value: impl Into<String>) -> &mut Fact {
-        self.fact("", value)
+    /// Adds a row that has no label.
+    fn add_sentence(&mut self, value: impl Into<String>) -> &mut InspectorRow {
+        self.add_row("", value)
     }
 
-    /// Adds up to `most` of these sentences, and the number of the others.
-    fn sentences(&mut self, texts: impl IntoIterator<Item = String>, tone: Tone, most: usize) {
-        self.some(texts.into_iter().map(|text| (Cow::from(""), text, tone)), most);
+    /// Adds up to `limit` sentences, followed by a count of the remaining ones.
+    fn add_sentences(&mut self, texts: impl IntoIterator<Item = String>, tone: RowTone, limit: usize) {
+        self.add_rows(texts.into_iter().map(|text| (Cow::from(""), text, tone)), limit);
     }
 
-    /// Adds up to `most` of these rows, and the number of the others.
-    fn some(&mut self, rows: impl IntoIterator<Item = (Cow<'static, str>, String, Tone)>, most: usize) {
-        let mut more = 0_usize;
-        for (number, (label, value, tone)) in rows.into_iter().enumerate() {
-            if number < most {
-                self.fact(label, value).tone(tone);
+    /// Adds up to `limit` rows, followed by a count of the remaining ones.
+    fn add_rows(
+        &mut self,
+        rows: impl IntoIterator<Item = (Cow<'static, str>, String, RowTone)>,
+        limit: usize,
+    ) {
+        let mut omitted = 0_usize;
+        for (index, (label, value, tone)) in rows.into_iter().enumerate() {
+            if index < limit {
+                self.add_row(label, value).tone(tone);
             } else {
-                more += 1;
+                omitted += 1;
             }
         }
-        if more > 0 {
-            self.sentence(format!("and {more} more"));
+        if omitted > 0 {
+            self.add_sentence(format!("and {omitted} more"));
         }
     }
 }
 
-impl Fact {
-    fn tone(&mut self, tone: Tone) -> &mut Self {
+impl InspectorRow {
+    fn tone(&mut self, tone: RowTone) -> &mut Self {
         self.tone = tone;
         self
     }
@@ -105,16 +113,16 @@ impl Fact {
     }
 }
 
-fn name(simulation: &Simulation, pod: u32) -> &str {
+fn pod_name(simulation: &Simulation, pod: u32) -> &str {
     simulation.pods.get(pod as usize).map_or("an unknown pod", |pod| &pod.name)
 }
 
-/// How long ago a Unix second was, in words.
-fn ago(unix_secs: i64, now: WallTime) -> String {
+/// Formats a Unix timestamp relative to `now`, ending in `ago` or `ahead`.
+fn relative_time(unix_secs: i64, now: WallTime) -> String {
     let at = WallTime::from_unix_secs(unix_secs);
     match now.since(at) {
-        Some(age) => format!("{} ago", age_text(age)),
-        None => format!("{} ahead", age_text(at.since(now).unwrap_or_default())),
+        Some(age) => format!("{} ago", format_age(age)),
+        None => format!("{} ahead", format_age(at.since(now).unwrap_or_default())),
     }
 }
 

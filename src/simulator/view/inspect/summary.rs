@@ -1,71 +1,73 @@
-//! A pod in a few rows: what the ring and memberlist say about it, whatever its process really does.
+//! A short summary of a pod: what the ring and memberlist say about it, which may differ from the real state
+//! of its process.
 
 use std::borrow::Cow;
 
-use super::{Section, Tone, ago};
-use crate::base::text::percent;
-use crate::base::time::{WallTime, age_text};
-use crate::dskit::memberlist::{Name, State};
-use crate::dskit::ring::{HeartbeatHealth, Ring, ShownState, ownership_percent};
+use super::{InspectorSection, RowTone, relative_time};
+use crate::base::text::format_percent;
+use crate::base::time::{WallTime, format_age};
+use crate::dskit::memberlist::{MemberState, NodeName};
+use crate::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, ownership_percent};
 use crate::sim::{Pod, Simulation};
 
-/// The rows for a pod, with the ring that is shown and its reader's clock; empty if there is no such pod.
-pub fn brief(simulation: &Simulation, pod: u32, seen: Option<(&Ring, WallTime)>) -> Section {
-    let mut section = Section::new("In short");
+/// The summary rows for a pod; empty if the pod doesn't exist. `shown_ring` is the displayed ring, with its
+/// observer's wall-clock time.
+pub fn summary(simulation: &Simulation, pod: u32, shown_ring: Option<(&Ring, WallTime)>) -> InspectorSection {
+    let mut section = InspectorSection::new("In short");
     let Some(pod) = simulation.pods.get(pod as usize) else { return section };
-    let entry = seen.and_then(|(ring, now)| Some((ring, now, ring.index_of(&pod.name)?)));
+    let entry = shown_ring.and_then(|(ring, now)| Some((ring, now, ring.index_of(&pod.name)?)));
     match entry {
-        None => section.fact("the ring says", "nothing: it has no entry").tone(Tone::Plain),
+        None => section.add_row("the ring says", "nothing: it has no entry").tone(RowTone::Plain),
         Some((ring, now, index)) => {
             let desc = ring.instance(index);
             let timeout = ring.config().heartbeat_timeout;
-            let shown = ShownState::of(desc, HeartbeatHealth::at(now, timeout));
-            let silent = now.since(WallTime::from_unix_secs(desc.timestamp)).unwrap_or_default();
-            let (says, tone) = match shown {
-                ShownState::Unhealthy => (shown.to_string(), Tone::Bad),
+            let state = DisplayedState::from_instance(desc, HeartbeatHealth::at(now, timeout));
+            let heartbeat_age = now.since(WallTime::from_unix_secs(desc.timestamp)).unwrap_or_default();
+            let (text, tone) = match state {
+                DisplayedState::Unhealthy => (state.to_string(), RowTone::Bad),
                 // The ring has not noticed yet what happened to the process.
-                ShownState::Stated(_) if !pod.responds() => (
-                    format!("{shown}, UNHEALTHY in {}", age_text(timeout.saturating_sub(silent))),
-                    Tone::Warn,
+                DisplayedState::Stated(_) if !pod.is_responsive() => (
+                    format!("{state}, UNHEALTHY in {}", format_age(timeout.saturating_sub(heartbeat_age))),
+                    RowTone::Warn,
                 ),
-                ShownState::ACTIVE => (shown.to_string(), Tone::Plain),
-                ShownState::Stated(_) => (shown.to_string(), Tone::Warn),
+                DisplayedState::ACTIVE => (state.to_string(), RowTone::Plain),
+                DisplayedState::Stated(_) => (state.to_string(), RowTone::Warn),
             };
-            section.fact("the ring says", says).tone(tone)
+            section.add_row("the ring says", text).tone(tone)
         }
     };
-    if let Some((says, tone)) = memberlist_says(pod, simulation) {
-        section.fact("memberlist says", says).tone(tone);
+    if let Some((text, tone)) = memberlist_status(pod, simulation) {
+        section.add_row("memberlist says", text).tone(tone);
     }
     if let Some((ring, now, index)) = entry {
         let owned = ring.topology().owned_keys().get(index as usize).copied().unwrap_or(0);
-        section.fact("owns", format!("{} of the ring", percent(ownership_percent(owned))));
-        section.fact("last heartbeat", ago(ring.instance(index).timestamp, now));
+        section.add_row("owns", format!("{} of the ring", format_percent(ownership_percent(owned))));
+        section.add_row("last heartbeat", relative_time(ring.instance(index).timestamp, now));
     }
     section
 }
 
-/// Its state for the other processes, the worst first; `None` if no process knows it.
-fn memberlist_says(pod: &Pod, simulation: &Simulation) -> Option<(Cow<'static, str>, Tone)> {
-    // Each process of a pod has a name of its own. The last one counts.
-    let is_its = |name: &str| name.rsplit_once('-').is_some_and(|(start, _)| start == &*pod.name);
-    let name = simulation.world.names.iter().rposition(|name| is_its(name))?;
-    let name = Name(u32::try_from(name).ok()?);
+/// The worst memberlist state that any other process has for this pod; `None` if no process knows the pod.
+fn memberlist_status(pod: &Pod, simulation: &Simulation) -> Option<(Cow<'static, str>, RowTone)> {
+    // Each of a pod's processes has its own node name. Use the most recent one.
+    let belongs_to_pod = |name: &str| name.rsplit_once('-').is_some_and(|(prefix, _)| prefix == &*pod.name);
+    let name = simulation.world.names.iter().rposition(|name| belongs_to_pod(name))?;
+    let name = NodeName(u32::try_from(name).ok()?);
     let others = simulation.pods.iter().filter(|other| other.index != pod.index);
-    let opinions = others.filter_map(|other| other.process.as_ref()?.swim.as_ref()?.member(name));
-    let opinions = Vec::from_iter(opinions.map(|member| member.state));
-    let count = |state: State| opinions.iter().filter(|other| **other == state).count();
-    let all = opinions.len();
+    let members = others.filter_map(|other| other.process.as_ref()?.swim.as_ref()?.member(name));
+    let states = Vec::from_iter(members.map(|member| member.state));
+    let count = |state: MemberState| states.iter().filter(|other| **other == state).count();
+    let total = states.len();
     for (state, word, tone) in [
-        (State::Dead, "dead", Tone::Bad),
-        (State::Suspect, "suspect", Tone::Warn),
-        (State::Left, "left", Tone::Plain),
+        (MemberState::Dead, "dead", RowTone::Bad),
+        (MemberState::Suspect, "suspect", RowTone::Warn),
+        (MemberState::Left, "left", RowTone::Plain),
     ] {
         match count(state) {
             0 => {}
-            these if these == all => return Some((word.into(), tone)),
-            these => return Some((format!("{word}, say {these} of {all}").into(), tone)),
+            matching if matching == total => return Some((word.into(), tone)),
+            matching => return Some((format!("{word}, say {matching} of {total}").into(), tone)),
         }
     }
-    (all > 0).then(|| ("alive".into(), Tone::Plain))
+    (total > 0).then(|| ("alive".into(), RowTone::Plain))
 }

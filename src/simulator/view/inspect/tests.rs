@@ -5,7 +5,7 @@ use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{Ring, RingConfig};
 use crate::sim::{Command, EventKind, Scenario, Span, Timeline};
-use crate::simulator::look_at_ring;
+use crate::simulator::observe_ring;
 
 fn timeline(secs: u64) -> Timeline {
     let json = r#"{"name": "t", "until": "5m", "options": {"deployment": {"restart_backoff": "0s"}}}"#;
@@ -29,30 +29,30 @@ fn ring(simulation: &Simulation, pod: usize) -> Ring {
     Ring::new(desc, RingConfig::default())
 }
 
-fn section<'a>(sections: &'a [Section], title: &str) -> &'a Section {
+fn section<'a>(sections: &'a [InspectorSection], title: &str) -> &'a InspectorSection {
     sections
         .iter()
         .find(|section| section.title.starts_with(title))
         .unwrap_or_else(|| panic!("{sections:#?}"))
 }
 
-fn fact<'a>(sections: &'a [Section], title: &str, label: &str) -> &'a Fact {
+fn find_row<'a>(sections: &'a [InspectorSection], title: &str, label: &str) -> &'a InspectorRow {
     let section = section(sections, title);
     section.rows.iter().find(|row| row.label == label).unwrap_or_else(|| panic!("{section:#?}"))
 }
 
-fn sentences(section: &Section) -> Vec<&str> {
+fn sentences(section: &InspectorSection) -> Vec<&str> {
     section.rows.iter().filter(|row| row.label.is_empty()).map(|row| &*row.value).collect()
 }
 
 #[test]
-fn a_node_of_a_healthy_cluster_has_nothing_to_worry_about() {
+fn a_node_of_a_healthy_cluster_has_no_warnings() {
     let timeline = timeline(60);
     let simulation = timeline.present();
     let sections = node(simulation, 0, Some(&ring(simulation, 0)));
     let rows = sections.iter().flat_map(|section| &section.rows);
-    assert_eq!(Vec::from_iter(rows.filter(|row| row.tone > Tone::Good)), Vec::<&Fact>::new());
-    let value = |title, label| fact(&sections, title, label).value.clone();
+    assert_eq!(Vec::from_iter(rows.filter(|row| row.tone > RowTone::Good)), Vec::<&InspectorRow>::new());
+    let value = |title, label| find_row(&sections, title, label).value.clone();
     assert_eq!(value("Pod", "/ready"), "200 ready");
     assert_eq!(value("Pod", "Target"), "all");
     assert_eq!(value("Its own instance", "State"), "ACTIVE");
@@ -66,7 +66,7 @@ fn a_node_of_a_healthy_cluster_has_nothing_to_worry_about() {
 }
 
 #[test]
-fn what_is_due_comes_by_time_and_is_what_happens_then() {
+fn timers_are_listed_in_order_and_disappear_when_they_fire() {
     let mut timeline = timeline(60);
     let sections = node(timeline.present(), 0, None);
     let due = section(&sections, "Due next");
@@ -80,11 +80,11 @@ fn what_is_due_comes_by_time_and_is_what_happens_then() {
 }
 
 #[test]
-fn a_dead_neighbour_shows_as_suspect_then_dead_and_as_unlike_the_truth() {
+fn a_dead_neighbour_shows_as_suspect_then_dead_and_as_a_wrong_belief() {
     let mut timeline = timeline(60);
     kill(&mut timeline, "loki-1");
     let dead = node(timeline.present(), 1, None);
-    assert_eq!(fact(&dead, "Pod", "Process").value, "down; nothing answers at its address");
+    assert_eq!(find_row(&dead, "Pod", "Process").value, "down; nothing answers at its address");
     let early = node(timeline.present(), 0, None);
     let truth = sentences(section(&early, "Its view"));
     assert_eq!(truth[0], "Its ring shows loki-1 as ACTIVE, but loki-1 is down.");
@@ -101,12 +101,13 @@ fn a_dead_neighbour_shows_as_suspect_then_dead_and_as_unlike_the_truth() {
     });
     let (suspect, sections) = suspected.unwrap();
     assert!(suspect.contains("loki-1-") && suspect.ends_with(" unless it refutes"), "{suspect}");
-    assert_eq!(fact(&sections, "Memberlist", "Members").value, "2 alive, 1 suspect");
-    let ends = timeline.present().pods[0].process.as_ref().unwrap().swim.as_ref().unwrap();
-    let ends = ends.members().iter().find_map(|member| ends.suspicion_ends(member.name)).unwrap();
-    timeline.seek(ends);
+    assert_eq!(find_row(&sections, "Memberlist", "Members").value, "2 alive, 1 suspect");
+    let swim = timeline.present().pods[0].process.as_ref().unwrap().swim.as_ref().unwrap();
+    let suspicion_end =
+        swim.members().iter().find_map(|member| swim.suspicion_deadline(member.name)).unwrap();
+    timeline.seek(suspicion_end);
     let late = node(timeline.present(), 0, None);
-    assert_eq!(fact(&late, "Memberlist", "Members").value, "2 alive, 1 dead");
+    assert_eq!(find_row(&late, "Memberlist", "Members").value, "2 alive, 1 dead");
 
     timeline.seek(at(125));
     let sections = node(timeline.present(), 0, None);
@@ -117,7 +118,7 @@ fn a_dead_neighbour_shows_as_suspect_then_dead_and_as_unlike_the_truth() {
 }
 
 #[test]
-fn a_clock_a_full_disk_and_a_pause_are_told() {
+fn a_wrong_clock_a_full_disk_and_a_pause_are_shown() {
     let mut timeline = timeline(60);
     for command in [
         Command::Clock { pod: "loki-2".into(), step_ms: -90_000 },
@@ -128,82 +129,86 @@ fn a_clock_a_full_disk_and_a_pause_are_told() {
     }
     timeline.seek(at(61));
     let sections = node(timeline.present(), 2, None);
-    assert_eq!(fact(&sections, "Pod", "Clock").value, "1m30s behind");
-    assert!(fact(&sections, "Pod", "Process").value.starts_with("paused; runs for "));
-    assert_eq!(fact(&sections, "Pod", "/ready").tone, Tone::Bad);
-    assert!(fact(&sections, "Data", "Disk").value.starts_with("full"));
+    assert_eq!(find_row(&sections, "Pod", "Clock").value, "1m30s behind");
+    assert!(find_row(&sections, "Pod", "Process").value.starts_with("paused; runs for "));
+    assert_eq!(find_row(&sections, "Pod", "/ready").tone, RowTone::Bad);
+    assert!(find_row(&sections, "Data", "Disk").value.starts_with("full"));
 }
 
 #[test]
-fn asking_the_inspector_changes_nothing() {
+fn inspecting_does_not_affect_the_run() {
     let mut timeline = timeline(20);
-    let mut same = timeline.fork();
+    let mut untouched = timeline.fork();
     for pod in 0..3 {
         node(timeline.present(), pod, None);
     }
     timeline.seek(at(40));
-    same.seek(at(40));
-    assert_eq!(timeline.present().fingerprint(), same.present().fingerprint());
+    untouched.seek(at(40));
+    assert_eq!(timeline.present().fingerprint(), untouched.present().fingerprint());
 }
 
 #[test]
-fn an_instance_tells_its_age_its_limit_and_its_share() {
+fn an_instance_shows_its_heartbeat_age_timeout_and_tokens() {
     let timeline = timeline(60);
     let ring = ring(timeline.present(), 0);
     let now = WallTime::from_unix_secs(ring.instance(1).timestamp + 61);
     let sections = instance(&ring, 1, now);
-    assert_eq!(fact(&sections, "Instance loki-1", "State").value, "UNHEALTHY; its own state is ACTIVE");
-    let heartbeat = &fact(&sections, "Instance", "Heartbeat").value;
+    assert_eq!(find_row(&sections, "Instance loki-1", "State").value, "UNHEALTHY; its own state is ACTIVE");
+    let heartbeat = &find_row(&sections, "Instance", "Heartbeat").value;
     assert!(
         heartbeat.starts_with("1m1s ago (00:00:5") && heartbeat.ends_with("), limit 1m0s"),
         "{heartbeat}"
     );
-    assert_eq!(fact(&sections, "Instance", "Tokens").value, "128");
+    assert_eq!(find_row(&sections, "Instance", "Tokens").value, "128");
     assert_eq!(instance(&ring, 9, now), []);
 }
 
-/// Steps until a message is under way of which `wanted` holds: its number, its arrival and its receiver.
-fn under_way(timeline: &mut Timeline, wanted: impl Fn(&EventKind) -> bool) -> (u64, Instant, u32) {
+/// Steps until a message that matches `predicate` is in flight. Returns its ID, its arrival time and its
+/// receiver.
+fn next_in_flight(timeline: &mut Timeline, predicate: impl Fn(&EventKind) -> bool) -> (u64, Instant, u32) {
     for _ in 0..100_000 {
         timeline.step();
-        let mut planned = timeline.present().world.scheduler.iter();
-        if let Some((arrives, event)) = planned.find(|(_, event)| wanted(&event.what)) {
-            return (event.what.message().unwrap(), arrives, event.pod);
+        let mut scheduled = timeline.present().world.scheduler.iter();
+        if let Some((arrives, event)) = scheduled.find(|(_, event)| predicate(&event.what)) {
+            return (event.what.message_id().unwrap(), arrives, event.pod);
         }
     }
     panic!("no such message");
 }
 
 #[test]
-fn a_suspicion_can_be_read_while_it_is_under_way_and_not_after() {
+fn a_suspicion_is_only_readable_while_in_flight() {
     let mut timeline = timeline(60);
     timeline.present_mut().world.watch_packets = true;
     kill(&mut timeline, "loki-1");
-    let (id, arrives, to) = under_way(&mut timeline, |what| match what {
+    let (id, arrives, to) = next_in_flight(&mut timeline, |event| match event {
         EventKind::Packet(arrival) => arrival.packet.head.is_some() && !arrival.packet.rumours.is_empty(),
         _ => false,
     });
     let sections = message(timeline.present(), id);
-    let news = sentences(section(&sections, "Member updates")).join("; ");
-    assert!(news.contains("suspect: loki-1-") && news.contains(", says loki-"), "{news}");
-    let from = fact(&sections, "Message", "From").value.clone();
-    assert_eq!(fact(&sections, "Message", "To").value, name(timeline.present(), to));
-    assert!(fact(&sections, "Message", "Arrives").value.starts_with("in "));
+    let updates = sentences(section(&sections, "Member updates")).join("; ");
+    assert!(updates.contains("suspect: loki-1-") && updates.contains(", says loki-"), "{updates}");
+    let from = find_row(&sections, "Message", "From").value.clone();
+    assert_eq!(find_row(&sections, "Message", "To").value, pod_name(timeline.present(), to));
+    assert!(find_row(&sections, "Message", "Arrives").value.starts_with("in "));
     assert!(!section(&sections, "When it arrives").rows.is_empty());
-    let from = timeline.present().known_pod(&from).unwrap();
+    let from = timeline.present().find_pod(&from).unwrap();
     let between = messages_between(timeline.present(), from, to);
-    assert!(between.iter().any(|found| (found.id, found.arrives) == (id, arrives)), "{between:?}");
+    assert!(
+        between.iter().any(|in_flight| (in_flight.id, in_flight.arrives) == (id, arrives)),
+        "{between:?}"
+    );
     timeline.seek(arrives);
     let sections = message(timeline.present(), id);
-    assert!(fact(&sections, "Message", "Arrived").value.starts_with("0s ago, after "));
+    assert!(find_row(&sections, "Message", "Arrived").value.starts_with("0s ago, after "));
     assert_eq!(sections.len(), 1);
 }
 
 #[test]
-fn a_link_tells_of_both_its_directions() {
+fn a_link_shows_both_directions() {
     let mut timeline = timeline(60);
     let state =
-        |timeline: &Timeline, title| fact(&link(timeline.present(), 0, 1), title, "State").value.clone();
+        |timeline: &Timeline, title| find_row(&link(timeline.present(), 0, 1), title, "State").value.clone();
     let titles = ["From loki-0 to loki-1", "From loki-1 to loki-0"];
     assert_eq!(titles.map(|title| state(&timeline, title)), ["open", "open"]);
     timeline.apply(Command::Cut { from: "loki-0".into(), to: "loki-1".into() }).unwrap();
@@ -214,73 +219,73 @@ fn a_link_tells_of_both_its_directions() {
 }
 
 #[test]
-fn the_cluster_at_a_glance_counts_and_names_what_is_wrong() {
+fn the_cluster_overview_counts_processes_and_lists_faults() {
     let mut timeline = timeline(60);
     let sections = cluster(timeline.present(), &[]);
-    assert_eq!(fact(&sections, "Cluster", "Processes").value, "3 up");
+    assert_eq!(find_row(&sections, "Cluster", "Processes").value, "3 up");
     assert_eq!(sentences(section(&sections, "Active faults")), ["No active faults."]);
     timeline.apply(Command::Pause { pod: "loki-2".into() }).unwrap();
     timeline.apply(Command::Dns { down: true }).unwrap();
     kill(&mut timeline, "loki-1");
     let sections = cluster(timeline.present(), &[]);
-    assert_eq!(fact(&sections, "Cluster", "Processes").value, "1 up, 1 paused, 1 down");
-    let wrong = sentences(section(&sections, "Active faults"));
-    assert_eq!(wrong, ["loki-1 is down.", "loki-2 is paused.", "DNS is down."]);
+    assert_eq!(find_row(&sections, "Cluster", "Processes").value, "1 up, 1 paused, 1 down");
+    let faults = sentences(section(&sections, "Active faults"));
+    assert_eq!(faults, ["loki-1 is down.", "loki-2 is paused.", "DNS is down."]);
 }
 
 #[test]
-fn a_heartbeat_on_its_way_tells_whose_it_is_and_whether_it_is_news() {
+fn a_heartbeat_in_flight_shows_its_instance_and_whether_it_is_new() {
     let mut timeline = timeline(60);
-    let (found, ..) = under_way(&mut timeline, |what| match what {
+    let (id, ..) = next_in_flight(&mut timeline, |event| match event {
         EventKind::Packet(arrival) => arrival.packet.batch.is_some(),
         _ => false,
     });
-    let sections = message(timeline.present(), found);
+    let sections = message(timeline.present(), id);
     let rows = &section(&sections, "Ring updates").rows;
     assert!(rows[0].value.contains(" of them new to loki-"), "{rows:?}");
-    let told = |text: &str| rows.iter().any(|row| row.value.contains(text));
-    assert!(told(" ACTIVE, heartbeat 00:01:0"), "{rows:?}");
-    assert!(rows.iter().any(|row| row.value.ends_with("; new") && row.tone == Tone::Good), "{rows:?}");
+    let has_row_with = |text: &str| rows.iter().any(|row| row.value.contains(text));
+    assert!(has_row_with(" ACTIVE, heartbeat 00:01:0"), "{rows:?}");
+    assert!(rows.iter().any(|row| row.value.ends_with("; new") && row.tone == RowTone::Good), "{rows:?}");
 }
 
 #[test]
 fn a_full_exchange_lists_all_members_both_ways() {
     let mut timeline = timeline(60);
-    let (first, ..) = under_way(&mut timeline, |what| matches!(what, EventKind::StreamIn(_)));
-    let sections = message(timeline.present(), first);
-    assert_eq!(fact(&sections, "Message", "Kind").value, "push/pull: request for a full state exchange");
-    assert_eq!(fact(&sections, "Members", "Members the sender knows").value, "3 alive");
+    let (request_id, ..) = next_in_flight(&mut timeline, |event| matches!(event, EventKind::StreamIn(_)));
+    let sections = message(timeline.present(), request_id);
+    assert_eq!(find_row(&sections, "Message", "Kind").value, "push/pull: request for a full state exchange");
+    assert_eq!(find_row(&sections, "Members", "Members the sender knows").value, "3 alive");
     assert!(section(&sections, "Ring updates").rows.len() > 3);
-    let (back, ..) = under_way(&mut timeline, |what| matches!(what, EventKind::StreamBack(_)));
-    let sections = message(timeline.present(), back);
-    assert_eq!(fact(&sections, "Message", "Kind").value, "push/pull: response of a full state exchange");
+    let (response_id, ..) = next_in_flight(&mut timeline, |event| matches!(event, EventKind::StreamBack(_)));
+    let sections = message(timeline.present(), response_id);
+    assert_eq!(find_row(&sections, "Message", "Kind").value, "push/pull: response of a full state exchange");
 }
 
 #[test]
-fn in_short_a_dead_pod_has_what_the_ring_and_memberlist_still_say_of_it() {
+fn the_summary_of_a_dead_pod_follows_the_ring_and_memberlist() {
     let mut timeline = timeline(60);
     let rows = |timeline: &Timeline| {
         let simulation = timeline.present();
         let mut ring = None;
-        let now = look_at_ring(simulation, Some(0), &mut ring);
-        let section = brief(simulation, 1, ring.as_ref().map(|ring| (ring, now)));
+        let now = observe_ring(simulation, Some(0), &mut ring);
+        let section = summary(simulation, 1, ring.as_ref().map(|ring| (ring, now)));
         Vec::from_iter(section.rows.into_iter().map(|row| (row.label, row.value, row.tone)))
     };
-    let value = |rows: &[(Cow<'static, str>, String, Tone)], label: &str| {
+    let value = |rows: &[(Cow<'static, str>, String, RowTone)], label: &str| {
         let (_, value, tone) = rows.iter().find(|(name, ..)| name == label).unwrap();
         (value.clone(), *tone)
     };
-    let well = rows(&timeline);
-    assert_eq!(value(&well, "the ring says"), ("ACTIVE".into(), Tone::Plain));
-    assert_eq!(value(&well, "memberlist says"), ("alive".into(), Tone::Plain));
+    let healthy = rows(&timeline);
+    assert_eq!(value(&healthy, "the ring says"), ("ACTIVE".into(), RowTone::Plain));
+    assert_eq!(value(&healthy, "memberlist says"), ("alive".into(), RowTone::Plain));
     kill(&mut timeline, "loki-1");
     timeline.seek(at(90));
-    let silent = rows(&timeline);
-    let (says, tone) = value(&silent, "the ring says");
-    assert!(says.starts_with("ACTIVE, UNHEALTHY in ") && tone == Tone::Warn, "{says}");
-    assert_eq!(value(&silent, "memberlist says"), ("suspect".into(), Tone::Warn));
+    let after_kill = rows(&timeline);
+    let (text, tone) = value(&after_kill, "the ring says");
+    assert!(text.starts_with("ACTIVE, UNHEALTHY in ") && tone == RowTone::Warn, "{text}");
+    assert_eq!(value(&after_kill, "memberlist says"), ("suspect".into(), RowTone::Warn));
     timeline.seek(at(100));
-    assert_eq!(value(&rows(&timeline), "memberlist says"), ("dead".into(), Tone::Bad));
+    assert_eq!(value(&rows(&timeline), "memberlist says"), ("dead".into(), RowTone::Bad));
     timeline.seek(at(150));
-    assert_eq!(value(&rows(&timeline), "the ring says"), ("UNHEALTHY".into(), Tone::Bad));
+    assert_eq!(value(&rows(&timeline), "the ring says"), ("UNHEALTHY".into(), RowTone::Bad));
 }

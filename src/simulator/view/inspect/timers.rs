@@ -1,55 +1,59 @@
-use super::gossip::name_of;
-use super::{Section, Tone};
-use crate::base::time::{Instant, age_text};
+use super::gossip::node_name;
+use super::{InspectorSection, RowTone};
+use crate::base::time::{Instant, format_age};
 use crate::dskit::lifecycle;
-use crate::dskit::memberlist::{State, Timer};
+use crate::dskit::memberlist::{MemberState, MemberlistTimer};
 use crate::sim::{EventKind, Pod, Process, Simulation};
 
-/// Maximum number of rows.
-const SHOWN: usize = 8;
+const MAX_ROWS: usize = 8;
 
-/// The next timers of a pod.
-pub(super) fn section(pod: &Pod, simulation: &Simulation) -> Section {
+/// The section that lists a pod's next timers.
+pub(super) fn section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
     let now = simulation.now();
     let process = pod.process.as_deref();
-    let planned = simulation.world.scheduler.iter().filter(|(_, event)| {
+    let scheduled = simulation.world.scheduler.iter().filter(|(_, event)| {
         event.pod == pod.index
             && (event.epoch == 0 || process.is_some_and(|process| process.epoch == event.epoch))
     });
     let mut due = Vec::from_iter(
-        planned.filter_map(|(at, event)| Some((at, words(at, &event.what, process, simulation)?))),
+        scheduled.filter_map(|(at, event)| Some((at, describe_event(at, &event.what, process, simulation)?))),
     );
     due.sort();
-    let mut section = Section::new("Due next");
+    let mut section = InspectorSection::new("Due next");
     if pod.paused {
-        section.sentence("It is paused, so all of this waits until it resumes.").tone(Tone::Warn);
+        section.add_sentence("It is paused, so all of this waits until it resumes.").tone(RowTone::Warn);
     }
     if due.is_empty() {
-        section.sentence("Nothing.");
+        section.add_sentence("Nothing.");
     }
-    for (at, what) in due.into_iter().take(SHOWN) {
-        section.fact(format!("in {}", age_text(at.since(now))), format!("{what}, at {}", at.in_short()));
+    for (at, description) in due.into_iter().take(MAX_ROWS) {
+        section.add_row(
+            format!("in {}", format_age(at.since(now))),
+            format!("{description}, at {}", at.format_compact()),
+        );
     }
     section
 }
 
-/// What a timer is for; `None` for obsolete and internal ones, and for messages from other pods.
-fn words(
+/// Describes a scheduled event; `None` for obsolete or internal timers, and for messages from other pods.
+fn describe_event(
     at: Instant,
-    what: &EventKind,
+    kind: &EventKind,
     process: Option<&Process>,
     simulation: &Simulation,
 ) -> Option<String> {
-    let ring = |place: u8| {
-        process.and_then(|process| process.rings.get(usize::from(place))).map(|slot| slot.kind.name())
+    let ring_name = |index: u8| {
+        process.and_then(|process| process.rings.get(usize::from(index))).map(|slot| slot.kind.name())
     };
-    Some(match what {
+    Some(match kind {
         EventKind::Begin => "it reads its configuration".into(),
         EventKind::Modules => "it creates its modules".into(),
         EventKind::Terminate => "SIGTERM".into(),
-        EventKind::Swim(timer) => return swim(at, *timer, process?, simulation),
+        EventKind::Swim(timer) => return describe_swim_timer(at, *timer, process?, simulation),
         EventKind::WriteFailed { to } => format!("it gives up sending a packet to {to}"),
-        EventKind::Lifecycler { ring: place, timer } => return lifecycler(*timer, ring(*place)?),
+        EventKind::Lifecycler { ring: index, timer } => {
+            return describe_lifecycler_timer(*timer, ring_name(*index)?);
+        }
         EventKind::Cas { .. } => "it retries a write to a ring".into(),
         EventKind::CentralRead { .. } | EventKind::CentralWritten { .. } => "the ring store answers".into(),
         EventKind::CentralNotice { .. } => "the ring store notifies it of a change".into(),
@@ -79,40 +83,45 @@ fn words(
     })
 }
 
-fn swim(at: Instant, timer: Timer, process: &Process, simulation: &Simulation) -> Option<String> {
+fn describe_swim_timer(
+    at: Instant,
+    timer: MemberlistTimer,
+    process: &Process,
+    simulation: &Simulation,
+) -> Option<String> {
     let swim = process.swim.as_ref()?;
     Some(match timer {
-        Timer::Probe => "it probes the next member".into(),
-        Timer::Gossip => "it gossips".into(),
-        Timer::PushPull => "it starts a push/pull with another node".into(),
-        Timer::PushPullStagger => "its push/pull timer starts".into(),
-        Timer::Suspicion { name, .. } => {
-            let is_suspect = swim.member(name).is_some_and(|member| member.state == State::Suspect);
-            if !is_suspect || swim.suspicion_ends(name) != Some(at) {
+        MemberlistTimer::Probe => "it probes the next member".into(),
+        MemberlistTimer::Gossip => "it gossips".into(),
+        MemberlistTimer::PushPull => "it starts a push/pull with another node".into(),
+        MemberlistTimer::PushPullStagger => "its push/pull timer starts".into(),
+        MemberlistTimer::Suspicion { name, .. } => {
+            let is_suspect = swim.member(name).is_some_and(|member| member.state == MemberState::Suspect);
+            if !is_suspect || swim.suspicion_deadline(name) != Some(at) {
                 return None;
             }
-            format!("it declares {} dead", name_of(name, simulation))
+            format!("it declares {} dead", node_name(name, simulation))
         }
-        Timer::ProbeVerdict { .. } => {
-            let (target, until) = swim.probing()?;
+        MemberlistTimer::ProbeVerdict { .. } => {
+            let (target, until) = swim.current_probe()?;
             if until != at {
                 return None;
             }
-            format!("it suspects {}, unless that node answers", name_of(target, simulation))
+            format!("it suspects {}, unless that node answers", node_name(target, simulation))
         }
-        Timer::ProbeTimeout { .. } | Timer::NackTimeout { .. } => return None,
+        MemberlistTimer::ProbeTimeout { .. } | MemberlistTimer::NackTimeout { .. } => return None,
     })
 }
 
-fn lifecycler(timer: lifecycle::Timer, ring: &str) -> Option<String> {
+fn describe_lifecycler_timer(timer: lifecycle::LifecyclerTimer, ring: &str) -> Option<String> {
     Some(match timer {
-        lifecycle::Timer::Heartbeat => format!("a heartbeat in the {ring} ring"),
-        lifecycle::Timer::JoinAfter => format!("it joins the {ring} ring: join_after is over"),
-        lifecycle::Timer::Observe => {
+        lifecycle::LifecyclerTimer::Heartbeat => format!("a heartbeat in the {ring} ring"),
+        lifecycle::LifecyclerTimer::JoinAfter => format!("it joins the {ring} ring: join_after is over"),
+        lifecycle::LifecyclerTimer::Observe => {
             format!("it checks its tokens in the {ring} ring: observe_period is over")
         }
-        lifecycle::Timer::FinalSleep => "final_sleep is over".into(),
-        lifecycle::Timer::AutoForget => "it checks which unhealthy ingesters to forget".into(),
-        lifecycle::Timer::Poll => return None,
+        lifecycle::LifecyclerTimer::FinalSleep => "final_sleep is over".into(),
+        lifecycle::LifecyclerTimer::AutoForget => "it checks which unhealthy ingesters to forget".into(),
+        lifecycle::LifecyclerTimer::Poll => return None,
     })
 }

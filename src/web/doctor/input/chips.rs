@@ -1,5 +1,5 @@
-//! Everything that was given, as chips: processes that are asked, pages, logs, configurations. Each opens what can be done
-//! with it.
+//! All inputs as chips: polled processes, pasted ring pages, logs and configurations. Each chip opens a card
+//! with its actions.
 
 use std::collections::BTreeSet;
 
@@ -8,31 +8,33 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
-use super::consent::AskNow;
+use super::consent::ConsentButton;
 use crate::base::text;
 use crate::cluster::access::address;
 use crate::cluster::poller::Poller;
 use crate::cluster::watch::SourceKind;
-use crate::doctor::input::kind::Kind;
+use crate::doctor::input::kind::InputKind;
 use crate::web::browser;
-use crate::web::doctor::live::polling::old;
+use crate::web::doctor::live::polling::format_coarse_age;
 use crate::web::doctor::logs::progress::LogProgress;
-use crate::web::doctor::session::{ClusterSession, Content, Paper, Watched};
-use crate::web::doctor::verdict::diagnosis::Judgement;
+use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, TrackedSource};
+use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
 use crate::web::page::listen;
 
-/// So many are shown at once, besides those in trouble: the verdict comes next. The style sheet has the same number.
-const SHOWN: usize = 6;
+/// How many chips the collapsed list shows besides those with problems, so that the verdict stays in view.
+/// Must match the style sheet.
+const MAX_COLLAPSED_CHIPS: usize = 6;
 
-/// The cards that open over the page; one of each at a time.
-const CARDS: [&str; 2] = [".chip-card[open]", "#given-options[open]"];
+/// Selectors for the cards that open over the page; at most one of each is open.
+const CARD_SELECTORS: [&str; 2] = [".chip-card[open]", "#given-options[open]"];
 
 /// Closes open cards when something else is clicked, or with Escape.
-pub(crate) fn close_cards() {
-    let close = |unless: Option<Element>| {
-        let Some(page) = browser::window().and_then(|window| window.document()) else { return };
-        let cards = CARDS.into_iter().filter_map(|card| page.query_selector(card).ok()?);
-        for card in cards.filter(|card| !card.contains(unless.as_ref().map(AsRef::as_ref))) {
+pub(crate) fn auto_close_cards() {
+    let close = |clicked: Option<Element>| {
+        let Some(document) = browser::window().and_then(|window| window.document()) else { return };
+        let cards =
+            CARD_SELECTORS.into_iter().filter_map(|selector| document.query_selector(selector).ok()?);
+        for card in cards.filter(|card| !card.contains(clicked.as_ref().map(AsRef::as_ref))) {
             let _ = card.remove_attribute("open");
         }
     };
@@ -45,37 +47,42 @@ pub(crate) fn close_cards() {
 }
 
 #[component]
-pub(crate) fn Given() -> impl IntoView {
+pub(crate) fn InputList() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    // Other rings of a process come after its own, and are folded.
+    // A process's other rings come after the ingester rings, and are collapsed.
     let processes = Memo::new(move |_| {
-        session.watched.with(|all| {
-            let (others, own) = all.iter().partition::<Vec<_>, _>(|one| one.source.has_other_ring());
-            let origin = |one: &Watched| address::split(&one.source.address).0.to_owned();
-            let origins = BTreeSet::from_iter(own.iter().map(|one| origin(one)));
-            let others = others.into_iter().map(|one| (one.id, origins.contains(&origin(one))));
-            Vec::from_iter(own.iter().map(|one| (one.id, false)).chain(others))
+        session.tracked.with(|sources| {
+            let (other_rings, ingester_rings) =
+                sources.iter().partition::<Vec<_>, _>(|watched| watched.source.has_other_ring());
+            let origin =
+                |watched: &TrackedSource| address::split_origin(&watched.source.address).0.to_owned();
+            let origins = BTreeSet::from_iter(ingester_rings.iter().map(|watched| origin(watched)));
+            let other_rings =
+                other_rings.into_iter().map(|watched| (watched.id, origins.contains(&origin(watched))));
+            Vec::from_iter(ingester_rings.iter().map(|watched| (watched.id, false)).chain(other_rings))
         })
     });
-    let papers = Memo::new(move |_| session.papers.with(|all| Vec::from_iter(all.iter().map(|one| one.id))));
-    let is_judged = expect_context::<Judgement>().is_there();
-    let folded = RwSignal::new(true);
-    let count = Memo::new(move |_| processes.with(Vec::len) + papers.with(Vec::len));
-    // One more would take the place of the button.
-    let beside = move || processes.with(|all| all.iter().filter(|(_, is_beside)| *is_beside).count());
-    let has_many = Memo::new(move |_| count.get() > SHOWN + 1 || beside() > 1);
+    let files =
+        Memo::new(move |_| session.files.with(|inputs| Vec::from_iter(inputs.iter().map(|file| file.id))));
+    let has_diagnosis = expect_context::<DiagnosisMemo>().is_available();
+    let is_collapsed = RwSignal::new(true);
+    let count = Memo::new(move |_| processes.with(Vec::len) + files.with(Vec::len));
+    // A single extra chip takes no more space than the "Show all" button, so it doesn't collapse the list.
+    let secondary_count =
+        move || processes.with(|entries| entries.iter().filter(|(_, is_secondary)| *is_secondary).count());
+    let has_many = Memo::new(move |_| count.get() > MAX_COLLAPSED_CHIPS + 1 || secondary_count() > 1);
     view! {
-        <ul class="chips" class:folded=move || folded.get() && has_many.get() id="sources" aria-label="Inputs">
-            <For each=move || processes.get() key=|one| *one children=|(id, is_beside)| view! { <Process id is_beside /> } />
-            <For each=move || papers.get() key=|id| *id children=|id| view! { <PaperChip id /> } />
+        <ul class="chips" class:folded=move || is_collapsed.get() && has_many.get() id="sources" aria-label="Inputs">
+            <For each=move || processes.get() key=|entry| *entry children=|(id, is_secondary)| view! { <ProcessChip id is_secondary /> } />
+            <For each=move || files.get() key=|id| *id children=|id| view! { <FileChip id /> } />
             <Show when=move || has_many.get()>
-                <li><button type="button" class="quiet" id="all-sources" aria-expanded=move || (!folded.get()).to_string()
-                    on:click=move |_| folded.update(|folded| *folded = !*folded)>
-                    {move || if folded.get() { format!("Show all {}", count.get()) } else { "Show fewer".to_owned() }}
+                <li><button type="button" class="quiet" id="all-sources" aria-expanded=move || (!is_collapsed.get()).to_string()
+                    on:click=move |_| is_collapsed.update(|is_collapsed| *is_collapsed = !*is_collapsed)>
+                    {move || if is_collapsed.get() { format!("Show all {}", count.get()) } else { "Show fewer".to_owned() }}
                 </button></li>
             </Show>
             // Without a verdict, the top of the page has the button.
-            <Show when=move || is_judged.get()><li><AskNow /></li></Show>
+            <Show when=move || has_diagnosis.get()><li><ConsentButton /></li></Show>
             <Show when=move || { count.get() > 0 }>
                 <li><button type="button" class="quiet" id="start-over" on:click=move |_| session.start_over()>"Start over"</button></li>
             </Show>
@@ -84,24 +91,27 @@ pub(crate) fn Given() -> impl IntoView {
     }
 }
 
-/// A process, or pages of it.
+/// The chip of a polled process, or of ring pages pasted from one.
 #[component]
-fn Process(id: u32, is_beside: bool) -> impl IntoView {
+fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let name = Memo::new(move |_| {
         session
-            .source(id, |one| one.source.called(one.source.history.latest()).to_string())
+            .with_source(id, |watched| {
+                watched.source.display_name(watched.source.history.latest()).to_string()
+            })
             .unwrap_or_default()
     });
-    let status = Memo::new(move |_| session.source(id, status_of).unwrap_or_default());
-    let is_paused =
-        Memo::new(move |_| session.source(id, |one| one.poller.as_ref().map(Poller::is_paused)).flatten());
-    let turn = move || if is_paused.get() == Some(true) { "Start" } else { "Pause" };
-    let short = move || match status.get() {
-        // The picture already shows its age.
+    let status = Memo::new(move |_| session.with_source(id, status_of).unwrap_or_default());
+    let is_paused = Memo::new(move |_| {
+        session.with_source(id, |watched| watched.poller.as_ref().map(Poller::is_paused)).flatten()
+    });
+    let toggle_label = move || if is_paused.get() == Some(true) { "Start" } else { "Pause" };
+    let status_suffix = move || match status.get() {
+        // The diagram already shows the age of the data.
         ("given" | "recorded", ..) => String::new(),
         ("fine", ..) => {
-            let age = session.age(id).map(|age| format!("{} ago", old(age)));
+            let age = session.age(id).map(|age| format!("{} ago", format_coarse_age(age)));
             format!(" \u{b7} {}", age.unwrap_or_default())
         }
         ("paused", ..) => " \u{b7} paused".to_owned(),
@@ -110,16 +120,18 @@ fn Process(id: u32, is_beside: bool) -> impl IntoView {
         _ => " can\u{2019}t be read".to_owned(),
     };
     let factor = Memo::new(move |_| {
-        let told = session.source(id, |one| one.source.metrics.as_ref()?.replication_factor)??.to_string();
-        session.settings.with(|settings| settings.replication_factor.trim() != told).then_some(told)
+        let reported = session
+            .with_source(id, |watched| watched.source.metrics.as_ref()?.replication_factor)??
+            .to_string();
+        session.settings.with(|settings| settings.replication_factor.trim() != reported).then_some(reported)
     });
     view! {
-        <li data-testid="source" data-status=move || status.get().0 class:beside=is_beside>
+        <li data-testid="source" data-status=move || status.get().0 class:beside=is_secondary>
             <details class="chip-card" name="given-card">
-                <summary><i class=move || format!("dot {}", status.get().1) aria-hidden="true"></i><bdi>{move || name.get()}</bdi>{short}</summary>
+                <summary><i class=move || format!("dot {}", status.get().1) aria-hidden="true"></i><bdi>{move || name.get()}</bdi>{status_suffix}</summary>
                 <div class="card">
                     <p class=move || format!("note {}", status.get().1) data-testid="source-status">{move || status.get().2}</p>
-                    <p class="note">{move || session.source(id, facts)}</p>
+                    <p class="note">{move || session.with_source(id, source_summary)}</p>
                     {move || factor.get().map(|factor| view! {
                         <p class="note">
                             {format!("Its metrics report replication factor {factor}. ")}
@@ -133,8 +145,8 @@ fn Process(id: u32, is_beside: bool) -> impl IntoView {
                             aria-pressed=move || (session.selected.get() == Some(id)).to_string()
                             on:click=move |_| session.selected.set(Some(id))>"Show its ring"</button>
                         <Show when=move || is_paused.with(Option::is_some)>
-                            <button type="button" class="chip" data-testid="source-pause" aria-label=move || format!("{} {}", turn(), name.get())
-                                on:click=move |_| session.set_paused(id, is_paused.get_untracked() != Some(true))>{turn}</button>
+                            <button type="button" class="chip" data-testid="source-pause" aria-label=move || format!("{} {}", toggle_label(), name.get())
+                                on:click=move |_| session.set_paused(id, is_paused.get_untracked() != Some(true))>{toggle_label}</button>
                             <button type="button" class="chip" data-testid="source-refresh" aria-label=move || format!("Refresh {} now", name.get())
                                 on:click=move |_| session.refresh(id)>"Refresh now"</button>
                         </Show>
@@ -147,59 +159,62 @@ fn Process(id: u32, is_beside: bool) -> impl IntoView {
     }
 }
 
-/// A short name, a colour class and a sentence.
-fn status_of(one: &Watched) -> (&'static str, &'static str, String) {
-    if let Some((_, failure)) = &one.failure {
-        return (failure.key(), "bad", failure.what());
+/// A source's status as `(key, CSS class, description)`.
+fn status_of(watched: &TrackedSource) -> (&'static str, &'static str, String) {
+    if let Some((_, failure)) = &watched.failure {
+        return (failure.key(), "bad", failure.summary());
     }
-    if let Some((may_be_down, why)) = one.source.obstacle() {
-        return (if may_be_down { "silent" } else { "refused" }, "bad", why);
+    if let Some((may_be_down, reason)) = watched.source.missing_page_reason() {
+        return (if may_be_down { "silent" } else { "refused" }, "bad", reason);
     }
-    let (key, tone, what) = match one.source.kind {
+    let (key, tone, description) = match watched.source.kind {
         SourceKind::Given => ("given", "", "Pasted or dropped"),
         SourceKind::Recorded => ("recorded", "", "From a recording"),
-        SourceKind::Polled if one.is(Poller::is_paused) => ("paused", "warn", "Paused"),
-        SourceKind::Polled if one.source.history.latest().is_none() && one.is(Poller::is_under_way) => {
+        SourceKind::Polled if watched.poller_is(Poller::is_paused) => ("paused", "warn", "Paused"),
+        SourceKind::Polled
+            if watched.source.history.latest().is_none() && watched.poller_is(Poller::is_in_flight) =>
+        {
             ("asking", "", "Asking\u{2026}")
         }
         SourceKind::Polled => ("fine", "", "Responding"),
     };
-    (key, tone, what.to_owned())
+    (key, tone, description.to_owned())
 }
 
-/// `3 instances · 3 members · 4 ms · 12 pages`
-fn facts(one: &Watched) -> String {
-    let (source, count) = (&one.source, |count: usize, what| text::plural(count as u64, what));
+/// For example, `3 instances · 3 members · 4 ms · 12 pages`.
+fn source_summary(watched: &TrackedSource) -> String {
+    let (source, count) = (&watched.source, |count: usize, noun| text::plural(count as u64, noun));
     let facts = [
         source.history.latest().map(|frame| count(frame.roster.entries().len(), "instance")),
         source.memberlist.as_ref().map(|page| count(page.members.len(), "member")),
-        one.took.map(|took| format!("{} ms", took.as_millis())),
-        Some(text::plural(source.history.taken(), "page")),
+        watched.last_latency.map(|duration| format!("{} ms", duration.as_millis())),
+        Some(text::plural(source.history.recorded_count(), "page")),
     ];
     Vec::from_iter(facts.into_iter().flatten()).join(" \u{b7} ")
 }
 
-/// A log, a configuration, or something that can't be read.
+/// The chip of a log, a configuration, or an unreadable file.
 #[component]
-fn PaperChip(id: u32) -> impl IntoView {
+fn FileChip(id: u32) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    // Only its type can change.
-    let paper =
-        |paper: &Paper| (paper.name.clone(), text::bytes(paper.blob.size() as usize), paper.is_example);
-    let (name, size, is_example) = untrack(|| session.paper(id, paper)).unwrap_or_default();
-    let kind = Memo::new(move |_| session.paper(id, |paper| paper.kind).unwrap_or(Kind::Log));
+    // Of a file's properties, only its kind can change, so the others are read once.
+    let file_info = |file: &InputFile| {
+        (file.name.clone(), text::format_bytes(file.blob.size() as usize), file.is_example)
+    };
+    let (name, size, is_example) = untrack(|| session.with_file(id, file_info)).unwrap_or_default();
+    let kind = Memo::new(move |_| session.with_file(id, |file| file.kind).unwrap_or(InputKind::Log));
     let problem = Memo::new(move |_| {
-        session.paper(id, |paper| match &paper.content {
-            Content::Unreadable(why) => Some(why.clone()),
+        session.with_file(id, |file| match &file.content {
+            FileContent::Unreadable(reason) => Some(reason.clone()),
             _ => None,
         })?
     });
     let is_bad = move || problem.with(Option::is_some);
     // Without a verdict, the top of the page says what is wrong.
-    let is_judged = expect_context::<Judgement>().is_there();
+    let has_diagnosis = expect_context::<DiagnosisMemo>().is_available();
     view! {
         <li data-testid="input" data-kind=move || kind.get().key()>
-            <details class="chip-card" name="given-card" open=move || is_bad() && is_judged.get()>
+            <details class="chip-card" name="given-card" open=move || is_bad() && has_diagnosis.get()>
                 <summary>
                     <i class="dot" class:bad=is_bad aria-hidden="true"></i>
                     <bdi>{name.clone()}</bdi>
@@ -209,12 +224,12 @@ fn PaperChip(id: u32) -> impl IntoView {
                     {move || problem.get().map(|problem| view! { <p class="note bad" data-testid="input-problem">{format!("\u{2715} {problem}")}</p> })}
                     <div class="row">
                         <select aria-label=format!("Type of {name}") data-testid="input-kind" on:change=move |event| {
-                            if let Some(kind) = Kind::of_key(&event_target_value(&event)) {
+                            if let Some(kind) = InputKind::from_key(&event_target_value(&event)) {
                                 session.set_kind(id, kind);
                             }
                         }>
-                            {Kind::ALL.map(|own| view! {
-                                <option value=own.key() selected=move || kind.get() == own>{own.title()}</option>
+                            {InputKind::ALL.map(|choice| view! {
+                                <option value=choice.key() selected=move || kind.get() == choice>{choice.title()}</option>
                             })}
                         </select>
                         <span class="note">{size}</span>

@@ -1,16 +1,17 @@
-//! Files and texts that are dropped or pasted anywhere on the page.
+//! Handles files and text that are dropped or pasted anywhere on the page.
 
 use leptos::ev;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-use super::field::{self, FIELD};
+use super::field::{self, FIELD_ID};
 use crate::cluster::access::address;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::page::{carries_files, listen};
 
-/// Takes dropped files for as long as the owner lives. `dropping` is true while files are dragged over the page.
+/// Accepts dropped files for the lifetime of the reactive owner. `dropping` is true while files are dragged
+/// over the page.
 pub(crate) fn accept_drops(session: ClusterSession, dropping: RwSignal<bool>) {
     listen(ev::dragover, move |event| {
         if carries_files(&event) {
@@ -29,35 +30,35 @@ pub(crate) fn accept_drops(session: ClusterSession, dropping: RwSignal<bool>) {
         if carries_files(&event) {
             event.prevent_default();
             if let Some(files) = event.data_transfer().and_then(|data| data.files()) {
-                session.take_files(&files);
+                session.add_files(&files);
             }
         }
     });
 }
 
-/// Takes texts pasted anywhere on the page, except into another text field.
+/// Accepts text pasted anywhere on the page, except into another text field.
 pub(crate) fn accept_pastes(session: ClusterSession) {
     listen(ev::paste, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
-        let is_field = target.as_ref().is_some_and(|target| target.id() == FIELD);
-        let is_other =
+        let is_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
+        let is_other_field =
             target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA")) && !is_field;
         let has_text = is_field && field::element().is_some_and(|field| !field.value().is_empty());
-        let Some(data) = event.clipboard_data().filter(|_| !is_other && !has_text) else { return };
+        let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !has_text) else { return };
         if let Some(files) = data.files().filter(|files| files.length() > 0) {
             event.prevent_default();
-            session.take_files(&files);
+            session.add_files(&files);
             return;
         }
         let text = data.get_data("text/plain").unwrap_or_default();
-        if text.trim().is_empty() || is_field && address::is_one(&text) {
+        if text.trim().is_empty() || is_field && address::looks_like_address(&text) {
             return;
         }
-        // A long text would freeze the field, so it goes straight to the list.
+        // A long text would freeze the field, so it goes straight to the list of inputs.
         event.prevent_default();
-        match field::element().filter(|_| address::is_one(&text)) {
+        match field::element().filter(|_| address::looks_like_address(&text)) {
             Some(field) => field.set_value(text.trim()),
-            None => session.take_text(&text),
+            None => session.add_text(&text),
         }
     });
 }

@@ -2,40 +2,40 @@
 
 use leptos::prelude::*;
 
-use crate::cluster::settings::Settings;
+use crate::cluster::settings::RingSettings;
 use crate::web::doctor::session::ClusterSession;
 
 #[derive(Clone, Copy)]
 struct Example {
-    /// Its name in links.
+    /// The identifier in links.
     key: &'static str,
-    /// Its file below `samples/`.
+    /// The path below `samples/`.
     file: &'static str,
-    /// What it is called once it is open: its process, or the file.
+    /// The name of the input once it is open: the process's name, or the file's.
     name: &'static str,
     title: &'static str,
     note: &'static str,
-    /// Whether its ring is one with zone awareness.
+    /// Whether the ring uses zone awareness.
     has_zones: bool,
 }
 
-/// The one that links without a ring open.
-pub(crate) const FIRST: &str = "three-healthy";
+/// The example for links that name no ring.
+pub(crate) const DEFAULT_EXAMPLE: &str = "three-healthy";
 
-const ALL: [Example; 7] = [
-    ring(
-        FIRST,
+const EXAMPLES: [Example; 7] = [
+    ring_example(
+        DEFAULT_EXAMPLE,
         "three-healthy.json",
         "3 healthy ingesters",
         "captured from a running Loki: 128 tokens each, replication factor 3",
     ),
-    ring(
+    ring_example(
         "one-unhealthy",
         "one-unhealthy.json",
         "1 of 3 ingesters killed",
         "captured from a running Loki, a minute after the kill",
     ),
-    ring(
+    ring_example(
         "single-replica",
         "single-replica.json",
         "1 ingester alone",
@@ -44,47 +44,57 @@ const ALL: [Example; 7] = [
     Example {
         name: "ingester-zone-a-0",
         has_zones: true,
-        ..ring(
+        ..ring_example(
             "thirty-in-three-zones",
             "thirty-in-three-zones.json",
             "30 ingesters in 3 zones",
             "made up: 1 of 30 ingesters is LEAVING",
         )
     },
-    paper(
+    file_example(
         "fast-join",
         "doctor/fast-join.log",
         "Log: failed to fast-join",
         "written by the simulator: 3 pods start at once, and DNS lists them late",
     ),
-    paper(
+    file_example(
         "dead-join-list",
         "doctor/dead-join-list.log",
         "Log: runs alone",
         "captured from a running Loki, shortened: nothing listens at the only address in join_members",
     ),
-    paper("mistakes", "doctor/mistakes.yaml", "Configuration with mistakes", "made up"),
+    file_example("mistakes", "doctor/mistakes.yaml", "Configuration with mistakes", "made up"),
 ];
 
-const fn ring(key: &'static str, file: &'static str, title: &'static str, note: &'static str) -> Example {
+const fn ring_example(
+    key: &'static str,
+    file: &'static str,
+    title: &'static str,
+    note: &'static str,
+) -> Example {
     Example { key, file, name: "loki-1", title, note, has_zones: false }
 }
 
-const fn paper(key: &'static str, file: &'static str, title: &'static str, note: &'static str) -> Example {
+const fn file_example(
+    key: &'static str,
+    file: &'static str,
+    title: &'static str,
+    note: &'static str,
+) -> Example {
     Example { key, file, name: file.split_at("doctor/".len()).1, title, note, has_zones: false }
 }
 
 #[component]
-pub(crate) fn Examples(has_anything: Memo<bool>) -> impl IntoView {
+pub(crate) fn Examples(has_inputs: Memo<bool>) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     view! {
-        <details class="fold" id="examples" open=move || !has_anything.get() && !session.connects.get()>
-            <summary id="examples-more">{move || if has_anything.get() { "Other examples" } else { "Try an example" }}</summary>
+        <details class="fold" id="examples" open=move || !has_inputs.get() && !session.show_connect.get()>
+            <summary id="examples-more">{move || if has_inputs.get() { "Other examples" } else { "Try an example" }}</summary>
             <div class="samples" role="group" aria-label="Examples">
                 <button type="button" class="chip" id="example-demo"
                     title="simulated on this page: 2 of 3 pods are killed while you watch, and come back"
                     on:click=move |_| session.watch_demo()>"A cluster that gets into trouble"</button>
-                {ALL.map(|example| view! {
+                {EXAMPLES.map(|example| view! {
                     <button type="button" class="chip" id=format!("example-{}", example.key) title=example.note
                         aria-pressed=move || session.settings.with(|settings| settings.sample == example.key).to_string()
                         on:click=move |_| {
@@ -98,31 +108,31 @@ pub(crate) fn Examples(has_anything: Memo<bool>) -> impl IntoView {
 
 impl ClusterSession {
     /// Opens an example, with the settings of a link if it came with one. Returns whether there is anything to open.
-    pub(crate) fn open_example(self, key: &str, linked: Option<Settings>) -> bool {
-        let Some(example) = ALL.into_iter().find(|example| example.key == key) else {
+    pub(crate) fn open_example(self, key: &str, link_settings: Option<RingSettings>) -> bool {
+        let Some(example) = EXAMPLES.into_iter().find(|example| example.key == key) else {
             self.problem.set(Some(format!("This link is for an example that doesn\u{2019}t exist: {key}.")));
             return false;
         };
-        if self.has_own() {
-            let why = "This link opens an example, and examples aren\u{2019}t mixed with your own data. Press Start over, then open it again.";
-            self.problem.set(Some(why.to_owned()));
+        if self.has_user_input() {
+            let message = "This link opens an example, and examples aren\u{2019}t mixed with your own data. Press Start over, then open it again.";
+            self.problem.set(Some(message.to_owned()));
             return false;
         }
         let address = format!("samples/{}", example.file);
         wasm_bindgen_futures::spawn_local(async move {
-            let answer =
-                gloo_net::http::Request::get(&address).send().await.ok().filter(|answer| answer.ok());
-            let text = match answer {
-                Some(answer) => answer.text().await.ok(),
+            let response =
+                gloo_net::http::Request::get(&address).send().await.ok().filter(|response| response.ok());
+            let text = match response {
+                Some(response) => response.text().await.ok(),
                 None => None,
             };
             let Some(text) = text else {
-                let what = format!("Could not load the example from {address}. Are you still online?");
-                return self.problem.set(Some(what));
+                let message = format!("Could not load the example from {address}. Are you still online?");
+                return self.problem.set(Some(message));
             };
-            self.take_example(example.name, &text);
-            self.settings.update(|settings| match linked {
-                Some(linked) => *settings = linked,
+            self.add_example(example.name, &text);
+            self.settings.update(|settings| match link_settings {
+                Some(link_settings) => *settings = link_settings,
                 None => {
                     example.key.clone_into(&mut settings.sample);
                     settings.zone_awareness = example.has_zones;

@@ -1,4 +1,4 @@
-//! The one field: it takes a text, files, or an address to ask again and again.
+//! The main input field, which accepts pasted text, files, or an address to poll.
 
 use std::time::Duration;
 
@@ -14,77 +14,79 @@ use super::examples::Examples;
 use crate::base::go::duration;
 use crate::cluster::access::address;
 use crate::cluster::pasted::BOOKMARKLET;
-use crate::cluster::settings::Settings;
-use crate::doctor::rings::ask_all;
+use crate::cluster::settings::RingSettings;
+use crate::doctor::rings::fetch_all_rings_step;
 use crate::web::browser;
 use crate::web::doctor::live::connect::HowToConnect;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::prose::Command;
+use crate::web::doctor::widgets::prose::CommandBlock;
 use crate::web::fetch::Headers;
 
-const INTERVALS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
+const POLL_INTERVALS_SECS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
 
-pub(crate) const FIELD: &str = "given";
+pub(crate) const FIELD_ID: &str = "given";
 
 pub(crate) fn element() -> Option<HtmlTextAreaElement> {
-    browser::element(FIELD)?.dyn_into().ok()
+    browser::element(FIELD_ID)?.dyn_into().ok()
 }
 
 #[component]
-pub(crate) fn Field(has_anything: Memo<bool>) -> impl IntoView {
+pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let node = NodeRef::<Textarea>::new();
-    let [name, tenant, user, secret, others] = std::array::from_fn(|_| NodeRef::<Input>::new());
+    let [name, tenant, user, secret, fetch_extra] = std::array::from_fn(|_| NodeRef::<Input>::new());
     let error = RwSignal::new(None::<String>);
     node.on_load(move |field| {
-        // On a phone, the keyboard would cover the page; and a link to an example is there to be read.
-        let is_linked = session.settings.with_untracked(|settings| !settings.sample.is_empty());
-        if !has_anything.get_untracked() && !is_linked && !browser::matches_media("(pointer: coarse)") {
+        // No autofocus on a phone, where the keyboard would cover the page, or for a link to an example,
+        // which is meant to be read.
+        let is_example_link = session.settings.with_untracked(|settings| !settings.sample.is_empty());
+        if !has_inputs.get_untracked() && !is_example_link && !browser::matches_media("(pointer: coarse)") {
             request_animation_frame(move || {
                 let _ = field.focus();
             });
         }
     });
     let value = |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
-    let watch = move |address: &str| -> Result<(), String> {
-        let address = address::complete(address).map_err(|why| why.to_string())?;
-        let headers = headers(&value(tenant), &value(user), &value(secret))?;
-        let with_others = others.get_untracked().is_some_and(|node| node.checked());
-        session.watch_own(value(name).trim(), &address, headers, with_others);
+    let start_polling = move |address: &str| -> Result<(), String> {
+        let address = address::complete(address).map_err(|reason| reason.to_string())?;
+        let headers = build_headers(&value(tenant), &value(user), &value(secret))?;
+        let with_extra_pages = fetch_extra.get_untracked().is_some_and(|node| node.checked());
+        session.watch_user_source(value(name).trim(), &address, headers, with_extra_pages);
         if let Some(name) = name.get_untracked() {
             name.set_value("");
         }
         Ok(())
     };
-    let take = move || {
+    let submit = move || {
         let Some(field) = node.get_untracked() else { return };
         let text = field.value();
-        let taken = match address::is_one(&text) {
-            true => watch(&text),
+        let result = match address::looks_like_address(&text) {
+            true => start_polling(&text),
             false => {
-                session.take_text(&text);
+                session.add_text(&text);
                 Ok(())
             }
         };
-        if taken.is_ok() {
+        if result.is_ok() {
             field.set_value("");
         }
-        error.set(taken.err());
+        error.set(result.err());
     };
-    let is_short = move || has_anything.get() || session.connects.get();
-    // After a click on the link, the next thing to do is to type an address.
-    Effect::new(move |before: Option<bool>| {
-        let connects = session.connects.get();
-        if before == Some(false) && connects {
-            browser::focus(FIELD);
+    let is_compact = move || has_inputs.get() || session.show_connect.get();
+    // After a click on "Connect to a real ring", the user types an address next.
+    Effect::new(move |previous: Option<bool>| {
+        let is_connecting = session.show_connect.get();
+        if previous == Some(false) && is_connecting {
+            browser::focus(FIELD_ID);
         }
-        connects
+        is_connecting
     });
     let on_key = move |event: KeyboardEvent| {
-        let is_address = || node.get_untracked().is_some_and(|field| address::is_one(&field.value()));
+        let is_address =
+            || node.get_untracked().is_some_and(|field| address::looks_like_address(&field.value()));
         if event.key() == "Enter" && !event.shift_key() && is_address() {
             event.prevent_default();
-            take();
+            submit();
         }
     };
     let on_files = move |event: Event| {
@@ -92,7 +94,7 @@ pub(crate) fn Field(has_anything: Memo<bool>) -> impl IntoView {
             return;
         };
         if let Some(files) = input.files().filter(|files| files.length() > 0) {
-            session.take_files(&files);
+            session.add_files(&files);
         }
         // Otherwise choosing the same file again would not be a change.
         input.set_value("");
@@ -100,10 +102,10 @@ pub(crate) fn Field(has_anything: Memo<bool>) -> impl IntoView {
     view! {
         <form class="cluster-field" on:submit=move |event: SubmitEvent| {
             event.prevent_default();
-            take();
+            submit();
         }>
-            <Show when=move || !has_anything.get()>
-                {move || match session.connects.get() {
+            <Show when=move || !has_inputs.get()>
+                {move || match session.show_connect.get() {
                     true => view! {
                         <h1>"Connect to a real ring"</h1>
                         <p class="lead">"Enter the address of a Loki process. This page asks it for its ring every few seconds, and shows what \
@@ -114,21 +116,21 @@ pub(crate) fn Field(has_anything: Memo<bool>) -> impl IntoView {
                         <p class="lead">"Paste a log, a configuration or a ring page, or drop files anywhere on this page."</p>
                     }.into_any(),
                 }}
-                <Show when=move || session.settings.with(|settings| *settings != Settings::default())>
+                <Show when=move || session.settings.with(|settings| *settings != RingSettings::default())>
                     <p class="note" id="no-ring">"This link has settings for a ring, but not the ring itself. Paste the ring again."</p>
                 </Show>
             </Show>
             <div class="row">
-                <textarea id=FIELD rows=move || if is_short() { "1" } else { "5" } spellcheck="false" autocomplete="off" node_ref=node
+                <textarea id=FIELD_ID rows=move || if is_compact() { "1" } else { "5" } spellcheck="false" autocomplete="off" node_ref=node
                     aria-label="A log, a configuration, a ring page or an address" aria-describedby="given-error"
                     aria-invalid=move || error.with(Option::is_some).to_string() on:keydown=on_key
-                    placeholder=move || match (has_anything.get(), session.connects.get()) {
+                    placeholder=move || match (has_inputs.get(), session.show_connect.get()) {
                         (true, _) => "Paste the next output\u{2026}",
                         (false, true) => "localhost:3100",
                         (false, false) => "level=error \u{2026} msg=\"failed to fast-join the memberlist cluster at startup\" \u{2026}",
                     }></textarea>
-                <button type="submit" id="take" class:primary=move || !has_anything.get()>
-                    {move || match (has_anything.get(), session.connects.get()) {
+                <button type="submit" id="take" class:primary=move || !has_inputs.get()>
+                    {move || match (has_inputs.get(), session.show_connect.get()) {
                         (true, _) => "Add",
                         (false, true) => "Connect",
                         (false, false) => "Check it",
@@ -149,10 +151,10 @@ pub(crate) fn Field(has_anything: Memo<bool>) -> impl IntoView {
                         <TextInput id="live-secret" title="Password or token" kind="password" node=secret />
                         <p class="note">"These stay in this page\u{2019}s memory. Links and recordings never have them."</p>
                         <label class="check" for="live-others">
-                            <input id="live-others" type="checkbox" node_ref=others />
+                            <input id="live-others" type="checkbox" node_ref=fetch_extra />
                             "Also fetch /memberlist, /metrics and /partition-ring"
                         </label>
-                        <Intervals />
+                        <IntervalSelect />
                         <p class="note">
                             "If the browser can\u{2019}t read the address, drag "
                             <a class="button chip" id="bookmarklet" href=BOOKMARKLET on:click=|event| event.prevent_default()>"Copy ring for Ringside"</a>
@@ -161,28 +163,28 @@ pub(crate) fn Field(has_anything: Memo<bool>) -> impl IntoView {
                         </p>
                     </div>
                 </details>
-                <Show when=move || !has_anything.get()>
-                    {move || match session.connects.get() {
+                <Show when=move || !has_inputs.get()>
+                    {move || match session.show_connect.get() {
                         true => view! { <a class="button quiet" href="#/cluster">"Paste something instead"</a> }.into_any(),
                         false => view! { <a class="button quiet" id="connect" href="#/cluster?connect=1">"Connect to a real ring"</a> }
                             .into_any(),
                     }}
                 </Show>
             </div>
-            <Show when=move || !has_anything.get()>
-                {move || match session.connects.get() {
+            <Show when=move || !has_inputs.get()>
+                {move || match session.show_connect.get() {
                     true => view! { <HowToConnect /> }.into_any(),
                     false => view! {
                         <section id="ask-all">
                             <h2>"In Kubernetes, start with the rings of all pods"</h2>
                             <p class="note">"Run this, and paste what it prints:"</p>
-                            {ask_all().command.map(|command| view! { <Command command /> })}
+                            {fetch_all_rings_step().command.map(|command| view! { <CommandBlock command /> })}
                         </section>
                     }.into_any(),
                 }}
             </Show>
-            <Show when=move || !has_anything.get() || session.is_example()><Examples has_anything /></Show>
-            <Show when=move || !has_anything.get()>
+            <Show when=move || !has_inputs.get() || session.has_only_examples()><Examples has_inputs /></Show>
+            <Show when=move || !has_inputs.get()>
                 <p class="note" id="promise">"Nothing that you paste or drop leaves your browser. The page only sends GET requests, and only to \
                     addresses that you enter."</p>
             </Show>
@@ -205,11 +207,12 @@ fn TextInput(
     }
 }
 
-/// The headers entered by the reader. Rejects characters that would end a header.
-fn headers(tenant: &str, user: &str, secret: &str) -> Result<Headers, String> {
-    for (what, text) in [("The tenant", tenant), ("The user", user), ("The password or token", secret)] {
+/// The headers that the user entered. Rejects characters that would end a header.
+fn build_headers(tenant: &str, user: &str, secret: &str) -> Result<Headers, String> {
+    for (field_name, text) in [("The tenant", tenant), ("The user", user), ("The password or token", secret)]
+    {
         if text.chars().any(char::is_control) {
-            return Err(format!("{what} contains a line break or another control character."));
+            return Err(format!("{field_name} contains a line break or another control character."));
         }
     }
     let authorization = match (user, secret) {
@@ -227,9 +230,9 @@ fn headers(tenant: &str, user: &str, secret: &str) -> Result<Headers, String> {
 }
 
 #[component]
-fn Intervals() -> impl IntoView {
+fn IntervalSelect() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let own = move || session.interval.get().as_secs();
+    let current_secs = move || session.interval.get().as_secs();
     view! {
         <div class="row">
             <label for="live-interval">"Ask every"</label>
@@ -238,11 +241,11 @@ fn Intervals() -> impl IntoView {
                     session.set_interval(Duration::from_secs(seconds));
                 }
             }>
-                {INTERVALS.map(|seconds| view! {
-                    <option value=seconds.to_string() selected=move || own() == seconds>{duration::format(Duration::from_secs(seconds))}</option>
+                {POLL_INTERVALS_SECS.map(|seconds| view! {
+                    <option value=seconds.to_string() selected=move || current_secs() == seconds>{duration::format(Duration::from_secs(seconds))}</option>
                 })}
-                {move || (!INTERVALS.contains(&own())).then(|| view! {
-                    <option value=own().to_string() selected=true>{duration::format(Duration::from_secs(own()))}</option>
+                {move || (!POLL_INTERVALS_SECS.contains(&current_secs())).then(|| view! {
+                    <option value=current_secs().to_string() selected=true>{duration::format(Duration::from_secs(current_secs()))}</option>
                 })}
             </select>
         </div>

@@ -1,4 +1,4 @@
-//! The page's address: what it watches, how often, and the settings that no ring page shows.
+//! The page's URL state: the addresses to poll, the interval, and the settings that ring pages don't show.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -7,32 +7,31 @@ use super::examples;
 use crate::base::go::duration;
 use crate::base::query;
 use crate::cluster::access::address;
-use crate::cluster::settings::Settings;
+use crate::cluster::settings::RingSettings;
 
-/// What an address says.
 #[derive(Default)]
-pub(crate) struct Link {
+pub(crate) struct UrlState {
     pub(crate) addresses: Vec<String>,
     pub(crate) interval: Option<Duration>,
-    pub(crate) settings: Settings,
-    /// Whether it invites to enter an address.
-    pub(crate) connects: bool,
+    pub(crate) settings: RingSettings,
+    /// Whether the page prompts for an address to connect to.
+    pub(crate) show_connect: bool,
 }
 
-impl Link {
-    pub(crate) fn read(hash: &str) -> Self {
+impl UrlState {
+    pub(crate) fn parse(hash: &str) -> Self {
         let (route, query) = hash.split_once('?').unwrap_or((hash, ""));
-        let mut link = Self { settings: Settings::from_query(query), ..Self::default() };
-        if route.trim_matches('/') == "ring" && link.settings == Settings::default() {
-            examples::FIRST.clone_into(&mut link.settings.sample);
+        let mut link = Self { settings: RingSettings::from_query(query), ..Self::default() };
+        if route.trim_matches('/') == "ring" && link.settings == RingSettings::default() {
+            examples::DEFAULT_EXAMPLE.clone_into(&mut link.settings.sample);
         }
-        for (name, value) in query::read(query) {
+        for (name, value) in query::decode(query) {
             match (name, value) {
-                ("url", Some(value)) if link.addresses.len() < address::MOST_IN_LINK => {
+                ("url", Some(value)) if link.addresses.len() < address::MAX_ADDRESSES_IN_LINK => {
                     link.addresses.extend(address::complete(&value).ok());
                 }
                 ("every", Some(value)) => link.interval = duration::parse(&value).ok(),
-                ("connect", Some(_)) => link.connects = true,
+                ("connect", Some(_)) => link.show_connect = true,
                 _ => {}
             }
         }
@@ -40,28 +39,30 @@ impl Link {
     }
 }
 
-/// Whether an address, without its `#`, is that of this page. Once there were three pages, whose links still work.
-pub(in crate::web) fn is_here(hash: &str) -> bool {
+/// Whether a URL hash, without its `#`, routes to this page. `doctor`, `live` and `ring` are aliases that
+/// keep old links working.
+pub(in crate::web) fn is_cluster_route(hash: &str) -> bool {
     matches!(
         hash.split('?').next().unwrap_or_default().trim_matches('/'),
         "cluster" | "doctor" | "live" | "ring"
     )
 }
 
-pub(crate) fn write(
+pub(crate) fn format_hash(
     addresses: &BTreeSet<String>,
     interval: Duration,
     settings: &str,
-    connects: bool,
+    show_connect: bool,
 ) -> String {
     let interval = duration::format(interval);
     let mut pairs = Vec::from_iter(addresses.iter().map(|address| ("url", &**address)));
-    pairs.extend(connects.then_some(("connect", "1")));
+    pairs.extend(show_connect.then_some(("connect", "1")));
     if interval != "5s" {
         pairs.push(("every", &interval));
     }
-    let own = query::write(pairs);
-    let parts = Vec::from_iter([own.as_str(), settings].into_iter().filter(|part| !part.is_empty()));
+    let polling_query = query::encode(pairs);
+    let parts =
+        Vec::from_iter([polling_query.as_str(), settings].into_iter().filter(|part| !part.is_empty()));
     match parts.is_empty() {
         true => "/cluster".to_owned(),
         false => format!("/cluster?{}", parts.join("&")),

@@ -1,53 +1,53 @@
-//! Takes pages of processes and recordings, and finds out which process each is from.
+//! Adds pasted ring pages and recordings, and works out which process each page is from.
 
 use leptos::prelude::*;
 
-use crate::base::text::capital;
+use crate::base::text::capitalize;
 use crate::base::time::WallTime;
 use crate::cluster::access::address;
 use crate::cluster::access::failure::host_of;
-use crate::cluster::endpoints::response::KUBECTL_FAILS;
+use crate::cluster::endpoints::response::KUBECTL_ERROR_PREFIX;
 use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::pasted::{self, Pages};
+use crate::cluster::pasted::{self, ProcessPages};
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::recording;
-use crate::cluster::watch::{Source, SourceKind, gap_for};
+use crate::cluster::watch::{Source, SourceKind, heartbeat_gap};
 use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{Readiness, Witness};
+use crate::doctor::rings::{ProcessEvidence, Readiness};
 use crate::web::browser;
-use crate::web::doctor::session::{ClusterSession, Watched};
+use crate::web::doctor::session::{ClusterSession, TrackedSource};
 use crate::web::fetch::Headers;
 
 impl ClusterSession {
-    /// Takes the pages in a text, or a recording. Otherwise says what is wrong with it.
-    pub(crate) fn take_page(self, name: &str, text: &str, is_example: bool) -> Result<(), String> {
-        if recording::is_one(text) {
-            return self.take_recording(name, text);
+    /// Adds the pages in a text, or a recording. The error says what is wrong with the text.
+    pub(crate) fn add_page_text(self, name: &str, text: &str, is_example: bool) -> Result<(), String> {
+        if recording::looks_like_recording(text) {
+            return self.add_recording(name, text);
         }
         let mut processes = Vec::new();
-        let is_page = gather::add(&mut processes, name, text);
+        let is_page = gather::add_pages(&mut processes, name, text);
         if processes.is_empty() {
-            if let Some(refusal) = text.lines().find(|line| line.starts_with(KUBECTL_FAILS)) {
+            if let Some(refusal) = text.lines().find(|line| line.starts_with(KUBECTL_ERROR_PREFIX)) {
                 return Err(format!("Kubernetes says: {refusal}"));
             }
             if pod_list::parse(text).is_some() {
                 return Err("None of these pods is one of Loki\u{2019}s. Is this the right namespace?".into());
             }
         }
-        // A page without a ring is no mistake if there are others: people save all pages of a process.
-        if !processes.is_empty() || is_page && !self.watched.with_untracked(Vec::is_empty) {
-            for Witness { name, host, answer, readiness, .. } in processes {
+        // A page without a ring is fine if there are other sources: people save all pages of a process.
+        if !processes.is_empty() || is_page && !self.tracked.with_untracked(Vec::is_empty) {
+            for ProcessEvidence { name, host, answer, readiness, .. } in processes {
                 let origin =
                     host.map(|host| if host.contains("://") { host } else { format!("http://{host}") });
                 match answer {
-                    Ok(Pages { pod: Some(pod), .. }) => {
-                        self.take_pod(&name, &origin.unwrap_or_default(), pod);
+                    Ok(ProcessPages { pod: Some(pod), .. }) => {
+                        self.add_listed_pod(&name, &origin.unwrap_or_default(), pod);
                     }
                     Ok(mut pages) => {
                         pages.origin = pages.origin.or(origin);
-                        self.take_pages(&name, pages, readiness, is_example);
+                        self.add_pages(&name, pages, readiness, is_example);
                     }
-                    Err(why) => self.take_refusal(&name, &origin.unwrap_or_default(), &why),
+                    Err(reason) => self.add_refusal(&name, &origin.unwrap_or_default(), &reason),
                 }
             }
             return Ok(());
@@ -55,45 +55,47 @@ impl ClusterSession {
         let Err(error) = pasted::parse(text) else { return Ok(()) };
         let help = match error.help() {
             Some(command) if command.starts_with("curl ") => format!(" This command prints one: {command}"),
-            Some(help) => format!(" {}.", capital(help)),
+            Some(help) => format!(" {}.", capitalize(help)),
             None => String::new(),
         };
-        Err(format!("{}.{help}", capital(&error.to_string())))
+        Err(format!("{}.{help}", capitalize(&error.to_string())))
     }
 
-    /// Takes what a process returned instead of a page.
-    fn take_refusal(self, name: &str, address: &str, why: &str) {
-        let known = self.given_as(name, address);
-        let id = known.unwrap_or_else(|| self.add(Source::new(name, address, SourceKind::Given)));
-        self.change(id, |one| one.source.refuse(why));
-        self.touch();
+    /// Records the error that a process returned instead of a page.
+    fn add_refusal(self, name: &str, address: &str, reason: &str) {
+        let existing = self.find_by_origin(name, address);
+        let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
+        self.update_source(id, |watched| watched.source.set_error(reason));
+        self.notify_sources();
     }
 
-    /// Takes what Kubernetes says of a pod. It knows names, and addresses without ports.
-    fn take_pod(self, name: &str, address: &str, pod: ListedPod) {
-        let known = self.find(|one| {
-            is_called(one, name) || !address.is_empty() && host_of(&one.source.address) == host_of(address)
+    /// Records a pod from Kubernetes' pod list, which has names, and addresses without ports.
+    fn add_listed_pod(self, name: &str, address: &str, pod: ListedPod) {
+        let existing = self.find_source(|watched| {
+            has_name(watched, name)
+                || !address.is_empty() && host_of(&watched.source.address) == host_of(address)
         });
-        let id = known.unwrap_or_else(|| self.add(Source::new(name, address, SourceKind::Given)));
-        self.change(id, |one| one.source.list(pod));
-        self.touch();
+        let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
+        self.update_source(id, |watched| watched.source.set_pod_status(pod));
+        self.notify_sources();
     }
 
-    /// The source of an earlier page of the same process, by its address, else by its name.
-    fn given_as(self, name: &str, address: &str) -> Option<u32> {
-        self.find(|one| match address {
-            "" => is_called(one, name),
-            address => address::split(&one.source.address).0 == address,
+    /// The source that holds an earlier page of the same process, matched by address, or else by name.
+    fn find_by_origin(self, name: &str, address: &str) -> Option<u32> {
+        self.find_source(|watched| match address {
+            "" => has_name(watched, name),
+            address => address::split_origin(&watched.source.address).0 == address,
         })
     }
 
-    fn take_pages(self, name: &str, mut pages: Pages, readiness: Option<Readiness>, is_example: bool) {
+    fn add_pages(self, name: &str, mut pages: ProcessPages, readiness: Option<Readiness>, is_example: bool) {
         let origin = pages.origin.take().unwrap_or_default();
-        let name = if origin.is_empty() { name.to_owned() } else { address::name(&origin).to_owned() };
+        let name =
+            if origin.is_empty() { name.to_owned() } else { address::display_name(&origin).to_owned() };
         let address = |path: &str| if origin.is_empty() { String::new() } else { format!("{origin}{path}") };
-        let own = pages.ring.take().map(|page| (name.clone(), address("/ring"), page));
+        let ingester_ring = pages.ring.take().map(|page| (name.clone(), address("/ring"), page));
         let others = pages.others.drain(..).map(|other| match other.kind {
-            // Its path says which ring it is.
+            // The path in the address identifies the ring.
             Some(kind) => {
                 let path = kind.preset(false).page;
                 (format!("{name} {}", kind.name()), format!("{origin}{path}"), other.page)
@@ -101,103 +103,108 @@ impl ClusterSession {
             None => (name.clone(), address(""), other.page),
         });
         let mut first = None;
-        for (name, address, page) in own.into_iter().chain(others) {
-            let id = self.take_ring(&name, &address, pages.at, &page);
+        for (name, address, page) in ingester_ring.into_iter().chain(others) {
+            let id = self.add_ring_page(&name, &address, pages.at, &page);
             first = first.or(Some(id));
         }
         if !pages.is_empty() || readiness.is_some() {
-            let id = first.or_else(|| self.given_as(&name, &origin));
-            let id = id.unwrap_or_else(|| self.add(Source::new(&name, &address(""), SourceKind::Given)));
-            self.change(id, |one| {
-                one.source.memberlist = pages.memberlist.or(one.source.memberlist.take());
-                one.source.has_no_memberlist |= pages.has_no_memberlist;
-                one.source.metrics = pages.metrics.or(one.source.metrics.take());
-                one.source.partitions = pages.partitions.or(one.source.partitions.take());
-                one.source.readiness = readiness.or(one.source.readiness);
-                one.source.answer();
+            let id = first.or_else(|| self.find_by_origin(&name, &origin));
+            let id =
+                id.unwrap_or_else(|| self.add_source(Source::new(&name, &address(""), SourceKind::Given)));
+            self.update_source(id, |watched| {
+                watched.source.memberlist = pages.memberlist.or(watched.source.memberlist.take());
+                watched.source.has_no_memberlist |= pages.has_no_memberlist;
+                watched.source.metrics = pages.metrics.or(watched.source.metrics.take());
+                watched.source.partitions = pages.partitions.or(watched.source.partitions.take());
+                watched.source.readiness = readiness.or(watched.source.readiness);
+                watched.source.clear_error();
             });
             first = Some(id);
         }
         let Some(first) = first else { return };
-        self.change(first, |one| one.is_example = is_example);
-        // What was just given is looked at, unless it has no ring, or something is being watched.
-        let has_ring = |one: &mut Watched| one.source.history.latest().is_some();
-        let is_ring = self.change(first, has_ring) == Some(true);
-        let stays = |one: &mut Watched| has_ring(one) && (one.poller.is_some() || !is_ring);
-        if self.selected.get_untracked().and_then(|id| self.change(id, stays)) != Some(true) {
+        self.update_source(first, |watched| watched.is_example = is_example);
+        // Select the new source, unless it has no ring or the selected one is being polled.
+        let has_ring = |watched: &mut TrackedSource| watched.source.history.latest().is_some();
+        let new_has_ring = self.update_source(first, has_ring) == Some(true);
+        let stays_selected =
+            |watched: &mut TrackedSource| has_ring(watched) && (watched.poller.is_some() || !new_has_ring);
+        if self.selected.get_untracked().and_then(|id| self.update_source(id, stays_selected)) != Some(true) {
             self.selected.set(Some(first));
         }
-        self.touch();
+        self.notify_sources();
     }
 
-    /// Takes a ring page for the process that it is from, if that is known.
-    fn take_ring(self, name: &str, address: &str, at: Option<WallTime>, page: &RingPage) -> u32 {
-        // The source that it belongs to, and whether it tells it anything new.
-        let known = |one: &Watched| {
-            let is_its = match address {
-                "" => is_called(one, name),
-                address => *one.source.address == *address,
+    /// Adds a ring page to its process's source, creating the source if needed. Returns the source's ID.
+    fn add_ring_page(self, name: &str, address: &str, at: Option<WallTime>, page: &RingPage) -> u32 {
+        // If the page belongs to this source, returns the source's ID and whether the page is newer than its
+        // last one.
+        let match_source = |watched: &TrackedSource| {
+            let is_same_source = match address {
+                "" => has_name(watched, name),
+                address => *watched.source.address == *address,
             };
-            let last = one.source.history.latest().filter(|_| is_its).map(|last| last.page());
-            let is_news = last.as_ref().is_none_or(|last| last.may_become(page));
-            let is_old = || last.as_ref().is_some_and(|last| page.may_become(last));
-            (is_its && (is_news || is_old())).then_some((one.id, is_news))
+            let last = watched.source.history.latest().filter(|_| is_same_source).map(|last| last.to_page());
+            let is_newer = last.as_ref().is_none_or(|last| last.could_precede(page));
+            let is_older = || last.as_ref().is_some_and(|last| page.could_precede(last));
+            (is_same_source && (is_newer || is_older())).then_some((watched.id, is_newer))
         };
-        let known = self.watched.with_untracked(|all| all.iter().find_map(known));
-        let (id, is_news) =
-            known.unwrap_or_else(|| (self.add(Source::new(name, address, SourceKind::Given)), true));
-        // Among all pages of a process, the ring is there twice: the value in the store is a little older.
-        if !is_news {
+        let existing = self.tracked.with_untracked(|sources| sources.iter().find_map(match_source));
+        let (id, is_newer) = existing
+            .unwrap_or_else(|| (self.add_source(Source::new(name, address, SourceKind::Given)), true));
+        // A dump of all pages of a process has the ring twice; the value in the KV store is slightly older.
+        if !is_newer {
             return id;
         }
-        // Uses the time in the page; without one, the time of pasting, after which there can't be any.
-        let clock = browser::clock();
+        // Use the page's own time, capped at the time of pasting, which is also the fallback.
+        let clock = browser::wall_clock();
         let at = at.or(page.now).map_or(clock, |at| at.min(clock));
-        let gap = gap_for(self.heartbeat_timeout());
-        self.change(id, |one| {
-            one.source.history.record(at, page, gap);
-            one.source.answer();
-            one.failure = None;
+        let gap = heartbeat_gap(self.heartbeat_timeout());
+        self.update_source(id, |watched| {
+            watched.source.history.record(at, page, gap);
+            watched.source.clear_error();
+            watched.failure = None;
         });
         id
     }
 
-    fn take_recording(self, name: &str, text: &str) -> Result<(), String> {
-        let gap = gap_for(self.heartbeat_timeout());
-        for source in recording::read(text, gap).map_err(|error| format!("{name}: {error}."))? {
-            let id = self.add(source.into());
+    fn add_recording(self, name: &str, text: &str) -> Result<(), String> {
+        let gap = heartbeat_gap(self.heartbeat_timeout());
+        for source in recording::parse(text, gap).map_err(|error| format!("{name}: {error}."))? {
+            let id = self.add_source(source.into());
             if self.selected.get_untracked().is_none() {
                 self.selected.set(Some(id));
             }
         }
-        self.touch();
+        self.notify_sources();
         Ok(())
     }
 
-    fn find(self, is_it: impl Fn(&Watched) -> bool) -> Option<u32> {
-        self.watched.with_untracked(|all| all.iter().find(|one| is_it(one)).map(|one| one.id))
+    fn find_source(self, predicate: impl Fn(&TrackedSource) -> bool) -> Option<u32> {
+        self.tracked.with_untracked(|sources| {
+            sources.iter().find(|watched| predicate(watched)).map(|watched| watched.id)
+        })
     }
 
-    pub(crate) fn add(self, source: Source) -> u32 {
+    pub(crate) fn add_source(self, source: Source) -> u32 {
         let id = self.next_id();
-        let new = Watched {
+        let watched = TrackedSource {
             id,
             source,
             is_example: false,
             poller: None,
             headers: Headers::default(),
-            beside: Vec::new(),
+            extra_paths: Vec::new(),
             controller: None,
             failure: None,
-            took: None,
-            answered: None,
+            last_latency: None,
+            responded_at: None,
         };
-        self.watched.update_untracked(|all| all.push(new));
+        self.tracked.update_untracked(|sources| sources.push(watched));
         id
     }
 }
 
-/// Whether a name is that of a source, and says whose it is.
-fn is_called(one: &Watched, name: &str) -> bool {
-    *one.source.name == *name && !gather::is_named_after_page(name)
+/// Whether a source has this name, and the name identifies a process rather than a page.
+fn has_name(watched: &TrackedSource, name: &str) -> bool {
+    *watched.source.name == *name && !gather::is_named_after_page(name)
 }

@@ -2,64 +2,64 @@
 
 use leptos::prelude::*;
 
-use super::connect::DirectWays;
-use crate::base::text::short_list;
+use super::connect::AccessOptions;
+use crate::base::text::format_short_list;
 use crate::cluster::access::address;
-use crate::cluster::access::failure::{Asked, Failure};
+use crate::cluster::access::failure::{FailedRequest, FetchFailure};
 use crate::cluster::endpoints::paths::RING_PATHS;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::folds::Fold;
-use crate::web::doctor::widgets::prose::Command;
+use crate::web::doctor::widgets::folds::CollapsibleSection;
+use crate::web::doctor::widgets::prose::CommandBlock;
 
-/// A failing source: its number, name, address and the reason.
-type Failing = (u32, String, Asked, Failure);
+/// A failing source: its ID, its name, the request that failed, and the reason.
+type FailingSource = (u32, String, FailedRequest, FetchFailure);
 
 /// A panel for each failing source.
 #[component]
-pub(crate) fn Unreadable() -> impl IntoView {
+pub(crate) fn SourceFailures() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let failing = Memo::new(move |_| {
-        session.watched.with(|all| {
-            let failing = all.iter().filter_map(|one| {
-                let (asked, failure) = one.failure.clone()?;
-                Some((one.id, one.source.name.to_string(), asked, failure))
+        session.tracked.with(|sources| {
+            let failing = sources.iter().filter_map(|watched| {
+                let (request, failure) = watched.failure.clone()?;
+                Some((watched.id, watched.source.name.to_string(), request, failure))
             });
-            failing.collect::<Vec<Failing>>()
+            failing.collect::<Vec<FailingSource>>()
         })
     });
-    // Without any ring, the reader needs this first.
+    // Without any ring this is the most important section, so it starts open.
     let has_ring = Memo::new(move |_| session.has_ring());
     let title = move || {
-        let names = failing.with(|failing| Vec::from_iter(failing.iter().map(|one| one.1.clone())));
-        format!("Why {} can\u{2019}t be read from here, and what to do", short_list(&names, 3))
+        let names = failing.with(|failing| Vec::from_iter(failing.iter().map(|source| source.1.clone())));
+        format!("Why {} can\u{2019}t be read from here, and what to do", format_short_list(&names, 3))
     };
     view! {
         <Show when=move || failing.with(|failing| !failing.is_empty())>
-            <Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
+            <CollapsibleSection id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
                 <div class="failures" role="alert" id="failures">
-                    // Identified by content, so that an unchanged panel stays open.
-                    <For each=move || failing.get() key=|one| (one.0, one.3.what()) children=|failing| view! { <FailurePanel failing /> } />
+                    // Keyed by content, so that an unchanged panel stays open.
+                    <For each=move || failing.get() key=|source| (source.0, source.3.summary()) children=|failing| view! { <FailurePanel failing /> } />
                 </div>
-            </Fold>
+            </CollapsibleSection>
         </Show>
     }
 }
 
 #[component]
-fn FailurePanel(failing: Failing) -> impl IntoView {
+fn FailurePanel(failing: FailingSource) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let (id, name, asked, failure) = failing;
-    let curl = address::curl(&asked.address);
+    let (id, name, request, failure) = failing;
+    let curl = address::curl_command(&request.address);
     view! {
         <section class="problem failure" data-testid="failure" data-failure=failure.key()>
-            <p><strong><bdi>{name}</bdi></strong>": "{failure.what()}</p>
-            <span class="soft">{failure.why(&asked)}</span>
+            <p><strong><bdi>{name}</bdi></strong>": "{failure.summary()}</p>
+            <span class="soft">{failure.explanation(&request)}</span>
             <details>
                 <summary>"Check from a terminal"</summary>
-                <Command command=format!("{curl} | head -c 400") />
+                <CommandBlock command=format!("{curl} | head -c 400") />
             </details>
-            {failure.wants_paths().then(|| view! { <Paths /> })}
-            {failure.wants_cors().then(|| view! { <WaysRound asked=asked.clone() /> })}
+            {failure.needs_path_help().then(|| view! { <RingPathList /> })}
+            {failure.needs_cors_help().then(|| view! { <CorsWorkarounds request=request.clone() /> })}
             <div class="row">
                 <button type="button" class="chip" data-testid="failure-again" on:click=move |_| session.refresh(id)>"Ask again"</button>
             </div>
@@ -69,7 +69,7 @@ fn FailurePanel(failing: Failing) -> impl IntoView {
 
 /// The ring pages, and which components serve them.
 #[component]
-fn Paths() -> impl IntoView {
+fn RingPathList() -> impl IntoView {
     view! {
         <details data-testid="ring-paths">
             <summary>"Ring pages and which components serve them"</summary>
@@ -82,14 +82,14 @@ fn Paths() -> impl IntoView {
     }
 }
 
-/// What to do if the browser keeps the response from this page.
+/// What to do if the browser blocks this site from reading the response.
 #[component]
-fn WaysRound(asked: Asked) -> impl IntoView {
+fn CorsWorkarounds(request: FailedRequest) -> impl IntoView {
     view! {
         <div class="ways">
             <p>"Run this and paste what it prints, or use the bookmarklet under "<strong>"Options"</strong>":"</p>
-            <Command command=address::curl(&asked.address) />
-            <DirectWays address=asked.address needs_consent=asked.needs_consent />
+            <CommandBlock command=address::curl_command(&request.address) />
+            <AccessOptions address=request.address needs_consent=request.needs_consent />
         </div>
     }
 }

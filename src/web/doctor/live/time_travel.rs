@@ -1,4 +1,4 @@
-//! Goes back in time and to the present, and offers what can be done with the history.
+//! Controls for moving through the recorded responses, saving them, and continuing in the simulator.
 
 use leptos::prelude::*;
 
@@ -7,77 +7,83 @@ use crate::cluster::watch::Source;
 use crate::simulator::setup::from_ring::scenario_from_ring;
 use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::folds::Fold;
+use crate::web::doctor::widgets::folds::CollapsibleSection;
 use crate::web::handover::PendingScenario;
 
 #[component]
-pub(crate) fn Past() -> impl IntoView {
+pub(crate) fn HistoryControls() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let pending = expect_context::<PendingScenario>();
     let has_history = Memo::new(move |_| {
-        session.sources(|sources| sources.iter().any(|source| source.history.frames().nth(1).is_some()))
+        session.with_sources(|sources| sources.iter().any(|source| source.history.frames().nth(1).is_some()))
     });
     let title = move || match has_history.get() {
         true => "Go back in time, save a recording, or continue in the simulator".to_owned(),
         false => "Save a recording, or continue in the simulator".to_owned(),
     };
-    let frames = Memo::new(move |_| {
-        let frames = |source: &Source| Vec::from_iter(source.history.frames().map(|frame| frame.at));
-        session.selected_source(frames).unwrap_or_default()
+    let frame_times = Memo::new(move |_| {
+        let times_of = |source: &Source| Vec::from_iter(source.history.frames().map(|frame| frame.at));
+        session.with_selected_source(times_of).unwrap_or_default()
     });
-    let last = move || frames.with(|frames| frames.len().saturating_sub(1));
-    let place = move || match session.cursor.get() {
-        None => last(),
-        Some(at) => frames.with(|frames| frames.partition_point(|frame| *frame <= at).saturating_sub(1)),
+    let last_index = move || frame_times.with(|times| times.len().saturating_sub(1));
+    let current_index = move || match session.cursor.get() {
+        None => last_index(),
+        Some(at) => frame_times.with(|times| times.partition_point(|time| *time <= at).saturating_sub(1)),
     };
-    let go = move |place: usize| {
+    let go_to_frame = move |index: usize| {
         let at =
-            frames.with_untracked(|frames| frames.get(place).copied().filter(|_| place + 1 < frames.len()));
+            frame_times.with_untracked(|times| times.get(index).copied().filter(|_| index + 1 < times.len()));
         session.cursor.set(at);
     };
-    let text = move || {
-        let at = session.cursor.get().or_else(|| frames.with(|frames| frames.last().copied()));
+    let position_text = move || {
+        let at = session.cursor.get().or_else(|| frame_times.with(|times| times.last().copied()));
         let at = at.map(|at| at.to_rfc3339()).unwrap_or_default();
         let latest = if session.cursor.get().is_none() { " (latest)" } else { "" };
-        format!("Response {} of {}{latest}, {at}", place() + 1, frames.with(Vec::len))
+        format!("Response {} of {}{latest}, {at}", current_index() + 1, frame_times.with(Vec::len))
     };
     let problem = RwSignal::new(None::<String>);
-    let what_if = move |_| match session.ring(|shown| scenario_from_ring(shown.ring(), shown.now)) {
+    let open_in_simulator = move |_| match session
+        .with_ring_untracked(|ring_view| scenario_from_ring(ring_view.ring(), ring_view.now))
+    {
         Some(Ok(handover)) => pending.leave(handover),
         Some(Err(error)) => problem.set(Some(error.to_string())),
         None => {}
     };
     let save = move |_| {
-        let now = browser::clock().to_rfc3339();
+        let now = browser::wall_clock().to_rfc3339();
         let stamp: String = now.chars().filter(|c| c.is_ascii_digit() || *c == 'T').take(15).collect();
-        browser::download(&format!("ringside-recording-{stamp}.json"), &session.record(), "application/json");
+        browser::download(
+            &format!("ringside-recording-{stamp}.json"),
+            &session.to_recording(),
+            "application/json",
+        );
     };
-    let is_present = move || session.cursor.get().is_none();
+    let is_latest = move || session.cursor.get().is_none();
     view! {
-        <Fold id="past" title=Signal::derive(title)>
+        <CollapsibleSection id="past" title=Signal::derive(title)>
             <Show when=move || has_history.get()><Timeline /></Show>
             <div class="live-transport panel" role="group" aria-label="Time">
                 <div class="row">
-                    <button type="button" id="live-back" aria-label="Previous response" disabled=move || place() == 0
-                        on:click=move |_| go(place().saturating_sub(1))>"\u{2039}"</button>
-                    <input id="live-time" type="range" min="0" max=move || last().to_string() prop:value=move || place().to_string()
-                        aria-label="Time" aria-valuetext=text
+                    <button type="button" id="live-back" aria-label="Previous response" disabled=move || current_index() == 0
+                        on:click=move |_| go_to_frame(current_index().saturating_sub(1))>"\u{2039}"</button>
+                    <input id="live-time" type="range" min="0" max=move || last_index().to_string() prop:value=move || current_index().to_string()
+                        aria-label="Time" aria-valuetext=position_text
                         on:input=move |event| {
-                            if let Ok(place) = event_target_value(&event).parse() {
-                                go(place);
+                            if let Ok(index) = event_target_value(&event).parse() {
+                                go_to_frame(index);
                             }
                         } />
-                    <button type="button" id="live-forward" aria-label="Next response" disabled=is_present
-                        on:click=move |_| go(place() + 1)>"\u{203a}"</button>
-                    <button type="button" id="live-now" disabled=is_present on:click=move |_| session.cursor.set(None)>"Now"</button>
+                    <button type="button" id="live-forward" aria-label="Next response" disabled=is_latest
+                        on:click=move |_| go_to_frame(current_index() + 1)>"\u{203a}"</button>
+                    <button type="button" id="live-now" disabled=is_latest on:click=move |_| session.cursor.set(None)>"Now"</button>
                 </div>
-                <p class="note" id="live-when">{text}</p>
+                <p class="note" id="live-when">{position_text}</p>
                 <div class="row">
-                    <button type="button" id="what-if" on:click=what_if>"Continue in the simulator"</button>
+                    <button type="button" id="what-if" on:click=open_in_simulator>"Continue in the simulator"</button>
                     <button type="button" id="save-recording" on:click=save>"Save recording"</button>
                 </div>
                 <p class="error" role="alert">{move || problem.get()}</p>
             </div>
-        </Fold>
+        </CollapsibleSection>
     }
 }

@@ -1,4 +1,4 @@
-//! What became of every instance since the first page. Drag to go back in time.
+//! The timeline of every instance's state since the first response. Dragging in it goes back in time.
 
 use leptos::prelude::*;
 use web_sys::{PointerEvent, WheelEvent};
@@ -7,56 +7,57 @@ use crate::base::time::{Instant, WallTime};
 use crate::draw::geometry::Point;
 use crate::draw::real::observed;
 use crate::draw::snapshot::{History, Snapshot};
-use crate::draw::timeline::{TimeWindow, TimelinePicture};
+use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::drawing::{Drawing, Pointed};
-use crate::web::surface::{capture, point};
+use crate::web::doctor::widgets::drawing::{CanvasHandle, HoverReadout};
+use crate::web::surface::{capture_pointer, pointer_position};
 
-/// How far from a milestone the pointer still hits it.
-const SLACK: f64 = 3.0;
+/// How many pixels from a milestone the pointer still hits it.
+const HIT_TOLERANCE: f64 = 3.0;
 
 #[derive(Default)]
-struct Past {
+struct TimelineState {
     snapshot: Snapshot,
     history: History,
-    strip: TimelinePicture,
-    /// The time range shown, if the reader has chosen one.
+    picture: TimelineDiagram,
+    /// The time range shown, if the user has zoomed.
     window: Option<TimeWindow>,
     hover: Option<Hover>,
     start: Option<WallTime>,
     is_pressed: bool,
 }
 
-impl Past {
-    /// Everything seen so far with a margin, at least half a minute.
-    fn shown_window(&self) -> TimeWindow {
+impl TimelineState {
+    /// The zoomed range, or else the whole history with a margin, at least half a minute.
+    fn visible_window(&self) -> TimeWindow {
         let end = self.history.explored.max(Instant::from_nanos(30_000_000_000));
         self.window.unwrap_or(TimeWindow { from: Instant::START, to: end + end.since(Instant::START) / 20 })
     }
 
-    /// The instant at a distance from the left edge; `None` for the right end, which stands for the present.
+    /// The time at position `x`; `None` for the right end, which means the present.
     fn time_at(&self, x: f64) -> Option<WallTime> {
-        let at = self.strip.instant_at(x);
-        self.start.filter(|_| at < self.history.explored).map(|start| observed::wall_of(start, at))
+        let at = self.picture.instant_at(x);
+        self.start.filter(|_| at < self.history.explored).map(|start| observed::to_wall_time(start, at))
     }
 
-    /// What is under the pointer.
+    /// Describes what is under the pointer.
     fn describe(&self) -> String {
         let name = |node: u32| self.snapshot.nodes.get(node as usize).map_or("", |node| &*node.name);
         let time = |at: Instant| {
-            self.start.map(|start| observed::wall_of(start, at).to_rfc3339()).unwrap_or_default()
+            self.start.map(|start| observed::to_wall_time(start, at).to_rfc3339()).unwrap_or_default()
         };
         match self.hover {
             Some(Hover::Node(node)) => name(node).to_owned(),
             Some(Hover::Lane { node, at }) => {
-                let phase = self.history.lanes.get(node as usize).map_or("", |lane| lane.at(at).name());
+                let phase = self.history.lanes.get(node as usize).map_or("", |lane| lane.phase_at(at).name());
                 let phase = if phase == "not started" { "not in the ring yet" } else { phase };
                 format!("{} at {}: {phase}", name(node), time(at))
             }
-            Some(Hover::Milestone(place)) => {
-                let milestone = self.history.milestones.get(place);
-                milestone.map_or(String::new(), |one| format!("{} {}", time(one.at), one.text))
+            Some(Hover::Milestone(index)) => {
+                let milestone = self.history.milestones.get(index);
+                milestone
+                    .map_or(String::new(), |milestone| format!("{} {}", time(milestone.at), milestone.text))
             }
             _ => String::new(),
         }
@@ -66,77 +67,78 @@ impl Past {
 #[component]
 pub(crate) fn Timeline() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let drawing = Drawing::new(Past::default(), |past, size, scene| {
-        let look = Interaction { hover: past.hover, ..Interaction::default() };
-        let window = past.shown_window();
-        past.strip.paint(&past.history, &past.snapshot, window, &look, size, scene);
+    let drawing = CanvasHandle::new(TimelineState::default(), |state, size, scene| {
+        let interaction = Interaction { hover: state.hover, ..Interaction::default() };
+        let window = state.visible_window();
+        state.picture.paint(&state.history, &state.snapshot, window, &interaction, size, scene);
         false
     });
-    let (words, summary) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
+    let (text, summary) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
     Effect::new(move || {
         let Some((start, end)) = session.extent() else { return };
         let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected.get());
-        let place = session.watched.with(|all| all.iter().position(|one| Some(one.id) == selected));
-        drawing.with(|past| {
-            past.start = Some(start);
-            (past.snapshot, past.history) =
-                session.sources(|sources| observed::timeline(sources, place.unwrap_or_default(), at));
+        let source_index =
+            session.tracked.with(|sources| sources.iter().position(|watched| Some(watched.id) == selected));
+        drawing.with(|state| {
+            state.start = Some(start);
+            (state.snapshot, state.history) = session
+                .with_sources(|sources| observed::timeline(sources, source_index.unwrap_or_default(), at));
             summary.set(format!(
                 "Timeline of {} instances with {} changes. The list of changes below has the same data.",
-                past.history.lanes.len(),
-                past.history.milestones.len()
+                state.history.lanes.len(),
+                state.history.milestones.len()
             ));
-            words.set(past.describe());
+            text.set(state.describe());
         });
         drawing.repaint();
     });
     let hover = move |at: Option<Point>| {
-        drawing.with(|past| {
-            past.hover = at.and_then(|at| past.strip.hit(at, SLACK));
-            words.set(past.describe());
+        drawing.with(|state| {
+            state.hover = at.and_then(|at| state.picture.hit_test(at, HIT_TOLERANCE));
+            text.set(state.describe());
         });
         drawing.repaint();
     };
-    let go = move |x: f64| {
-        if let Some(to) = drawing.with(|past| past.time_at(x)) {
+    let seek = move |x: f64| {
+        if let Some(to) = drawing.with(|state| state.time_at(x)) {
             session.cursor.set(to);
         }
     };
-    let down = move |event: PointerEvent| {
+    let on_pointer_down = move |event: PointerEvent| {
         if event.button() != 0 {
             return;
         }
-        capture(&event);
-        let at = point(&event);
-        let x = drawing.with(|past| {
-            past.is_pressed = true;
-            match past.strip.hit(at, SLACK) {
-                // Just after it, so that it has happened.
-                Some(Hover::Milestone(place)) => {
-                    Some(past.strip.x_of(past.history.milestones.get(place)?.at) + 0.5)
+        capture_pointer(&event);
+        let at = pointer_position(&event);
+        let x = drawing.with(|state| {
+            state.is_pressed = true;
+            match state.picture.hit_test(at, HIT_TOLERANCE) {
+                // Seek just past the milestone, so that it has happened.
+                Some(Hover::Milestone(index)) => {
+                    Some(state.picture.x_of(state.history.milestones.get(index)?.at) + 0.5)
                 }
                 _ => None,
             }
         });
-        go(x.flatten().unwrap_or(at.x));
+        seek(x.flatten().unwrap_or(at.x));
     };
-    let moved = move |event: PointerEvent| match drawing.with(|past| past.is_pressed) {
-        Some(true) => go(point(&event).x),
-        _ => hover(Some(point(&event))),
+    let on_pointer_move = move |event: PointerEvent| match drawing.with(|state| state.is_pressed) {
+        Some(true) => seek(pointer_position(&event).x),
+        _ => hover(Some(pointer_position(&event))),
     };
-    let released = move |_: PointerEvent| {
-        drawing.with(|past| past.is_pressed = false);
+    let on_release = move |_: PointerEvent| {
+        drawing.with(|state| state.is_pressed = false);
     };
-    let show = move |window: &dyn Fn(&Past) -> Option<TimeWindow>| {
-        drawing.with(|past| past.window = window(past));
+    let set_window = move |new_window: &dyn Fn(&TimelineState) -> Option<TimeWindow>| {
+        drawing.with(|state| state.window = new_window(state));
         drawing.repaint();
     };
-    let wheel = move |event: WheelEvent| {
+    let on_wheel = move |event: WheelEvent| {
         event.prevent_default();
         let factor = (-event.delta_y() / 240.0).exp2().clamp(0.25, 4.0);
-        show(&|past| {
-            let mut window = past.shown_window();
-            window.zoom_at(past.strip.instant_at(f64::from(event.offset_x())), factor);
+        set_window(&|state| {
+            let mut window = state.visible_window();
+            window.zoom_at(state.picture.instant_at(f64::from(event.offset_x())), factor);
             Some(window)
         });
     };
@@ -144,10 +146,10 @@ pub(crate) fn Timeline() -> impl IntoView {
         <figure class="copies-figure timeline">
             <div class="canvas-box">
                 <canvas class="live-canvas" data-testid="canvas-timeline" tabindex="0" role="img" aria-label=move || summary.get() node_ref=drawing.node
-                    on:pointerdown=down on:pointermove=moved on:pointerup=released on:pointercancel=released
-                    on:pointerleave=move |_| hover(None) on:wheel=wheel on:dblclick=move |_| show(&|_| None)></canvas>
+                    on:pointerdown=on_pointer_down on:pointermove=on_pointer_move on:pointerup=on_release on:pointercancel=on_release
+                    on:pointerleave=move |_| hover(None) on:wheel=on_wheel on:dblclick=move |_| set_window(&|_| None)></canvas>
             </div>
-            <Pointed words hint="Drag to go back in time, scroll to zoom, double-click to show everything." />
+            <HoverReadout text hint="Drag to go back in time, scroll to zoom, double-click to show everything." />
         </figure>
     }
 }

@@ -1,4 +1,4 @@
-//! What logs say: incidents, routine lines, a timeline, and unknown lines.
+//! The report on the logs: incidents, routine lines, a timeline, and unknown lines.
 
 pub(super) mod progress;
 pub(super) mod reader;
@@ -12,163 +12,166 @@ use leptos::prelude::*;
 use timeline::LogTimeline;
 
 use super::session::ClusterSession;
-use super::widgets::folds::{Fold, finding, unless_told};
-use super::widgets::prose::{cut, outside, prose, told};
+use super::widgets::folds::{CollapsibleSection, finding_view, unless_in_summary};
+use super::widgets::prose::{expandable_list, external_link, labelled_text, prose};
 use crate::base::{query, text};
-use crate::doctor::logs::{Evidence, Incident, Reading, Related, UnknownLine, Verdict};
-use crate::doctor::rings::{Finding, Part};
+use crate::doctor::logs::{EvidenceLine, Incident, LogReport, RelatedLines, UnknownLine, Verdict};
+use crate::doctor::rings::{Finding, IncidentSection};
 use crate::sim::experiment::catalog;
 
-/// Lines of evidence shown at first.
-const EVIDENCE: usize = 4;
-/// Links shown at first.
-const LINKS: usize = 3;
-/// Peers named at first.
-const PEERS: usize = 12;
-/// Kinds of unknown lines shown at first.
-const UNKNOWN: usize = 12;
+const INITIAL_EVIDENCE_LINES: usize = 4;
+const INITIAL_LINKS: usize = 3;
+const INITIAL_PEERS: usize = 12;
+const INITIAL_UNKNOWN_KINDS: usize = 12;
 
 #[component]
-pub(super) fn Logs() -> impl IntoView {
+pub(super) fn LogSection() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let has_ring = Memo::new(move |_| session.has_ring());
-    move || session.log.get().map(|reading| view! { <Log reading has_ring=has_ring.get() /> })
+    move || session.log.get().map(|report| view! { <LogReportView report has_ring=has_ring.get() /> })
 }
 
 #[component]
-fn Log(reading: Arc<Reading>, has_ring: bool) -> impl IntoView {
-    let (routine, told) = reading.incidents.iter().partition::<Vec<_>, _>(|incident| incident.routine);
-    let told = Vec::from_iter(told.into_iter().cloned());
-    let line = |one: &Incident| Related { id: one.id.clone(), title: one.title.clone(), count: one.count };
-    let routine = Vec::from_iter(routine.into_iter().map(line));
-    let most = told.first().map_or(Verdict::Unknown, |first| first.verdict);
-    let unknown = reading.unknown.clone();
-    let others = reading.unknown_others;
+fn LogReportView(report: Arc<LogReport>, has_ring: bool) -> impl IntoView {
+    let (routine, incidents) = report.incidents.iter().partition::<Vec<_>, _>(|incident| incident.routine);
+    let incidents = Vec::from_iter(incidents.into_iter().cloned());
+    let to_related = |incident: &Incident| RelatedLines {
+        id: incident.id.clone(),
+        title: incident.title.clone(),
+        count: incident.count,
+    };
+    let routine = Vec::from_iter(routine.into_iter().map(to_related));
+    let top_urgency = incidents.first().map_or(Verdict::Unknown, |first| first.verdict);
+    let unknown = report.unknown.clone();
+    let others = report.unknown_others;
     view! {
-        <Fold id="part-log" title=title(&reading, told.len())>
-            <p class="note" id="doctor-totals">{totals(&reading)}</p>
-            {told.is_empty().then(|| view! { <p class="soft">"No incidents"</p> })}
+        <CollapsibleSection id="part-log" title=section_title(&report, incidents.len())>
+            <p class="note" id="doctor-totals">{describe_totals(&report)}</p>
+            {incidents.is_empty().then(|| view! { <p class="soft">"No incidents"</p> })}
             <ul class="findings" id="incidents">
-                {told.into_iter().enumerate().map(|(place, incident)| {
-                    // Shows the first incident and equally urgent ones, up to a screenful.
-                    let is_open = place == 0 || place < 3 && incident.verdict == most && most > Verdict::Harmless;
-                    one(incident, place == 0, is_open, has_ring)
+                {incidents.into_iter().enumerate().map(|(index, incident)| {
+                    // Opens the first incident and equally urgent ones, up to a screenful.
+                    let is_open = index == 0 || index < 3 && incident.verdict == top_urgency && top_urgency > Verdict::Harmless;
+                    incident_view(incident, index == 0, is_open, has_ring)
                 }).collect_view()}
             </ul>
-            {counted(Some("routine"), routine, |lines| format!("Routine: {lines} you can ignore"))}
-            <LogTimeline moments=reading.timeline.clone() />
-            {(!unknown.is_empty()).then(|| view! { <Unknown unknown others /> })}
-        </Fold>
+            {line_counts(Some("routine"), routine, |lines| format!("Routine: {lines} you can ignore"))}
+            <LogTimeline events=report.timeline.clone() />
+            {(!unknown.is_empty()).then(|| view! { <UnknownLines unknown others /> })}
+        </CollapsibleSection>
     }
 }
 
-/// `What the logs say: 2 incidents in 42 lines`
-fn title(reading: &Reading, incidents: usize) -> String {
-    let logs = if reading.totals.files.len() > 1 { "logs say" } else { "log says" };
+/// For example, `What the logs say: 2 incidents in 42 lines`.
+fn section_title(report: &LogReport, incidents: usize) -> String {
+    let subject = if report.totals.files.len() > 1 { "logs say" } else { "log says" };
     let incidents = text::plural(incidents as u64, "incident");
-    format!("What the {logs}: {incidents} in {}", text::plural(reading.totals.lines, "line"))
+    format!("What the {subject}: {incidents} in {}", text::plural(report.totals.lines, "line"))
 }
 
-fn totals(reading: &Reading) -> String {
-    let totals = &reading.totals;
-    let mut said = format!(
+fn describe_totals(report: &LogReport) -> String {
+    let totals = &report.totals;
+    let mut summary = format!(
         "{}, {} recognised, {}, {}",
         text::plural(totals.lines, "line"),
-        text::count(totals.matched),
+        text::format_count(totals.matched),
         text::plural(totals.errors, "error"),
         text::plural(totals.warnings, "warning")
     );
     if let (Some(first), Some(last)) = (totals.first, totals.last) {
-        said += &format!(", {} to {}", first.to_text(), last.to_text());
+        summary += &format!(", {} to {}", first.to_rfc3339(), last.to_rfc3339());
     }
-    said += &format!(", from {}", text::plural(totals.pods.len() as u64, "pod"));
+    summary += &format!(", from {}", text::plural(totals.pods.len() as u64, "pod"));
     if !totals.versions.is_empty() {
-        said += &format!(", Loki {}", totals.versions.join(", "));
+        summary += &format!(", Loki {}", totals.versions.join(", "));
     }
-    said.push('.');
-    totals.left_out.notes().iter().for_each(|note| said += &format!(" {note}"));
-    said
+    summary.push('.');
+    totals.left_out.notes().iter().for_each(|note| summary += &format!(" {note}"));
+    summary
 }
 
-fn one(incident: Incident, is_first: bool, is_open: bool, has_ring: bool) -> impl IntoView {
+fn incident_view(incident: Incident, is_first: bool, is_open: bool, has_ring: bool) -> impl IntoView {
     let urgency = incident.verdict;
     let (id, title) = (incident.id.clone(), incident.title.clone());
     let incident = Arc::new(incident);
-    finding(urgency, urgency.title(), id, title, is_open, move || body(&incident, is_first, has_ring))
+    finding_view(urgency, urgency.title(), id, title, is_open, move || {
+        incident_body(&incident, is_first, has_ring)
+    })
 }
 
-fn body(incident: &Incident, is_first: bool, has_ring: bool) -> impl IntoView + use<> {
-    // The answer already has parts of the most urgent incident.
-    let tells = move |part: Part| move |found: &Finding| is_first && found.repeats.contains(&part);
+fn incident_body(incident: &Incident, is_first: bool, has_ring: bool) -> impl IntoView + use<> {
+    // The summary at the top already shows parts of the most urgent incident.
+    let repeats_part =
+        move |part: IncidentSection| move |candidate: &Finding| is_first && candidate.repeats.contains(&part);
     let evidence = incident.evidence.clone();
     let is_urgent = incident.verdict > Verdict::Harmless;
     let links = if is_urgent { incident.links.clone() } else { Vec::new() };
     view! {
         <p>{prose(&incident.happened)}</p>
-        {unless_told(&incident.why, tells(Part::Why), |why| view! { <p>{prose(why)}</p> })}
-        {incident.until.as_deref().and_then(|until| told("Wait until", until))}
+        {unless_in_summary(&incident.why, repeats_part(IncidentSection::Why), |reason| view! { <p>{prose(reason)}</p> })}
+        {incident.until.as_deref().and_then(|until| labelled_text("Wait until", until))}
         {match is_urgent && has_ring && incident.asks_rings {
-            // What to do follows from them, not from this line.
+            // The advice follows from the ring pages, not from this line.
             true => view! { <p class="note">"The ring pages that you gave answer that: see the top of this page."</p> }.into_any(),
             false => view! {
-                {is_urgent.then(|| unless_told(&incident.check, tells(Part::Check), |check| told("Check", check)))}
-                {is_urgent.then(|| unless_told(&incident.advice(), tells(Part::Fix), |fix| told("Do", fix)))}
+                {is_urgent.then(|| unless_in_summary(&incident.check, repeats_part(IncidentSection::Check), |check| labelled_text("Check", check)))}
+                {is_urgent.then(|| unless_in_summary(&incident.advice(), repeats_part(IncidentSection::Fix), |fix| labelled_text("Do", fix)))}
             }.into_any(),
         }}
-        {peers(incident)}
-        {counted(None, incident.reasons.clone(), |lines| format!("Reason given: {lines}"))}
-        {counted(None, incident.symptoms.clone(), |lines| format!("Caused by this: {lines}"))}
+        {peer_list(incident)}
+        {line_counts(None, incident.reasons.clone(), |lines| format!("Reason given: {lines}"))}
+        {line_counts(None, incident.symptoms.clone(), |lines| format!("Caused by this: {lines}"))}
         {(!evidence.is_empty()).then(|| view! {
-            <ul class="evidence" aria-label="Lines">{cut(evidence, EVIDENCE, "lines", line)}</ul>
+            <ul class="evidence" aria-label="Lines">{expandable_list(evidence, INITIAL_EVIDENCE_LINES, "lines", evidence_row)}</ul>
         })}
         {(!links.is_empty()).then(|| view! {
-            <ul class="doctor-links" aria-label="Threads">{cut(links, LINKS, "links", |link| view! { <li>{outside(link)}</li> })}</ul>
+            <ul class="doctor-links" aria-label="Threads">{expandable_list(links, INITIAL_LINKS, "links", |link| view! { <li>{external_link(link)}</li> })}</ul>
         })}
         {incident.versions.clone().map(|versions| view! { <p class="soft">{versions}</p> })}
-        {incident.scenario.as_deref().map(show_me)}
+        {incident.scenario.as_deref().map(scenario_link)}
     }
 }
 
-/// A link to a scenario that shows the same.
-pub(super) fn show_me(scenario: &str) -> impl IntoView + use<> {
+/// A link to a simulator scenario that shows the same problem.
+pub(super) fn scenario_link(scenario: &str) -> impl IntoView + use<> {
     let title = catalog::find(scenario).map(|scenario| scenario.title);
-    let address = format!("#/simulate?{}", query::write([("scenario", scenario)]));
+    let url = format!("#/simulate?{}", query::encode([("scenario", scenario)]));
     view! {
         <p class="doctor-show">
-            <a class="button" data-testid="show-me" href=address>"Show me"</a>
+            <a class="button" data-testid="show-me" href=url>"Show me"</a>
             <span class="soft">"In the simulator: "{title}</span>
         </p>
     }
 }
 
-fn peers(incident: &Incident) -> Option<impl IntoView + use<>> {
+fn peer_list(incident: &Incident) -> Option<impl IntoView + use<>> {
     let peers = incident.peers.clone();
     (peers.len() > 1).then(|| {
         view! {
             <p class="told"><strong>"About: "</strong></p>
             <ul class="doctor-peers">
-                {cut(peers, PEERS, "names", |peer| view! {
-                    <li><bdi class="mono">{peer.name.clone()}</bdi>" "<span class="soft">{format!("{}\u{d7}", text::count(peer.count))}</span></li>
+                {expandable_list(peers, INITIAL_PEERS, "names", |peer| view! {
+                    <li><bdi class="mono">{peer.name.clone()}</bdi>" "<span class="soft">{format!("{}\u{d7}", text::format_count(peer.count))}</span></li>
                 })}
             </ul>
         }
     })
 }
 
-/// Kinds of lines with how many there are, folded. The title says how many lines that makes.
-fn counted(
+/// A collapsed list of kinds of lines with their counts. `title` gets the total, such as "3 lines".
+fn line_counts(
     id: Option<&'static str>,
-    all: Vec<Related>,
+    kinds: Vec<RelatedLines>,
     title: fn(String) -> String,
 ) -> Option<impl IntoView + use<>> {
-    let lines = text::plural(all.iter().map(|one| one.count).sum(), "line");
-    (!all.is_empty()).then(|| {
+    let lines = text::plural(kinds.iter().map(|kind| kind.count).sum(), "line");
+    (!kinds.is_empty()).then(|| {
         view! {
             <details class="related" id=id>
                 <summary>{title(lines)}</summary>
                 <ul>
-                    {all.into_iter().map(|one| view! {
-                        <li>{one.title}" "<span class="soft">{format!("{}\u{d7}, ", text::count(one.count))}<span class="mono">{one.id}</span></span></li>
+                    {kinds.into_iter().map(|kind| view! {
+                        <li>{kind.title}" "<span class="soft">{format!("{}\u{d7}, ", text::format_count(kind.count))}<span class="mono">{kind.id}</span></span></li>
                     }).collect_view()}
                 </ul>
             </details>
@@ -176,8 +179,7 @@ fn counted(
     })
 }
 
-/// A log line as plain text.
-fn line(evidence: &Evidence) -> impl IntoView + use<> {
+fn evidence_row(evidence: &EvidenceLine) -> impl IntoView + use<> {
     view! {
         <li data-testid="evidence">
             <span class="soft"><bdi>{evidence.file.clone()}</bdi>{format!(":{}", evidence.line)}</span>
@@ -188,16 +190,16 @@ fn line(evidence: &Evidence) -> impl IntoView + use<> {
 
 /// Unknown lines are counted and shown, never interpreted.
 #[component]
-fn Unknown(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
+fn UnknownLines(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
     let count = unknown.iter().map(|line| line.count).sum::<u64>() + others;
     view! {
         <section class="panel" aria-labelledby="unknown-title" id="unknown">
             <h2 id="unknown-title">"Unknown warnings and errors"</h2>
             <p class="note">{format!("{} that Ringside doesn\u{2019}t know. They don\u{2019}t count for the verdict.", text::plural(count, "line"))}</p>
             <ul class="evidence">
-                {cut(unknown, UNKNOWN, "kinds", |line| view! {
+                {expandable_list(unknown, INITIAL_UNKNOWN_KINDS, "kinds", |line| view! {
                     <li data-testid="unknown">
-                        <span class="soft">{format!("{}\u{d7} {}, ", text::count(line.count), line.level)}<bdi>{line.example.file.clone()}</bdi>{format!(":{}", line.example.line)}</span>
+                        <span class="soft">{format!("{}\u{d7} {}, ", text::format_count(line.count), line.level)}<bdi>{line.example.file.clone()}</bdi>{format!(":{}", line.example.line)}</span>
                         <bdi class="mono">{line.text.clone()}</bdi>
                     </li>
                 })}

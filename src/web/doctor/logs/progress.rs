@@ -1,96 +1,97 @@
-//! Has logs read in the background, and shows how far that is.
+//! Starts and cancels reading the logs in the background, and shows the progress.
 
 use leptos::prelude::*;
 
-use super::reader::{Log, Progress};
-use super::worker::{Job, Told};
+use super::reader::{LogFile, ReadProgress};
+use super::worker::{JobEvent, LogJob};
 use crate::base::text;
-use crate::web::doctor::session::{ClusterSession, Content, Stage};
+use crate::web::doctor::session::{ClusterSession, FileContent, LogReadState};
 
 impl ClusterSession {
-    /// Reads the logs, if they are not those that were read last.
+    /// Starts reading the logs, unless they are the same ones as last time.
     pub(crate) fn read_logs(self) {
-        let (ids, logs) = self.papers.with_untracked(|papers| {
-            let logs = papers.iter().filter(|one| matches!(one.content, Content::Log));
-            logs.map(|one| (one.id, Log { name: one.name.clone(), blob: one.blob.clone() }))
-                .unzip::<_, _, Vec<u32>, Vec<Log>>()
+        let (ids, logs) = self.files.with_untracked(|files| {
+            let logs = files.iter().filter(|file| matches!(file.content, FileContent::Log));
+            logs.map(|file| (file.id, LogFile { name: file.name.clone(), blob: file.blob.clone() }))
+                .unzip::<_, _, Vec<u32>, Vec<LogFile>>()
         });
-        if self.asked.with_value(|asked| *asked == ids) {
+        if self.last_read_logs.with_value(|previous_ids| *previous_ids == ids) {
             return;
         }
-        self.asked.set_value(ids);
-        self.reading.set(None);
-        self.job.set_value(None);
+        self.last_read_logs.set_value(ids);
+        self.raw_log_report.set(None);
+        self.log_job.set_value(None);
         if logs.is_empty() {
-            return self.stage.set(Stage::Idle);
+            return self.log_state.set(LogReadState::Idle);
         }
-        let of = logs.iter().map(|log| log.blob.size()).sum();
-        self.stage.set(Stage::Running(Progress { of, ..Progress::default() }));
-        let job = Job::start(logs, move |told| match told {
-            Told::Progress(progress) => self.stage.set(Stage::Running(progress)),
-            Told::OnPage(why) => self.on_page.set(Some(why)),
-            Told::Failed(why) => self.stage.set(Stage::Failed(why)),
-            Told::Done(reading) => {
-                self.reading.set(Some(*reading));
-                self.stage.set(Stage::Idle);
+        let total_bytes = logs.iter().map(|log| log.blob.size()).sum();
+        self.log_state.set(LogReadState::Running(ReadProgress { total_bytes, ..ReadProgress::default() }));
+        let job = LogJob::start(logs, move |event| match event {
+            JobEvent::Progress(progress) => self.log_state.set(LogReadState::Running(progress)),
+            JobEvent::FellBack(reason) => self.worker_error.set(Some(reason)),
+            JobEvent::Failed(reason) => self.log_state.set(LogReadState::Failed(reason)),
+            JobEvent::Done(report) => {
+                self.raw_log_report.set(Some(*report));
+                self.log_state.set(LogReadState::Idle);
             }
         });
-        self.job.set_value(Some(job));
+        self.log_job.set_value(Some(job));
     }
 
-    /// Reads them after all.
+    /// Restarts reading after a cancellation or a failure.
     fn read_logs_again(self) {
-        self.asked.set_value(Vec::new());
+        self.last_read_logs.set_value(Vec::new());
         self.read_logs();
     }
 
     /// Stops reading logs. Other inputs stay.
     fn stop_reading_logs(self) {
-        self.job.set_value(None);
-        self.stage.set(Stage::Cancelled);
+        self.log_job.set_value(None);
+        self.log_state.set(LogReadState::Cancelled);
     }
 }
 
 #[component]
 pub(crate) fn LogProgress() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let running = Memo::new(move |_| matches!(session.stage.get(), Stage::Running(_)));
-    let progress = move || match session.stage.get() {
-        Stage::Running(progress) => progress,
-        _ => Progress::default(),
+    let is_running = Memo::new(move |_| matches!(session.log_state.get(), LogReadState::Running(_)));
+    let progress = move || match session.log_state.get() {
+        LogReadState::Running(progress) => progress,
+        _ => ReadProgress::default(),
     };
-    let share = move || progress().read / progress().of.max(1.0);
-    let words = move || {
-        let Progress { read, of, lines } = progress();
-        let (read, of) = (text::bytes(read as usize), text::bytes(of as usize));
-        format!("{read} of {of}, {} lines", text::count(lines as u64))
+    let fraction = move || progress().bytes_read / progress().total_bytes.max(1.0);
+    let progress_text = move || {
+        let ReadProgress { bytes_read, total_bytes, lines } = progress();
+        let (read_text, total_text) =
+            (text::format_bytes(bytes_read as usize), text::format_bytes(total_bytes as usize));
+        format!("{read_text} of {total_text}, {} lines", text::format_count(lines as u64))
     };
     view! {
-        {move || running.get().then(|| view! {
+        {move || is_running.get().then(|| view! {
             <div class="doctor-progress" id="doctor-progress">
-                <progress max="1" prop:value=share aria-label="Logs read"></progress>
-                <span class="note">{words}</span>
+                <progress max="1" prop:value=fraction aria-label="Logs read"></progress>
+                <span class="note">{progress_text}</span>
                 <button type="button" class="chip" id="doctor-cancel" on:click=move |_| session.stop_reading_logs()>"Cancel"</button>
             </div>
         })}
-        {move || match session.stage.get() {
-            Stage::Cancelled => Some(view! {
+        {move || match session.log_state.get() {
+            LogReadState::Cancelled => Some(view! {
                 <div class="strip" id="doctor-cancelled">
                     <p>"Cancelled. The verdict leaves these logs out."</p>
                     <button type="button" class="chip" on:click=move |_| session.read_logs_again()>"Read them"</button>
                 </div>
             }.into_any()),
-            Stage::Failed(why) => Some(view! {
+            LogReadState::Failed(reason) => Some(view! {
                 <div class="problem" id="doctor-failed" role="alert">
-                    <p>{format!("Could not read the logs. {why}")}</p>
+                    <p>{format!("Could not read the logs. {reason}")}</p>
                     <button type="button" class="quiet" on:click=move |_| session.read_logs_again()>"Try again"</button>
                 </div>
             }.into_any()),
             _ => None,
         }}
-        {move || session.on_page.get().map(|why| view! {
+        {move || session.worker_error.get().map(|reason| view! {
             <p class="note warn" id="doctor-on-page">
-                {format!("! The background worker didn\u{2019}t start ({why}). This page reads the logs itself, so it \
+                {format!("! The background worker didn\u{2019}t start ({reason}). This page reads the logs itself, so it \
                           may respond slowly.")}
             </p>
         })}

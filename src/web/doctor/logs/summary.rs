@@ -1,39 +1,40 @@
-//! The story behind the verdict, as far as logs tell it: a few events, and when each pod ran.
+//! The key events from the logs that led to the verdict, and when each pod ran.
 
 use leptos::prelude::*;
 
-use super::timeline::{Lanes, are_few_pods};
+use super::timeline::{PodLanes, fits_beside_verdict};
 use crate::base::time::WallTime;
-use crate::doctor::logs::report::lanes::lanes;
-use crate::doctor::logs::{Moment, MomentKind, Reading, Stamp};
+use crate::doctor::logs::report::lanes::build_lanes;
+use crate::doctor::logs::{LogEvent, LogEventKind, LogReport, LogTime};
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::verdict::diagnosis::Judgement;
-use crate::web::doctor::verdict::moment;
+use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
+use crate::web::doctor::verdict::local_time;
 
-/// More events are in the fold about the logs.
-const TOLD: usize = 5;
+/// Further events are in the section about the logs.
+const MAX_EVENTS: usize = 5;
 
-/// The story begins so many seconds before the trouble.
-const BEFORE: i64 = 120;
+/// The list starts this many seconds before the problem.
+const LEAD_SECS: i64 = 120;
 
-/// Whether there is a picture of when each pod ran, small enough to stand beside the verdict.
-pub(crate) fn has_lanes(log: &Reading) -> bool {
-    are_few_pods(&log.timeline) && lanes(&log.timeline).is_some()
+/// Whether there is a diagram of when each pod ran that is small enough to go beside the verdict.
+pub(crate) fn has_lanes(log: &LogReport) -> bool {
+    fits_beside_verdict(&log.timeline) && build_lanes(&log.timeline).is_some()
 }
 
-/// Nothing if there is only one event: the headline has it already.
+/// Renders nothing if there is only one event, because the headline already has it.
 #[component]
-pub(crate) fn Story() -> impl IntoView {
-    let (session, judgement) = (expect_context::<ClusterSession>(), expect_context::<Judgement>());
-    let since = judgement.part(|judged| judged.situation.since);
+pub(crate) fn KeyEvents() -> impl IntoView {
+    let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
+    let since = diagnosis.select(|result| result.situation.since);
     let events = Memo::new(move |_| {
         let log = session.log.get();
-        let told = log.map(|log| telling(&log.timeline, since.get().flatten())).unwrap_or_default();
-        if told.len() > 1 { told } else { Vec::new() }
+        let selected =
+            log.map(|log| select_key_events(&log.timeline, since.get().flatten())).unwrap_or_default();
+        if selected.len() > 1 { selected } else { Vec::new() }
     });
-    let row = |event: Moment| {
+    let row = |event: LogEvent| {
         let at = WallTime::from_unix_nanos(event.at.0.into());
-        view! { <li data-testid="event"><span class="mono soft">{moment(at)}</span><span>{event.text}</span></li> }
+        view! { <li data-testid="event"><span class="mono soft">{local_time(at)}</span><span>{event.text}</span></li> }
     };
     view! {
         <Show when=move || events.with(|events| !events.is_empty())>
@@ -44,24 +45,29 @@ pub(crate) fn Story() -> impl IntoView {
     }
 }
 
-/// The events that led to the trouble, or the first ones if there is none. Without those of normal starts and stops, if there are many.
-fn telling(timeline: &[Moment], since: Option<WallTime>) -> Vec<Moment> {
-    let is_routine = |moment: &Moment| {
-        matches!(moment.kind, MomentKind::Start | MomentKind::Joined | MomentKind::Up | MomentKind::Stopped)
+/// The events that led to the problem, or the first ones if there is no problem. If there are many, normal
+/// starts and stops are left out.
+fn select_key_events(timeline: &[LogEvent], since: Option<WallTime>) -> Vec<LogEvent> {
+    let is_routine = |event: &LogEvent| {
+        matches!(
+            event.kind,
+            LogEventKind::Start | LogEventKind::Joined | LogEventKind::Up | LogEventKind::Stopped
+        )
     };
-    let begins =
-        since.and_then(|since| i64::try_from(since.unix_nanos()).ok()).map(|at| Stamp(at).plus(-BEFORE));
-    let near = timeline.iter().filter(|moment| Some(moment.at) >= begins);
-    let is_short = near.clone().nth(TOLD).is_none();
-    near.filter(|moment| is_short || !is_routine(moment)).take(TOLD).cloned().collect()
+    let window_start = since
+        .and_then(|since| i64::try_from(since.unix_nanos()).ok())
+        .map(|at| LogTime(at).plus_secs(-LEAD_SECS));
+    let in_window = timeline.iter().filter(|event| Some(event.at) >= window_start);
+    let is_short = in_window.clone().nth(MAX_EVENTS).is_none();
+    in_window.filter(|event| is_short || !is_routine(event)).take(MAX_EVENTS).cloned().collect()
 }
 
-/// When each pod ran.
+/// The diagram of when each pod ran.
 #[component]
-pub(crate) fn StoryLanes() -> impl IntoView {
+pub(crate) fn CompactPodLanes() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     move || {
         let log = session.log.get()?;
-        lanes(&log.timeline).map(|(snapshot, history)| view! { <Lanes snapshot history /> })
+        build_lanes(&log.timeline).map(|(snapshot, history)| view! { <PodLanes snapshot history /> })
     }
 }

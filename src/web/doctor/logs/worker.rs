@@ -1,9 +1,9 @@
-//! Reads logs in a worker, which runs the page's own WebAssembly module. Nothing else is downloaded, and both always
-//! have the same version. If no worker can start, the page reads logs itself in slices.
+//! Reads logs in a web worker, which runs the page's own WebAssembly module. Nothing else is downloaded, and
+//! both always have the same version. If no worker can start, the main thread reads the logs in slices.
 //!
-//! The page sends `[program, module]` and waits for `["ready"]`, then sends the logs as `[[name, blob], …]`. The
-//! worker answers with `["progress", read, of, lines]`, and at the end with `["reading", JSON]` or `["failed", why]`.
-//! To cancel, the page terminates the worker.
+//! The page sends `[script URL, module]` and waits for `["ready"]`, then sends the logs as
+//! `[[name, blob], …]`. The worker answers with `["progress", bytes read, total bytes, lines]`, and at the
+//! end with `["reading", JSON]` or `["failed", reason]`. To cancel, the page terminates the worker.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -16,62 +16,60 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{DedicatedWorkerGlobalScope, Event, MessageEvent, Url, Worker, WorkerOptions, WorkerType};
 
 use super::reader;
-use super::reader::{Log, Progress};
-use crate::doctor::logs::Reading;
+use super::reader::{LogFile, ReadProgress};
+use crate::doctor::logs::LogReport;
 use crate::web::browser;
 
 /// Relative to the page.
-const SCRIPT: &str = "./worker.js";
+const WORKER_SCRIPT: &str = "./worker.js";
 
-/// Chunk size in a worker, in bytes.
-const CHUNK: f64 = (1 << 20) as f64;
+const WORKER_CHUNK_BYTES: f64 = (1 << 20) as f64;
 
-/// Chunk size on the page, in bytes. Compressed data can grow by a factor of twenty.
-const SLICE: f64 = (64 << 10) as f64;
+/// Smaller than in a worker, because compressed data can grow by a factor of twenty.
+const MAIN_THREAD_CHUNK_BYTES: f64 = (64 << 10) as f64;
 
-/// A worker that has not answered by now never will.
-const START: Duration = Duration::from_secs(15);
+/// A worker that hasn't answered within this time is treated as failed.
+const WORKER_START_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Messages of a job.
-pub(crate) enum Told {
-    Progress(Progress),
-    /// The page reads the logs itself, for this reason.
-    OnPage(String),
-    Done(Box<Reading>),
+pub(crate) enum JobEvent {
+    Progress(ReadProgress),
+    /// The main thread reads the logs instead of a worker, for this reason.
+    FellBack(String),
+    Done(Box<LogReport>),
     Failed(String),
 }
 
 /// A running job. Dropping it cancels it.
-pub(crate) struct Job {
+pub(crate) struct LogJob {
     worker: Option<Worker>,
-    is_over: Rc<Cell<bool>>,
+    is_cancelled: Rc<Cell<bool>>,
 }
 
-impl Job {
-    pub(crate) fn start(logs: Vec<Log>, tell: impl Fn(Told) + 'static) -> Self {
-        let (worker, is_over) = (start_worker(), Rc::new(Cell::new(false)));
-        let job = Self { worker: worker.clone().ok(), is_over: Rc::clone(&is_over) };
+impl LogJob {
+    pub(crate) fn start(logs: Vec<LogFile>, on_event: impl Fn(JobEvent) + 'static) -> Self {
+        let (worker, is_cancelled) = (start_worker(), Rc::new(Cell::new(false)));
+        let job = Self { worker: worker.clone().ok(), is_cancelled: Rc::clone(&is_cancelled) };
         spawn_local(async move {
-            // Returns whether to go on.
-            let tell = |told| {
-                if !is_over.get() {
-                    tell(told);
+            // Returns whether to continue.
+            let notify = |event| {
+                if !is_cancelled.get() {
+                    on_event(event);
                 }
-                !is_over.get()
+                !is_cancelled.get()
             };
-            match read_logs(worker, &logs, &tell).await {
-                Ok(Some(reading)) => tell(Told::Done(Box::new(reading))),
+            match read_logs(worker, &logs, &notify).await {
+                Ok(Some(report)) => notify(JobEvent::Done(Box::new(report))),
                 Ok(None) => false,
-                Err(why) => tell(Told::Failed(why)),
+                Err(reason) => notify(JobEvent::Failed(reason)),
             };
         });
         job
     }
 }
 
-impl Drop for Job {
+impl Drop for LogJob {
     fn drop(&mut self) {
-        self.is_over.set(true);
+        self.is_cancelled.set(true);
         if let Some(worker) = &self.worker {
             worker.terminate();
             // Otherwise `next_message` would wait forever.
@@ -83,16 +81,16 @@ impl Drop for Job {
 }
 
 fn start_worker() -> Result<Worker, String> {
-    let program = program().ok_or("the page can\u{2019}t find its own program")?;
+    let script_url = glue_script_url().ok_or("the page can\u{2019}t find its own program")?;
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
-    let worker = Worker::new_with_options(SCRIPT, &options).map_err(|error| words(&error))?;
-    let sent = worker.post_message(&Array::of2(&program.into(), &wasm_bindgen::module()));
-    sent.map_err(|error| words(&error)).map(|()| worker)
+    let worker = Worker::new_with_options(WORKER_SCRIPT, &options).map_err(|error| error_message(&error))?;
+    let sent = worker.post_message(&Array::of2(&script_url.into(), &wasm_bindgen::module()));
+    sent.map_err(|error| error_message(&error)).map(|()| worker)
 }
 
-/// The address of the program's script, from the page's head.
-fn program() -> Option<String> {
+/// The URL of the WASM module's JavaScript glue, from the page's head.
+fn glue_script_url() -> Option<String> {
     let document = browser::window()?.document()?;
     let script = document.query_selector("script[data-js]").ok()??.get_attribute("data-js")?;
     Some(Url::new_with_base(&script, &document.base_uri().ok()??).ok()?.href())
@@ -100,46 +98,53 @@ fn program() -> Option<String> {
 
 async fn read_logs(
     worker: Result<Worker, String>,
-    logs: &[Log],
-    tell: &impl Fn(Told) -> bool,
-) -> Result<Option<Reading>, String> {
+    logs: &[LogFile],
+    notify: &impl Fn(JobEvent) -> bool,
+) -> Result<Option<LogReport>, String> {
     let is_ready = Cell::new(false);
-    let read = match worker {
+    let result = match worker {
         Ok(worker) => {
-            let read = converse(&worker, logs, tell, &is_ready).await;
+            let result = drive_worker(&worker, logs, notify, &is_ready).await;
             worker.terminate();
-            read
+            result
         }
-        Err(why) => Err(why),
+        Err(reason) => Err(reason),
     };
-    match read {
-        // If the worker never started, the page reads the logs. An error later on would happen here as well.
-        Err(why) if !is_ready.get() && tell(Told::OnPage(why.clone())) => {
-            reader::read(logs, SLICE, |progress| tell(Told::Progress(progress))).await
+    match result {
+        // Fall back only if the worker never started. A later error would also occur on the main thread.
+        Err(reason) if !is_ready.get() && notify(JobEvent::FellBack(reason.clone())) => {
+            reader::decode_logs(logs, MAIN_THREAD_CHUNK_BYTES, |progress| {
+                notify(JobEvent::Progress(progress))
+            })
+            .await
         }
-        read => read.map(Some),
+        result => result.map(Some),
     }
 }
 
-async fn converse(
+async fn drive_worker(
     worker: &Worker,
-    logs: &[Log],
-    tell: &impl Fn(Told) -> bool,
+    logs: &[LogFile],
+    notify: &impl Fn(JobEvent) -> bool,
     is_ready: &Cell<bool>,
-) -> Result<Reading, String> {
+) -> Result<LogReport, String> {
     loop {
         let message = next_message(worker, is_ready.get()).await?;
-        let number = |place| message.get(place).as_f64().unwrap_or_default();
-        let text = |place| message.get(place).as_string().unwrap_or_default();
+        let number = |index| message.get(index).as_f64().unwrap_or_default();
+        let text = |index| message.get(index).as_string().unwrap_or_default();
         match &*text(0) {
             "ready" => {
                 is_ready.set(true);
                 let logs: Array =
                     logs.iter().map(|log| Array::of2(&(&*log.name).into(), &log.blob)).collect();
-                worker.post_message(&logs).map_err(|error| words(&error))?;
+                worker.post_message(&logs).map_err(|error| error_message(&error))?;
             }
             "progress" => {
-                tell(Told::Progress(Progress { read: number(1), of: number(2), lines: number(3) }));
+                notify(JobEvent::Progress(ReadProgress {
+                    bytes_read: number(1),
+                    total_bytes: number(2),
+                    lines: number(3),
+                }));
             }
             "reading" => {
                 return serde_json::from_str(&text(1))
@@ -155,43 +160,50 @@ async fn next_message(worker: &Worker, is_ready: bool) -> Result<Array, String> 
         worker.set_onmessage(Some(&resolve));
         worker.set_onerror(Some(&reject));
         if !is_ready {
-            let late = move || _ = reject.call1(&JsValue::NULL, &"it did not start in time".into());
-            set_timeout(late, START);
+            let on_timeout = move || _ = reject.call1(&JsValue::NULL, &"it did not start in time".into());
+            set_timeout(on_timeout, WORKER_START_TIMEOUT);
         }
     });
     match JsFuture::from(next).await {
         Ok(event) => Ok(Array::from(&event.unchecked_into::<MessageEvent>().data())),
-        Err(why) => Err(why.as_string().unwrap_or_else(|| "its script could not be loaded".to_owned())),
+        Err(reason) => Err(reason.as_string().unwrap_or_else(|| "its script could not be loaded".to_owned())),
     }
 }
 
-fn words(error: &JsValue) -> String {
+fn error_message(error: &JsValue) -> String {
     let message = js_sys::Reflect::get(error, &"message".into()).ok().and_then(|message| message.as_string());
     message.unwrap_or_else(|| format!("{error:?}"))
 }
 
-/// The worker's side: reads logs and answers.
-pub(in crate::web) fn read(scope: &DedicatedWorkerGlobalScope, logs: &Array) {
+/// The worker's side: reads the logs and posts the result.
+pub(in crate::web) fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, logs: &Array) {
     let logs = logs.iter().filter_map(|pair| {
         let pair = Array::from(&pair);
-        Some(Log { name: pair.get(0).as_string()?, blob: pair.get(1).dyn_into().ok()? })
+        Some(LogFile { name: pair.get(0).as_string()?, blob: pair.get(1).dyn_into().ok()? })
     });
     let (scope, logs) = (scope.clone(), Vec::from_iter(logs));
     spawn_local(async move {
-        let answer = match work(&scope, &logs).await {
+        let response = match decode_to_json(&scope, &logs).await {
             Ok(json) => Array::of2(&"reading".into(), &json.into()),
-            Err(why) => Array::of2(&"failed".into(), &why.into()),
+            Err(reason) => Array::of2(&"failed".into(), &reason.into()),
         };
-        // If the page does not get it, the page is gone.
-        let _ = scope.post_message(&answer);
+        // This only fails if the page is gone.
+        let _ = scope.post_message(&response);
     });
 }
 
-async fn work(scope: &DedicatedWorkerGlobalScope, logs: &[Log]) -> Result<String, String> {
-    let tell = |Progress { read, of, lines }| {
-        scope.post_message(&Array::of4(&"progress".into(), &read.into(), &of.into(), &lines.into())).is_ok()
+async fn decode_to_json(scope: &DedicatedWorkerGlobalScope, logs: &[LogFile]) -> Result<String, String> {
+    let post_progress = |ReadProgress { bytes_read, total_bytes, lines }| {
+        scope
+            .post_message(&Array::of4(
+                &"progress".into(),
+                &bytes_read.into(),
+                &total_bytes.into(),
+                &lines.into(),
+            ))
+            .is_ok()
     };
-    let reading = reader::read(logs, CHUNK, tell).await?;
-    let reading = reading.ok_or("the page is gone")?;
-    serde_json::to_string(&reading).map_err(|error| error.to_string())
+    let report = reader::decode_logs(logs, WORKER_CHUNK_BYTES, post_progress).await?;
+    let report = report.ok_or("the page is gone")?;
+    serde_json::to_string(&report).map_err(|error| error.to_string())
 }

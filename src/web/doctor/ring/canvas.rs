@@ -1,163 +1,165 @@
-//! The ring that is shown, as the one picture: who answers, whose heartbeat is fresh, who owns what, down to single tokens.
+//! The zoomable ring diagram: which instances respond, whose heartbeat is fresh, and who owns which keys,
+//! down to single tokens.
 
 use leptos::prelude::*;
 
-use super::readout::Readout;
+use super::readout::RingReadout;
 use crate::draw::camera::Camera;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::scene::Scene;
 use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::drawing::Drawing;
+use crate::web::doctor::widgets::drawing::CanvasHandle;
 
-const GLIDE_MILLIS: f64 = 220.0;
+const ANIMATION_MILLIS: f64 = 220.0;
 
-/// How the reader looks at the ring.
-pub(crate) struct Look {
+/// The camera and pointer state of the diagram.
+pub(crate) struct ViewportState {
     session: ClusterSession,
-    /// The source of the ring that the camera was moved for.
+    /// The source whose ring `camera` belongs to. Another source resets the camera.
     source: u32,
     pub(crate) camera: Option<Camera>,
-    glide: Option<Glide>,
+    animation: Option<CameraAnimation>,
     zoomed: RwSignal<bool>,
     pub(crate) pointers: Vec<(i32, Point)>,
     /// How far the pointer has moved since it was pressed.
-    pub(crate) dragged: f64,
+    pub(crate) drag_distance: f64,
 }
 
 #[derive(Clone, Copy)]
-struct Glide {
+struct CameraAnimation {
     from: Camera,
     to: Camera,
     start: f64,
 }
 
-impl Look {
-    /// Paints the ring. Returns whether the camera still glides.
+impl ViewportState {
+    /// Paints the ring. Returns whether the camera is still animating.
     fn paint(&mut self, size: Size, scene: &mut Scene) -> bool {
         let focus = self.session.focus.get_untracked();
-        self.session.ring_mut(|shown| {
-            if std::mem::replace(&mut self.source, shown.source) != shown.source {
-                (self.camera, self.glide) = (None, None);
+        self.session.with_ring_mut(|ring_view| {
+            if std::mem::replace(&mut self.source, ring_view.source) != ring_view.source {
+                (self.camera, self.animation) = (None, None);
             }
-            let home = shown.picture.home(size);
+            let home = ring_view.picture.home_camera(size);
             let mut camera = self.camera.unwrap_or(home);
-            if let Some(glide) = self.glide {
-                let progress = ((browser::performance_now() - glide.start) / GLIDE_MILLIS).clamp(0.0, 1.0);
+            if let Some(animation) = self.animation {
+                let progress =
+                    ((browser::performance_now() - animation.start) / ANIMATION_MILLIS).clamp(0.0, 1.0);
                 let eased = 1.0 - (1.0 - progress) * (1.0 - progress);
-                camera = glide.from.toward(&glide.to, eased);
+                camera = animation.from.interpolate(&animation.to, eased);
                 if progress >= 1.0 {
-                    self.glide = None;
+                    self.animation = None;
                 }
             }
             camera.refit(&home);
             self.camera = Some(camera);
-            shown.picture.paint(&camera, focus, scene);
+            ring_view.picture.paint(&camera, focus, scene);
             if self.zoomed.get_untracked() == camera.is_home() {
                 self.zoomed.set(!camera.is_home());
             }
         });
-        self.glide.is_some()
+        self.animation.is_some()
     }
 }
 
-/// A handle to the canvas.
 #[derive(Clone, Copy)]
 pub(crate) struct RingCanvas {
-    drawing: Drawing<Look>,
+    drawing: CanvasHandle<ViewportState>,
     pub(crate) session: ClusterSession,
 }
 
 impl RingCanvas {
-    pub(crate) fn with<T>(self, ask: impl FnOnce(&mut Look) -> T) -> Option<T> {
-        self.drawing.with(ask)
+    pub(crate) fn with<T>(self, access: impl FnOnce(&mut ViewportState) -> T) -> Option<T> {
+        self.drawing.with(access)
     }
 
-    /// Moves the camera at once.
-    pub(crate) fn steer(self, turn: impl FnOnce(&mut Camera)) {
-        self.with(|look| {
-            look.glide = None;
-            if let Some(camera) = &mut look.camera {
-                turn(camera);
+    /// Moves the camera without animation.
+    pub(crate) fn move_camera(self, adjust: impl FnOnce(&mut Camera)) {
+        self.with(|state| {
+            state.animation = None;
+            if let Some(camera) = &mut state.camera {
+                adjust(camera);
             }
         });
         self.drawing.repaint();
     }
 
     /// Moves the camera smoothly, or at once with reduced motion.
-    pub(crate) fn glide(self, turn: impl FnOnce(&mut Camera)) {
-        if browser::wants_less_motion() {
-            self.steer(turn);
+    pub(crate) fn animate_camera(self, adjust: impl FnOnce(&mut Camera)) {
+        if browser::prefers_reduced_motion() {
+            self.move_camera(adjust);
             return;
         }
-        self.with(|look| {
-            let Some(from) = look.camera else { return };
-            let mut to = look.glide.map_or(from, |glide| glide.to);
-            turn(&mut to);
-            look.glide = Some(Glide { from, to, start: browser::performance_now() });
+        self.with(|state| {
+            let Some(from) = state.camera else { return };
+            let mut to = state.animation.map_or(from, |animation| animation.to);
+            adjust(&mut to);
+            state.animation = Some(CameraAnimation { from, to, start: browser::performance_now() });
         });
         self.drawing.repaint();
     }
 
-    pub(crate) fn go_home(self) {
-        self.glide(|camera| *camera = camera.at_home());
+    pub(crate) fn reset_zoom(self) {
+        self.animate_camera(|camera| *camera = camera.to_home());
     }
 
     pub(crate) fn zoom_by(self, factor: f64) {
-        self.glide(move |camera| {
-            let point = self.point_of_interest(camera).unwrap_or_else(|| camera.size().middle());
+        self.animate_camera(move |camera| {
+            let point = self.point_of_interest(camera).unwrap_or_else(|| camera.size().center());
             camera.zoom_at(point, factor);
         });
     }
 
-    /// Position of the selection on the band, otherwise of the stream, if visible.
+    /// The screen position of the selection, or else of the traced stream, if it is visible.
     fn point_of_interest(self, camera: &Camera) -> Option<Point> {
         let focus = self.session.focus.get_untracked();
-        let (toward, _) = camera.place(camera.size().middle());
-        self.session.ring(|shown| {
-            let token = focus.token.or_else(|| shown.picture.nearest_token(focus.instance?, toward as u32));
-            let arc = token.and_then(|position| shown.picture.arc(position));
+        let (centre_key, _) = camera.to_polar(camera.size().center());
+        self.session.with_ring_untracked(|ring_view| {
+            let token =
+                focus.token.or_else(|| ring_view.picture.nearest_token(focus.instance?, centre_key as u32));
+            let arc = token.and_then(|position| ring_view.picture.arc(position));
             let selected = arc.map(|arc| f64::from(arc.token) - arc.keys as f64 / 2.0);
-            let stream = shown.picture.traced_key().map(f64::from);
-            let points = [selected, stream].into_iter().flatten().map(|key| camera.at(key, 0.0));
-            points.into_iter().find(|&point| camera.size().holds(point, 0.0))
+            let stream = ring_view.picture.traced_key().map(f64::from);
+            let points = [selected, stream].into_iter().flatten().map(|key| camera.point_at(key, 0.0));
+            points.into_iter().find(|&point| camera.size().contains(point, 0.0))
         })?
     }
 }
 
-/// What a screen reader hears of more instances is in the table.
-const TOLD: usize = 12;
+/// The accessible label describes at most this many instances; the rest are in the table.
+const MAX_LABEL_FACTS: usize = 12;
 
 /// The canvas, its buttons and the readout.
 #[component]
 pub(crate) fn RingFigure() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let zoomed = RwSignal::new(false);
-    let look = Look {
+    let state = ViewportState {
         session,
         source: u32::MAX,
         camera: None,
-        glide: None,
+        animation: None,
         zoomed,
         pointers: Vec::new(),
-        dragged: 0.0,
+        drag_distance: 0.0,
     };
-    let canvas = RingCanvas { drawing: Drawing::new(look, Look::paint), session };
+    let canvas = RingCanvas { drawing: CanvasHandle::new(state, ViewportState::paint), session };
     Effect::new(move || {
-        session.shown.track();
+        session.ring_version.track();
         session.focus.track();
         session.trace.track();
         canvas.drawing.repaint();
     });
-    let notice = Memo::new(move |_| session.staleness());
+    let notice = Memo::new(move |_| session.staleness_notice());
     let label = Memo::new(move |_| {
-        let label = session.each_ring(|shown| {
+        let label = session.with_ring(|ring_view| {
             let (instances, tokens) =
-                (shown.ring().instances().len(), shown.ring().topology().tokens().len());
-            let facts = shown.picture.facts();
+                (ring_view.ring().instances().len(), ring_view.ring().topology().tokens().len());
+            let facts = ring_view.picture.descriptions();
             format!(
                 "The ring: {instances} instances, {tokens} tokens. {}",
-                facts[..facts.len().min(TOLD)].join(" ")
+                facts[..facts.len().min(MAX_LABEL_FACTS)].join(" ")
             )
         });
         label.unwrap_or_default()
@@ -173,11 +175,11 @@ pub(crate) fn RingFigure() -> impl IntoView {
                     on:pointerdown=move |event| canvas.pointer_down(&event)
                     on:pointermove=move |event| canvas.pointer_move(&event)
                     on:pointerup=move |event| canvas.pointer_up(&event)
-                    on:pointercancel=move |event| canvas.pointer_gone(&event)
-                    on:pointerleave=move |_| canvas.pointer_left()
+                    on:pointercancel=move |event| canvas.pointer_cancel(&event)
+                    on:pointerleave=move |_| canvas.pointer_leave()
                     on:wheel=move |event| canvas.wheel(&event)
-                    on:dblclick=move |_| canvas.go_home()
-                    on:keydown=move |event| canvas.key(&event)
+                    on:dblclick=move |_| canvas.reset_zoom()
+                    on:keydown=move |event| canvas.key_down(&event)
                 ></canvas>
                 {move || notice.get().map(|notice| view! { <p class="stage-notice" id="stage-notice">{notice}</p> })}
             </div>
@@ -186,9 +188,9 @@ pub(crate) fn RingFigure() -> impl IntoView {
                     title="Or click the ring, then scroll. Drag to move it, double-click to see all of it" on:click=move |_| canvas.zoom_by(2.0)>"+"</button>
                 <button type="button" id="zoom-out" aria-label="Zoom out" on:click=move |_| canvas.zoom_by(0.5)>"\u{2212}"</button>
                 <button type="button" id="zoom-reset" title="Show the whole ring"
-                    disabled=move || !zoomed.get() on:click=move |_| canvas.go_home()>"Fit"</button>
+                    disabled=move || !zoomed.get() on:click=move |_| canvas.reset_zoom()>"Fit"</button>
             </div>
-            <Readout />
+            <RingReadout />
             <p class="unseen" id="canvas-help">
                 "Left and right arrow: previous and next token, of the selected instance if there is one. Up and \
                  down arrow: previous and next instance. Plus and minus: zoom. Enter: show the selected token. 0: \

@@ -1,37 +1,39 @@
-//! All instances with all their data as a table: sorted, filtered, and linked with the selection.
+//! A sortable, filterable table of all instances, linked to the selection.
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
 
 use crate::base::text;
-use crate::base::time::{WallTime, age_text};
+use crate::base::time::{WallTime, format_age};
 use crate::draw::palette::Role;
 use crate::draw::state_style;
-use crate::draw::table::{Column, Order, Row, arrange};
+use crate::draw::table::{InstanceColumn, InstanceRow, SortOrder, filter_and_sort};
 use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::virtual_table::long_table;
+use crate::web::doctor::widgets::virtual_table::virtual_table;
 
 #[component]
 pub(crate) fn InstanceTable() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let filter = RwSignal::new(String::new());
-    let order = RwSignal::new(Order::PROBLEMS_FIRST);
-    let arranged = Memo::new(move |_| {
-        let places =
-            session.each_ring(|shown| filter.with(|filter| arrange(&shown.rows, filter, order.get())));
-        Arc::new(places.unwrap_or_default())
+    let order = RwSignal::new(SortOrder::PROBLEMS_FIRST);
+    let sorted_indices = Memo::new(move |_| {
+        let indices = session.with_ring(|ring_view| {
+            filter.with(|filter| filter_and_sort(&ring_view.rows, filter, order.get()))
+        });
+        Arc::new(indices.unwrap_or_default())
     });
-    let count = move || arranged.with(|places| places.len());
-    let total = move || session.each_ring(|shown| shown.rows.len()).unwrap_or(0);
-    let zones =
-        Memo::new(move |_| session.each_ring(|shown| shown.ring().topology().zones().len()).unwrap_or(0));
-    let head = Column::ALL.map(|column| heading(column, order, zones));
-    let row = move |place, instance: u32| {
-        session.ring(|shown| {
-            let row = shown.rows.get(instance as usize)?;
-            Some(table_row(session, row, place, shown.picture.colour(instance)))
+    let count = move || sorted_indices.with(|indices| indices.len());
+    let total = move || session.with_ring(|ring_view| ring_view.rows.len()).unwrap_or(0);
+    let zones = Memo::new(move |_| {
+        session.with_ring(|ring_view| ring_view.ring().topology().zones().len()).unwrap_or(0)
+    });
+    let head = InstanceColumn::ALL.map(|column| column_header(column, order, zones));
+    let row = move |position, instance: u32| {
+        session.with_ring_untracked(|ring_view| {
+            let row = ring_view.rows.get(instance as usize)?;
+            Some(table_row(session, row, position, ring_view.picture.colour(instance)))
         })
     };
     let selected = move || session.focus.with(|focus| focus.instance);
@@ -40,7 +42,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
             <div class="row spread">
                 <h2 id="table-title">"Instances"</h2>
                 <span class="note" id="table-count">
-                    {move || format!("{} of {}", text::count(count() as u64), text::count(total() as u64))}
+                    {move || format!("{} of {}", text::format_count(count() as u64), text::format_count(total() as u64))}
                 </span>
                 <label class="unseen" for="table-filter">"Filter instances"</label>
                 <input
@@ -52,14 +54,14 @@ pub(crate) fn InstanceTable() -> impl IntoView {
             </div>
             <Show when=move || count() == 0 && !filter.with(String::is_empty)>
                 <p class="row" id="no-match">
-                    <span>{move || format!("No instance matches \u{201c}{}\u{201d}.", text::cut(&filter.get(), 40))}</span>
+                    <span>{move || format!("No instance matches \u{201c}{}\u{201d}.", text::ellipsize(&filter.get(), 40))}</span>
                     <button type="button" id="filter-clear" on:click=move |_| {
                         filter.set(String::new());
                         browser::focus("table-filter");
                     }>"Clear"</button>
                 </p>
             </Show>
-            {long_table("ring-table", "Rows", head, arranged, selected, row)}
+            {virtual_table("ring-table", "Rows", head, sorted_indices, selected, row)}
             <p class="note">
                 "\u{201c}Owns\u{201d} is computed as on Loki\u{2019}s ring page: each zone counts as its own ring, \
                  so the shares of a zone add up to 100\u{202f}%. Replication, state and health are ignored."
@@ -68,8 +70,8 @@ pub(crate) fn InstanceTable() -> impl IntoView {
     }
 }
 
-fn heading(column: Column, order: RwSignal<Order>, zones: Memo<usize>) -> impl IntoView {
-    let sorted = move || {
+fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>, zones: Memo<usize>) -> impl IntoView {
+    let aria_sort = move || {
         let order = order.get();
         match (order.column == Some(column), order.descending) {
             (false, _) => "none",
@@ -77,38 +79,38 @@ fn heading(column: Column, order: RwSignal<Order>, zones: Memo<usize>) -> impl I
             (true, true) => "descending",
         }
     };
-    let arrow = move || match sorted() {
+    let arrow = move || match aria_sort() {
         "ascending" => " \u{2191}",
         "descending" => " \u{2193}",
         _ => "",
     };
     let title = move || match column {
-        Column::Ownership if zones.get() > 1 => "Owns (of its zone)",
+        InstanceColumn::Ownership if zones.get() > 1 => "Owns (of its zone)",
         _ => column.title(),
     };
     view! {
-        <th scope="col" aria-sort=sorted class:number=column.is_number()>
+        <th scope="col" aria-sort=aria_sort class:number=column.is_numeric()>
             <button type="button" data-testid=format!("sort-{}", column.key())
-                on:click=move |_| order.update(|order| *order = order.clicked(column))>
+                on:click=move |_| order.update(|order| *order = order.after_click(column))>
                 {title}<span aria-hidden="true">{arrow}</span>
             </button>
         </th>
     }
 }
 
-/// `colour` is that of the instance's disc, if it has one of its own.
+/// `colour` is that of the instance's disc in the diagram, if it has its own.
 fn table_row(
     session: ClusterSession,
-    row: &Row,
-    place: usize,
+    row: &InstanceRow,
+    position: usize,
     colour: Option<Role>,
 ) -> impl IntoView + use<> {
     let index = row.index;
-    let colour = colour.map(|role| format!("var({})", role.property()));
+    let colour = colour.map(|role| format!("var({})", role.css_property()));
     let selected = move || session.focus.with(|focus| focus.instance == Some(index));
     let toggle = move |_| session.select_instance((!selected()).then_some(index));
     let age = match row.heartbeat_age {
-        Some(age) => format!("{} ago", age_text(age)),
+        Some(age) => format!("{} ago", format_age(age)),
         None => "in the future".to_owned(),
     };
     let registered = match row.registered {
@@ -117,40 +119,40 @@ fn table_row(
     };
     let width =
         format!("{:.2}%", (row.percent / (row.expected_percent * 2.0).max(1e-9) * 100.0).clamp(0.0, 100.0));
-    let dash = |text: &str| if text.is_empty() { "\u{2013}".to_owned() } else { text.to_owned() };
+    let or_dash = |text: &str| if text.is_empty() { "\u{2013}".to_owned() } else { text.to_owned() };
     view! {
         <tr
             data-testid="ring-row" data-instance=row.id.clone() data-state=row.state.name()
-            aria-rowindex=place + 2 class:selected=selected on:click=toggle
+            aria-rowindex=position + 2 class:selected=selected on:click=toggle
         >
             <th scope="row">
                 <button type="button" class="name" title=row.id.clone() aria-pressed=move || selected().to_string()>
                     {colour.clone().map(|colour| view! { <i class="hue" style:background=colour aria-hidden="true"></i> })}
-                    {ends(&row.id)}
+                    {elided_name(&row.id)}
                 </button>
             </th>
-            <td class=format!("state {}", state_style::tone(row.state))>
-                <span aria-hidden="true">{state_style::sign(row.state)}" "</span>{row.state.name()}
+            <td class=format!("state {}", state_style::state_css_class(row.state))>
+                <span aria-hidden="true">{state_style::state_symbol(row.state)}" "</span>{row.state.name()}
             </td>
-            <td>{dash(&row.zone)}</td>
+            <td>{or_dash(&row.zone)}</td>
             <td class="number">{age}</td>
-            <td class="number">{text::count(row.tokens as u64)}</td>
+            <td class="number">{text::format_count(row.tokens as u64)}</td>
             <td class="number owns">
                 <span class="bar" aria-hidden="true"><i style:background=colour.unwrap_or_default() style:width=width></i></span>
-                {text::share(row.percent)}
+                {text::format_fixed_percent(row.percent)}
             </td>
-            <td class="number">{text::signed_percent(row.deviation())}
-                <span class="soft">{format!(" of {}", text::share(row.expected_percent))}</span></td>
-            <td class="mono">{dash(&row.address)}</td>
+            <td class="number">{text::format_signed_percent(row.deviation())}
+                <span class="soft">{format!(" of {}", text::format_fixed_percent(row.expected_percent))}</span></td>
+            <td class="mono">{or_dash(&row.address)}</td>
             <td>{if row.read_only { "yes" } else { "no" }}</td>
             <td class="mono">{registered}</td>
         </tr>
     }
 }
 
-/// A name that is shortened in the middle if there is no room.
-fn ends(name: &str) -> impl IntoView + use<> {
-    let (start, tail) = text::name_and_tail(name);
+/// Renders a name that is elided in the middle if it doesn't fit.
+fn elided_name(name: &str) -> impl IntoView + use<> {
+    let (start, tail) = text::split_name_tail(name);
     let start = (!start.is_empty()).then(|| view! { <span class="start">{start.to_owned()}</span> });
     view! { <span class="ends">{start}<span>{tail.to_owned()}</span></span> }
 }

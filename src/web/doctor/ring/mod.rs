@@ -1,4 +1,4 @@
-//! Shows the ring that is selected, with a traced stream, and keeps it current.
+//! Keeps the displayed ring and the traced stream up to date with the selected source.
 
 pub(super) mod canvas;
 pub(super) mod instance_table;
@@ -14,14 +14,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use model::RingShown;
+use model::DisplayedRing;
 
 use super::session::ClusterSession;
-use super::verdict::diagnosis::Judgement;
+use super::verdict::diagnosis::DiagnosisMemo;
 use crate::base::time::WallTime;
 use crate::cluster::ring_kind;
-use crate::cluster::settings::Settings;
-use crate::draw::Focus;
+use crate::cluster::settings::RingSettings;
+use crate::draw::RealRingFocus;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{ReplicationStrategy, RingConfig};
@@ -29,65 +29,68 @@ use crate::loki::trace::trace_stream;
 use crate::loki::{Labels, with_service_name};
 
 impl ClusterSession {
-    /// Shows the selected ring for as long as the owner lives.
-    pub(super) fn keep_ring_shown(self, judgement: Judgement) {
-        let processes = judgement.part(|judged| judged.processes.clone());
-        let read_as = Memo::new(move |_| self.settings.with(|set| (set.config(), set.ignore_unhealthy)));
+    /// Installs the effects that update the displayed ring, for the lifetime of the reactive owner.
+    pub(super) fn sync_displayed_ring(self, diagnosis: DiagnosisMemo) {
+        let processes = diagnosis.select(|result| result.processes.clone());
+        let ring_settings = Memo::new(move |_| {
+            self.settings.with(|settings| (settings.to_config(), settings.ignore_unhealthy))
+        });
         Effect::new(move || {
-            // Half of the files may show another ring.
-            if self.opening.get() == 0 {
-                self.watched.track();
+            // A subset of the files could show a different ring.
+            if self.opening_count.get() == 0 {
+                self.tracked.track();
                 self.selected.track();
                 self.cursor.track();
-                let ((config, now, _), one_is_enough) = read_as.get();
+                let ((config, now, _), ignore_unhealthy) = ring_settings.get();
                 let processes = processes.get().unwrap_or_default();
-                untrack(|| self.show(config, now, one_is_enough, &processes));
+                untrack(|| self.rebuild_ring(config, now, ignore_unhealthy, &processes));
             }
         });
         let stream = Memo::new(move |_| {
-            self.settings.with(|set| (set.tenant.clone(), set.labels.clone(), set.service_name))
+            self.settings
+                .with(|settings| (settings.tenant.clone(), settings.labels.clone(), settings.service_name))
         });
         Effect::new(move || {
-            self.shown.track();
+            self.ring_version.track();
             let (tenant, labels, service_name) = stream.get();
             untrack(|| self.retrace(&tenant, &labels, service_name));
         });
     }
 
-    /// Reads from the ring shown; `None` if there is none.
-    pub(super) fn ring<T>(self, ask: impl FnOnce(&RingShown) -> T) -> Option<T> {
-        self.ring.with_value(|ring| ring.as_ref().map(ask))
+    /// Reads the displayed ring without tracking; `None` if there is none.
+    pub(super) fn with_ring_untracked<T>(self, access: impl FnOnce(&DisplayedRing) -> T) -> Option<T> {
+        self.ring.with_value(|ring| ring.as_ref().map(access))
     }
 
-    /// The same, again with every new ring.
-    pub(super) fn each_ring<T>(self, ask: impl FnOnce(&RingShown) -> T) -> Option<T> {
-        self.shown.track();
-        self.ring(ask)
+    /// Reads the displayed ring, and re-runs the calling effect with every new ring.
+    pub(super) fn with_ring<T>(self, access: impl FnOnce(&DisplayedRing) -> T) -> Option<T> {
+        self.ring_version.track();
+        self.with_ring_untracked(access)
     }
 
-    /// The same, with access to data computed for a canvas.
-    pub(super) fn ring_mut<T>(self, ask: impl FnOnce(&mut RingShown) -> T) -> Option<T> {
-        self.ring.try_update_value(|ring| ring.as_mut().map(ask))?
+    /// Mutable access to the displayed ring, without tracking, for the data that painting caches.
+    pub(super) fn with_ring_mut<T>(self, access: impl FnOnce(&mut DisplayedRing) -> T) -> Option<T> {
+        self.ring.try_update_value(|ring| ring.as_mut().map(access))?
     }
 
-    fn show(
+    fn rebuild_ring(
         self,
         mut config: RingConfig,
         typed_now: Option<WallTime>,
-        one_is_enough: Option<bool>,
+        ignore_unhealthy: Option<bool>,
         processes: &BTreeMap<Arc<str>, ProcessState>,
     ) {
-        let last = self.ring.try_update_value(Option::take).flatten();
+        let previous = self.ring.try_update_value(Option::take).flatten();
         let (Some(source), Some(frame)) = (self.selected.get(), self.frame()) else {
-            if last.is_some() {
-                self.focus.set(Focus::default());
-                self.shown.update(|shown| *shown += 1);
+            if previous.is_some() {
+                self.focus.set(RealRingFocus::default());
+                self.ring_version.update(|version| *version += 1);
             }
             return;
         };
-        let page = frame.page();
-        let address = self.selected_source(|source| Arc::clone(&source.address)).unwrap_or_default();
-        config.strategy = match (one_is_enough, ring_kind::of(&address, &page)) {
+        let page = frame.to_page();
+        let address = self.with_selected_source(|source| Arc::clone(&source.address)).unwrap_or_default();
+        config.strategy = match (ignore_unhealthy, ring_kind::detect(&address, &page)) {
             (Some(true), _) | (None, None) => ReplicationStrategy::IgnoreUnhealthy,
             (Some(false), _) => ReplicationStrategy::Default,
             (None, Some(kind)) => RingKind::preset(kind, false).strategy,
@@ -97,47 +100,49 @@ impl ClusterSession {
             (None, Some(now)) => (now, "from the data"),
             (None, None) => (frame.at, "this browser\u{2019}s clock, as the data has no time"),
         };
-        // The selection stays if the ring before was of the same source.
-        let is_same = last.as_ref().is_some_and(|last| last.source == source);
-        let focus = if is_same { self.focus.get() } else { Focus::default() };
-        let (mut ring, focus) = RingShown::new(source, &page, config, now, last, focus);
-        ring.picture.tell(processes);
+        // Keep the selection if the previous ring came from the same source.
+        let is_same_source = previous.as_ref().is_some_and(|previous| previous.source == source);
+        let focus = if is_same_source { self.focus.get() } else { RealRingFocus::default() };
+        let (mut ring, focus) = DisplayedRing::new(source, &page, config, now, previous, focus);
+        ring.picture.set_process_states(processes);
         self.ring.set_value(Some(ring));
         if self.focus.get() != focus {
             self.focus.set(focus);
         }
-        self.shown.update(|shown| *shown += 1);
+        self.ring_version.update(|version| *version += 1);
     }
 
     fn retrace(self, tenant: &str, labels: &str, service_name: bool) {
-        let is_own = self.settings.with(Settings::has_own_stream);
+        let has_custom_stream = self.settings.with(RingSettings::has_custom_stream);
         let parsed = Labels::parse(labels).map_err(|error| error.to_string());
-        let trace = self.ring_mut(|shown| {
-            shown.picture.untrace();
+        let trace = self.with_ring_mut(|ring_view| {
+            ring_view.picture.clear_trace();
             let labels = parsed?;
-            let written = labels.to_string();
+            let labels_text = labels.to_string();
             let labels = if service_name { with_service_name(&labels) } else { labels };
-            let trace = trace_stream(shown.ring(), tenant, &labels, shown.now);
-            let copies = trace.write.candidates.iter().map(|one| (one.instance, one.health.is_ok()));
-            if is_own && !trace.write.candidates.is_empty() {
-                shown.picture.trace(&written, trace.key, copies);
+            let trace = trace_stream(ring_view.ring(), tenant, &labels, ring_view.now);
+            let replicas =
+                trace.write.candidates.iter().map(|candidate| (candidate.instance, candidate.health.is_ok()));
+            if has_custom_stream && !trace.write.candidates.is_empty() {
+                ring_view.picture.trace(&labels_text, trace.key, replicas);
             }
             Ok(Arc::new(trace))
         });
-        // Only signals real changes, as panels would close otherwise.
+        // Only notify on a real change, because re-rendering would close open panels.
         if self.trace.with(|old| *old != trace) {
             self.trace.set(trace);
         }
     }
 
-    /// Selects an instance, or none.
     pub(super) fn select_instance(self, instance: Option<u32>) {
         self.focus.update(|focus| (focus.instance, focus.token) = (instance, None));
     }
 
-    /// Selects a token and its owner, or none.
+    /// Selects a token and its owner; `None` clears the selection.
     pub(super) fn select_token(self, position: Option<usize>) {
-        let owner = position.and_then(|position| self.ring(|shown| shown.picture.arc(position)).flatten());
+        let owner = position.and_then(|position| {
+            self.with_ring_untracked(|ring_view| ring_view.picture.arc(position)).flatten()
+        });
         self.focus.update(|focus| {
             focus.token = position;
             focus.instance = owner.map(|arc| arc.owner);

@@ -1,37 +1,38 @@
-//! The ring shown: its picture and the rows of its table.
+//! The displayed ring: its diagram and the rows of its table.
 
 use std::sync::Arc;
 
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::ring::RingPage;
-use crate::draw::table::Row;
-use crate::draw::{Focus, Picture};
+use crate::draw::table::InstanceRow;
+use crate::draw::{RealRingDiagram, RealRingFocus};
 use crate::dskit::ring::{Ring, RingConfig};
-use crate::loki::tally::{self, Share};
+use crate::loki::tally::{self, InstanceStats};
 
-pub(crate) struct RingShown {
-    /// The source that it is from.
+pub(crate) struct DisplayedRing {
+    /// The ID of the source that the ring is from.
     pub(crate) source: u32,
-    /// Its picture, which contains the ring itself.
-    pub(crate) picture: Picture,
-    pub(crate) rows: Vec<Row>,
-    /// The time it was evaluated at.
+    /// The diagram, which owns the ring itself.
+    pub(crate) picture: RealRingDiagram,
+    pub(crate) rows: Vec<InstanceRow>,
+    /// The time at which the ring was evaluated.
     pub(crate) now: WallTime,
-    /// The origin of that time.
+    /// Where `now` comes from, as text for the user.
     pub(crate) now_source: &'static str,
 }
 
-impl RingShown {
-    /// Reads a page at an instant, and finds in it what was selected. What was shown before saves work if little has changed.
+impl DisplayedRing {
+    /// Evaluates a page at `now`, and carries `focus` over to the new ring. `previous` is reused to save work
+    /// if little has changed.
     pub(crate) fn new(
         source: u32,
         page: &RingPage,
         config: RingConfig,
         (now, now_source): (WallTime, &'static str),
-        last: Option<Self>,
-        focus: Focus,
-    ) -> (Self, Focus) {
-        let ring = match last.as_ref().map(Self::ring).filter(|ring| *ring.config() == config) {
+        previous: Option<Self>,
+        focus: RealRingFocus,
+    ) -> (Self, RealRingFocus) {
+        let ring = match previous.as_ref().map(Self::ring).filter(|ring| *ring.config() == config) {
             None => Ring::new(&page.desc, config),
             Some(ring) => {
                 let mut ring = ring.clone();
@@ -39,13 +40,13 @@ impl RingShown {
                 ring
             }
         };
-        let rows = tally::shares(&ring, now).iter().map(|share| row(&ring, share)).collect();
-        let (picture, focus) = match last {
-            Some(last) => {
-                let focus = refocus(focus, last.ring(), &ring);
-                (last.picture.renewed(ring, now), focus)
+        let rows = tally::instance_stats(&ring, now).iter().map(|share| table_row(&ring, share)).collect();
+        let (picture, focus) = match previous {
+            Some(previous) => {
+                let focus = refocus(focus, previous.ring(), &ring);
+                (previous.picture.with_ring(ring, now), focus)
             }
-            None => (Picture::new(ring, now), focus),
+            None => (RealRingDiagram::new(ring, now), focus),
         };
         (Self { source, picture, rows, now, now_source }, focus)
     }
@@ -55,19 +56,19 @@ impl RingShown {
     }
 }
 
-/// The same selection after indices have changed.
-fn refocus(focus: Focus, before: &Ring, now: &Ring) -> Focus {
-    if Arc::ptr_eq(before.topology(), now.topology()) {
+/// Translates a selection to a ring whose indices may have changed.
+fn refocus(focus: RealRingFocus, old_ring: &Ring, new_ring: &Ring) -> RealRingFocus {
+    if Arc::ptr_eq(old_ring.topology(), new_ring.topology()) {
         return focus;
     }
-    let instance = focus.instance.filter(|&instance| (instance as usize) < before.instances().len());
-    let instance = instance.and_then(|instance| now.index_of(before.id(instance)));
-    Focus { instance, ..Focus::default() }
+    let instance = focus.instance.filter(|&instance| (instance as usize) < old_ring.instances().len());
+    let instance = instance.and_then(|instance| new_ring.index_of(old_ring.id(instance)));
+    RealRingFocus { instance, ..RealRingFocus::default() }
 }
 
-fn row(ring: &Ring, share: &Share) -> Row {
+fn table_row(ring: &Ring, share: &InstanceStats) -> InstanceRow {
     let instance = ring.instance(share.index);
-    Row {
+    InstanceRow {
         index: share.index,
         id: ring.id(share.index).to_string(),
         zone: instance.zone.to_string(),

@@ -1,43 +1,43 @@
-//! The partitions of a Loki with Kafka: who reads each of them, and where the traced stream goes.
+//! The partitions of a Loki with Kafka: which ingesters read each of them, and where the traced stream goes.
 
 use leptos::prelude::*;
 
-use crate::cluster::settings::Settings;
+use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::Source;
 use crate::draw::geometry::Size;
 use crate::draw::real::partitions::PartitionsView;
 use crate::draw::scene::Scene;
-use crate::draw::svg::{self, Colours};
+use crate::draw::svg::{self, SvgColours};
 use crate::dskit::ring::{PartitionRing, Ring, RingConfig};
 use crate::loki::partitions::trace_partition;
 use crate::loki::{Labels, with_service_name};
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::folds::Fold;
+use crate::web::doctor::widgets::folds::CollapsibleSection;
 
 const SIZE: Size = Size { width: 560.0, height: 520.0 };
 
-/// A fold with their picture, and the same in words; nothing without Kafka.
+/// A section with the partitions as a diagram and as text. Renders nothing without Kafka.
 #[component]
 pub(crate) fn Partitions() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let view = Memo::new(move |_| {
         let settings = session.settings.get();
-        session.sources(|sources| view_of(sources, &settings))
+        session.with_sources(|sources| build_view(sources, &settings))
     });
-    let has_any = Memo::new(move |_| view.with(Option::is_some));
+    let has_partitions = Memo::new(move |_| view.with(Option::is_some));
     let picture = move || {
         let mut scene = Scene::default();
         let title = view.with(|view| {
             let view = view.as_ref()?;
             view.paint(SIZE, &mut scene);
-            Some(view.sentence())
+            Some(view.summary())
         });
-        svg::write(&scene, SIZE, &title.unwrap_or_default(), Colours::OfPage)
+        svg::render_svg(&scene, SIZE, &title.unwrap_or_default(), SvgColours::OfPage)
     };
-    let facts = move || view.with(|view| view.as_ref().map(PartitionsView::facts)).unwrap_or_default();
+    let facts = move || view.with(|view| view.as_ref().map(PartitionsView::descriptions)).unwrap_or_default();
     view! {
-        <Show when=move || has_any.get()>
-            <Fold id="partitions" title="Partitions, and who reads them" open=Signal::derive(|| true)>
+        <Show when=move || has_partitions.get()>
+            <CollapsibleSection id="partitions" title="Partitions, and who reads them" open=Signal::derive(|| true)>
                 <figure class="partitions" inner_html=picture></figure>
                 <details>
                     <summary>"Every partition and its owners"</summary>
@@ -45,23 +45,23 @@ pub(crate) fn Partitions() -> impl IntoView {
                         {move || facts().into_iter().map(|fact| view! { <li>{fact}</li> }).collect_view()}
                     </ul>
                 </details>
-            </Fold>
+            </CollapsibleSection>
         </Show>
     }
 }
 
 /// The partitions of the first process that shows them, with the newest ring of the ingesters.
-fn view_of(sources: &[&Source], settings: &Settings) -> Option<PartitionsView> {
+fn build_view(sources: &[&Source], settings: &RingSettings) -> Option<PartitionsView> {
     let partitions = sources.iter().find_map(|source| source.partitions.as_deref())?;
     let frames = sources.iter().filter(|source| !source.has_other_ring());
     let newest = frames.filter_map(|source| source.history.latest()).max_by_key(|frame| frame.at);
-    let heartbeat_timeout = settings.config().0.heartbeat_timeout;
+    let heartbeat_timeout = settings.to_config().0.heartbeat_timeout;
     let ring = newest.map(|frame| {
         let config = RingConfig { heartbeat_timeout, ..RingConfig::default() };
-        (Ring::new(&frame.page().desc, config), frame.now())
+        (Ring::new(&frame.to_page().desc, config), frame.now())
     });
     let mut view = PartitionsView::new(partitions, ring.as_ref().map(|(ring, now)| (ring, *now)));
-    if let Some(labels) = Labels::parse(&settings.labels).ok().filter(|_| settings.has_own_stream()) {
+    if let Some(labels) = Labels::parse(&settings.labels).ok().filter(|_| settings.has_custom_stream()) {
         let pushed = if settings.service_name { with_service_name(&labels) } else { labels.clone() };
         let ring = PartitionRing::new(partitions.iter().cloned());
         if let Ok(partition) = trace_partition(&ring, None, &settings.tenant, &pushed, 0).partition {

@@ -1,26 +1,26 @@
-//! Pointer, wheel and keyboard on the picture.
+//! Pointer, wheel and keyboard handling for the ring diagram.
 
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, PointerEvent, WheelEvent};
 
 use super::canvas::RingCanvas;
-use crate::draw::Target;
+use crate::draw::RealRingTarget;
 use crate::draw::geometry::Point;
 use crate::web::browser;
-use crate::web::surface::{capture, point};
+use crate::web::surface::{capture_pointer, pointer_position};
 
-/// If the pointer moves less than this, it is a click.
-const CLICK_SLACK: f64 = 5.0;
-/// Tolerance for fingers.
-const FINGER_SLACK: f64 = 14.0;
+/// A press that moves fewer pixels than this is a click.
+const CLICK_TOLERANCE: f64 = 5.0;
+/// The hit-test tolerance for touch, in pixels.
+const TOUCH_TOLERANCE: f64 = 14.0;
 
 impl RingCanvas {
-    fn hit(self, at: Point, slack: f64) -> Option<Target> {
-        let camera = self.with(|look| look.camera)??;
-        self.session.ring(|shown| shown.picture.hit(&camera, at, slack))?
+    fn hit(self, at: Point, tolerance: f64) -> Option<RealRingTarget> {
+        let camera = self.with(|state| state.camera)??;
+        self.session.with_ring_untracked(|ring_view| ring_view.picture.hit_test(&camera, at, tolerance))?
     }
 
-    fn hover(self, target: Option<Target>) {
+    fn set_hover(self, target: Option<RealRingTarget>) {
         if self.session.focus.get_untracked().hover != target {
             self.session.focus.update(|focus| focus.hover = target);
         }
@@ -30,42 +30,42 @@ impl RingCanvas {
         if event.button() != 0 {
             return;
         }
-        capture(event);
-        self.with(|look| {
-            look.pointers.retain(|(id, _)| *id != event.pointer_id());
-            look.pointers.push((event.pointer_id(), point(event)));
-            look.dragged = if look.pointers.len() > 1 { f64::MAX } else { 0.0 };
+        capture_pointer(event);
+        self.with(|state| {
+            state.pointers.retain(|(id, _)| *id != event.pointer_id());
+            state.pointers.push((event.pointer_id(), pointer_position(event)));
+            state.drag_distance = if state.pointers.len() > 1 { f64::MAX } else { 0.0 };
         });
     }
 
     pub(crate) fn pointer_move(self, event: &PointerEvent) {
-        let at = point(event);
-        let before = self.with(|look| {
-            let known = look.pointers.clone();
-            if let Some((_, place)) = look.pointers.iter_mut().find(|(id, _)| *id == event.pointer_id()) {
-                look.dragged += place.distance(at);
-                *place = at;
-                return Some((known, look.dragged));
+        let at = pointer_position(event);
+        let before = self.with(|state| {
+            let previous = state.pointers.clone();
+            if let Some((_, position)) = state.pointers.iter_mut().find(|(id, _)| *id == event.pointer_id()) {
+                state.drag_distance += position.distance(at);
+                *position = at;
+                return Some((previous, state.drag_distance));
             }
             None
         });
         let Some((before, dragged)) = before.flatten() else {
             if event.pointer_type() != "touch" {
-                self.hover(self.hit(at, 0.0));
+                self.set_hover(self.hit(at, 0.0));
             }
             return;
         };
         match &before[..] {
-            [(_, from)] if dragged >= CLICK_SLACK => {
-                self.hover(None);
-                self.steer(|camera| camera.pan(at.x - from.x, at.y - from.y));
+            [(_, from)] if dragged >= CLICK_TOLERANCE => {
+                self.set_hover(None);
+                self.move_camera(|camera| camera.pan(at.x - from.x, at.y - from.y));
             }
             [(first, a), (_, b)] => {
                 let (moved, still) = if *first == event.pointer_id() { (*a, *b) } else { (*b, *a) };
                 let factor = at.distance(still) / moved.distance(still).max(1.0);
-                let middle = |p: Point| Point::new((p.x + still.x) / 2.0, (p.y + still.y) / 2.0);
-                let (old, new) = (middle(moved), middle(at));
-                self.steer(|camera| {
+                let midpoint = |p: Point| Point::new((p.x + still.x) / 2.0, (p.y + still.y) / 2.0);
+                let (old, new) = (midpoint(moved), midpoint(at));
+                self.move_camera(|camera| {
                     camera.zoom_at(old, factor.clamp(0.2, 5.0));
                     camera.pan(new.x - old.x, new.y - old.y);
                 });
@@ -75,30 +75,30 @@ impl RingCanvas {
     }
 
     pub(crate) fn pointer_up(self, event: &PointerEvent) {
-        let clicked = self.with(|look| {
-            let known = look.pointers.iter().any(|(id, _)| *id == event.pointer_id());
-            look.pointers.retain(|(id, _)| *id != event.pointer_id());
-            known && look.dragged < CLICK_SLACK
+        let clicked = self.with(|state| {
+            let was_down = state.pointers.iter().any(|(id, _)| *id == event.pointer_id());
+            state.pointers.retain(|(id, _)| *id != event.pointer_id());
+            was_down && state.drag_distance < CLICK_TOLERANCE
         });
         if clicked == Some(true) {
-            let slack = if event.pointer_type() == "touch" { FINGER_SLACK } else { 0.0 };
-            match self.hit(point(event), slack) {
-                Some(Target::Instance(instance)) => self.session.select_instance(Some(instance)),
-                Some(Target::Token(position)) => self.session.select_token(Some(position)),
+            let tolerance = if event.pointer_type() == "touch" { TOUCH_TOLERANCE } else { 0.0 };
+            match self.hit(pointer_position(event), tolerance) {
+                Some(RealRingTarget::Instance(instance)) => self.session.select_instance(Some(instance)),
+                Some(RealRingTarget::Token(position)) => self.session.select_token(Some(position)),
                 None => self.session.select_instance(None),
             }
         }
     }
 
-    pub(crate) fn pointer_gone(self, event: &PointerEvent) {
-        self.with(|look| look.pointers.retain(|(id, _)| *id != event.pointer_id()));
+    pub(crate) fn pointer_cancel(self, event: &PointerEvent) {
+        self.with(|state| state.pointers.retain(|(id, _)| *id != event.pointer_id()));
     }
 
-    pub(crate) fn pointer_left(self) {
-        self.hover(None);
+    pub(crate) fn pointer_leave(self) {
+        self.set_hover(None);
     }
 
-    /// Only zooms when the picture has the focus; otherwise the page scrolls.
+    /// Only zooms while the diagram has the focus, or with Ctrl or ⌘; otherwise the page scrolls.
     pub(crate) fn wheel(self, event: &WheelEvent) {
         if !(browser::has_focus("ring-canvas") || event.ctrl_key() || event.meta_key()) {
             return;
@@ -110,14 +110,14 @@ impl RingCanvas {
             _ => 1.0,
         };
         // A pinch on a touchpad arrives as small wheel steps with the control key.
-        let doubling = if event.ctrl_key() { 60.0 } else { 260.0 };
-        let at = point(event);
-        let factor = (-event.delta_y() * unit / doubling).clamp(-2.0, 2.0).exp2();
-        self.steer(|camera| camera.zoom_at(at, factor));
-        self.hover(self.hit(at, 0.0));
+        let pixels_per_doubling = if event.ctrl_key() { 60.0 } else { 260.0 };
+        let at = pointer_position(event);
+        let factor = (-event.delta_y() * unit / pixels_per_doubling).clamp(-2.0, 2.0).exp2();
+        self.move_camera(|camera| camera.zoom_at(at, factor));
+        self.set_hover(self.hit(at, 0.0));
     }
 
-    pub(crate) fn key(self, event: &KeyboardEvent) {
+    pub(crate) fn key_down(self, event: &KeyboardEvent) {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
@@ -128,62 +128,73 @@ impl RingCanvas {
             "ArrowUp" => self.step_instance(-1),
             "+" | "=" => self.zoom_by(2.0),
             "-" => self.zoom_by(0.5),
-            "0" => self.go_home(),
-            "Enter" => self.look_at_token(true),
+            "0" => self.reset_zoom(),
+            "Enter" => self.reveal_token(true),
             "Escape" => self.session.select_instance(None),
             _ => return,
         }
         event.prevent_default();
     }
 
-    fn step_token(self, by: isize) {
+    fn step_token(self, step: isize) {
         let session = self.session;
         let focus = session.focus.get_untracked();
-        let next = session.ring(|shown| shown.picture.step(focus.token, focus.instance, by)).flatten();
+        let next = session
+            .with_ring_untracked(|ring_view| ring_view.picture.step_token(focus.token, focus.instance, step))
+            .flatten();
         let Some(position) = next else { return };
-        // Clears the selected instance. The next step continues through the same tokens.
+        // Unlike `select_token`, this keeps the selected instance, so that the next step continues through
+        // the same tokens.
         session.focus.update(|focus| focus.token = Some(position));
-        let said = session.ring(|shown| {
-            let arc = shown.picture.arc(position)?;
-            Some(format!("Token {} of {}", arc.token, shown.picture.ring().id(arc.owner)))
+        let announcement = session.with_ring_untracked(|ring_view| {
+            let arc = ring_view.picture.arc(position)?;
+            Some(format!("Token {} of {}", arc.token, ring_view.picture.ring().id(arc.owner)))
         });
-        session.page.said.set(said.flatten().unwrap_or_default());
-        self.look_at_token(false);
+        session.page.announcement.set(announcement.flatten().unwrap_or_default());
+        self.reveal_token(false);
     }
 
-    fn step_instance(self, by: i64) {
+    fn step_instance(self, step: i64) {
         let session = self.session;
-        let count = session.ring(|shown| shown.rows.len()).unwrap_or(0) as i64;
+        let count = session.with_ring_untracked(|ring_view| ring_view.rows.len()).unwrap_or(0) as i64;
         if count == 0 {
             return;
         }
         let from = match session.focus.get_untracked().instance {
             Some(instance) => i64::from(instance),
-            None if by > 0 => -1,
+            None if step > 0 => -1,
             None => 0,
         };
-        let next = (from + by).rem_euclid(count) as u32;
+        let next = (from + step).rem_euclid(count) as u32;
         session.select_instance(Some(next));
-        let said = session.ring(|shown| {
-            let row = &shown.rows[next as usize];
-            format!("{}, {}, owns {}", row.id, row.state.name(), crate::base::text::share(row.percent))
+        let announcement = session.with_ring_untracked(|ring_view| {
+            let row = &ring_view.rows[next as usize];
+            format!(
+                "{}, {}, owns {}",
+                row.id,
+                row.state.name(),
+                crate::base::text::format_fixed_percent(row.percent)
+            )
         });
-        session.page.said.set(said.unwrap_or_default());
+        session.page.announcement.set(announcement.unwrap_or_default());
     }
 
-    /// Moves the selected token into view. `close` also zooms in until it is visible by itself.
-    fn look_at_token(self, close: bool) {
+    /// Moves the selected token into view. `zoom_in` also zooms until its arc is visible by itself.
+    fn reveal_token(self, zoom_in: bool) {
         let session = self.session;
         let Some(position) = session.focus.get_untracked().token else { return };
-        let Some(arc) = session.ring(|shown| shown.picture.arc(position)).flatten() else { return };
+        let Some(arc) = session.with_ring_untracked(|ring_view| ring_view.picture.arc(position)).flatten()
+        else {
+            return;
+        };
         let middle = f64::from(arc.token) - arc.keys as f64 / 2.0;
-        let shows = self.with(|look| {
-            look.camera.is_some_and(|camera| camera.size().holds(camera.at(middle, 0.0), -20.0))
+        let is_visible = self.with(|state| {
+            state.camera.is_some_and(|camera| camera.size().contains(camera.point_at(middle, 0.0), -20.0))
         });
-        if close {
-            self.glide(|camera| camera.look_at(middle, arc.keys as f64 * 3.0));
-        } else if shows == Some(false) {
-            self.glide(|camera| camera.look_there(middle));
+        if zoom_in {
+            self.animate_camera(|camera| camera.look_at(middle, arc.keys as f64 * 3.0));
+        } else if is_visible == Some(false) {
+            self.animate_camera(|camera| camera.pan_to(middle));
         }
     }
 }

@@ -1,20 +1,20 @@
-//! One line below the picture about what is under the pointer, otherwise about the selection.
+//! The line below the ring diagram that describes the hovered element, or else the selection.
 
 use leptos::prelude::*;
 
-use super::model::RingShown;
-use super::token_table::{range, share};
+use super::model::DisplayedRing;
+use super::token_table::{format_key_range, format_key_share};
 use crate::base::text;
-use crate::base::time::age_text;
-use crate::draw::{Focus, Target, state_style};
+use crate::base::time::format_age;
+use crate::draw::{RealRingFocus, RealRingTarget, state_style};
 use crate::web::doctor::session::ClusterSession;
 
 #[component]
-pub(crate) fn Readout() -> impl IntoView {
+pub(crate) fn RingReadout() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let parts = Memo::new(move |_| {
         let focus = session.focus.get();
-        session.each_ring(|shown| describe(shown, focus)).unwrap_or_default()
+        session.with_ring(|ring_view| describe(ring_view, focus)).unwrap_or_default()
     });
     view! {
         <p class="readout" id="readout">
@@ -30,32 +30,33 @@ pub(crate) fn Readout() -> impl IntoView {
     }
 }
 
-fn describe(shown: &RingShown, focus: Focus) -> Vec<String> {
-    let selected = focus.token.map(Target::Token).or(focus.instance.map(Target::Instance));
-    let picture = &shown.picture;
+fn describe(ring_view: &DisplayedRing, focus: RealRingFocus) -> Vec<String> {
+    let selected = focus.token.map(RealRingTarget::Token).or(focus.instance.map(RealRingTarget::Instance));
+    let picture = &ring_view.picture;
     match focus.hover.or(selected) {
-        Some(Target::Token(position)) => {
+        Some(RealRingTarget::Token(position)) => {
             let Some(arc) = picture.arc(position) else { return Vec::new() };
             let owner = picture.ring().id(arc.owner);
-            let Some(state) = shown.rows.get(arc.owner as usize).map(|row| row.state) else {
+            let Some(state) = ring_view.rows.get(arc.owner as usize).map(|row| row.state) else {
                 return Vec::new();
             };
             vec![
-                format!("{} {owner} {}", state_style::sign(state), state.name()),
+                format!("{} {owner} {}", state_style::state_symbol(state), state.name()),
                 format!("token {}", arc.token),
-                format!("keys {}", range(arc)),
-                format!("{} keys, {} of the ring", text::count(arc.keys), share(arc)),
+                format!("keys {}", format_key_range(arc)),
+                format!("{} keys, {} of the ring", text::format_count(arc.keys), format_key_share(arc)),
             ]
         }
-        Some(Target::Instance(instance)) => {
-            let Some(row) = shown.rows.get(instance as usize) else { return Vec::new() };
-            let age =
-                row.heartbeat_age.map_or("in the future".to_owned(), |age| format!("{} ago", age_text(age)));
+        Some(RealRingTarget::Instance(instance)) => {
+            let Some(row) = ring_view.rows.get(instance as usize) else { return Vec::new() };
+            let age = row
+                .heartbeat_age
+                .map_or("in the future".to_owned(), |age| format!("{} ago", format_age(age)));
             let mut parts = vec![
-                format!("{} {} {}", state_style::sign(row.state), row.id, row.state.name()),
+                format!("{} {} {}", state_style::state_symbol(row.state), row.id, row.state.name()),
                 format!("heartbeat {age}"),
-                format!("{} tokens", text::count(row.tokens as u64)),
-                format!("owns {}", text::share(row.percent)),
+                format!("{} tokens", text::format_count(row.tokens as u64)),
+                format!("owns {}", text::format_fixed_percent(row.percent)),
             ];
             if !row.zone.is_empty() {
                 parts.insert(1, row.zone.clone());

@@ -1,44 +1,45 @@
-//! The settings that a ring page does not contain.
+//! The form for the settings that a ring page doesn't contain.
 
 use leptos::prelude::*;
 
-use crate::cluster::settings::Settings;
+use crate::cluster::settings::RingSettings;
 use crate::web::doctor::session::ClusterSession;
 
-/// The form. For an invalid value the default is used, and the field shows an error.
+/// An invalid value falls back to the default, and its field shows an error.
 #[component]
 pub(crate) fn SettingsForm() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let now_note =
-        move || session.each_ring(|shown| format!("{} ({})", shown.now.to_rfc3339(), shown.now_source));
+    let now_note = move || {
+        session.with_ring(|ring_view| format!("{} ({})", ring_view.now.to_rfc3339(), ring_view.now_source))
+    };
     view! {
         <section class="panel settings" aria-labelledby="settings-title">
             <h2 id="settings-title">"Settings that no ring page shows"</h2>
             <div class="pair">
-                <TextInput
+                <SettingTextInput
                     id="setting-rf" title="Replication factor" mode="numeric"
                     read=|settings| settings.replication_factor.clone()
                     write=|settings, text| settings.replication_factor = text
                     error_id="setting-rf-error"
-                    error=|session| session.settings.with(|settings| settings.config().2.replication_factor)
+                    error=|session| session.settings.with(|settings| settings.to_config().2.replication_factor)
                 />
-                <TextInput
+                <SettingTextInput
                     id="setting-timeout" title="Heartbeat timeout" mode="text"
                     read=|settings| settings.heartbeat_timeout.clone()
                     write=|settings, text| settings.heartbeat_timeout = text
                     error_id="setting-timeout-error"
-                    error=|session| session.settings.with(|settings| settings.config().2.heartbeat_timeout)
+                    error=|session| session.settings.with(|settings| settings.to_config().2.heartbeat_timeout)
                 />
             </div>
-            <TextInput
+            <SettingTextInput
                 id="setting-now" title="Time of the verdict; leave it empty for that of the data" mode="text"
                 read=|settings| settings.now.clone()
                 write=|settings, text| settings.now = text
                 error_id="setting-now-error"
-                error=|session| session.settings.with(|settings| settings.config().2.now)
+                error=|session| session.settings.with(|settings| settings.to_config().2.now)
             />
             <p class="note mono" id="now-used">{now_note}</p>
-            <CheckInput
+            <SettingCheckbox
                 id="setting-zones" title="Zone awareness"
                 read=|settings| settings.zone_awareness
                 write=|settings, on| settings.zone_awareness = on
@@ -47,12 +48,12 @@ pub(crate) fn SettingsForm() -> impl IntoView {
             <select
                 id="setting-strategy"
                 on:change=move |event| {
-                    let one_is_enough = match &*event_target_value(&event) {
+                    let ignore_unhealthy = match &*event_target_value(&event) {
                         "one" => Some(true),
                         "majority" => Some(false),
                         _ => None,
                     };
-                    session.settings.update(|settings| settings.ignore_unhealthy = one_is_enough);
+                    session.settings.update(|settings| settings.ignore_unhealthy = ignore_unhealthy);
                 }
                 prop:value=move || match session.settings.with(|settings| settings.ignore_unhealthy) {
                     None => "",
@@ -68,31 +69,31 @@ pub(crate) fn SettingsForm() -> impl IntoView {
     }
 }
 
-/// A line of text, with what is wrong with it.
+/// A text field with its error message.
 #[component]
-pub(crate) fn TextInput(
+pub(crate) fn SettingTextInput(
     id: &'static str,
     title: &'static str,
-    /// The type of keyboard on a phone.
+    /// The `inputmode`, which selects the keyboard on a phone.
     mode: &'static str,
     #[prop(optional)] class: &'static str,
     /// Reads the text from the settings.
-    read: fn(&Settings) -> String,
-    write: fn(&mut Settings, String),
-    /// Where the error stands; empty if there never is one.
+    read: fn(&RingSettings) -> String,
+    write: fn(&mut RingSettings, String),
+    /// The ID of the error element; empty if the field can't be invalid.
     #[prop(optional)]
     error_id: &'static str,
     #[prop(default = |_| None)] error: fn(ClusterSession) -> Option<String>,
 ) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let wrong = Memo::new(move |_| error(session));
+    let error_message = Memo::new(move |_| error(session));
     let described_by = (!error_id.is_empty()).then_some(error_id);
     view! {
         <div class="field">
             <label for=id>{title}</label>
             <input
                 id=id type="text" class=class inputmode=mode autocomplete="off" spellcheck="false"
-                aria-invalid=move || wrong.with(Option::is_some).to_string()
+                aria-invalid=move || error_message.with(Option::is_some).to_string()
                 aria-describedby=described_by
                 prop:value=move || session.settings.with(read)
                 on:input=move |event| {
@@ -100,18 +101,17 @@ pub(crate) fn TextInput(
                     session.settings.update(|settings| write(settings, text));
                 }
             />
-            {described_by.map(|id| view! { <p class="error" id=id>{move || wrong.get()}</p> })}
+            {described_by.map(|id| view! { <p class="error" id=id>{move || error_message.get()}</p> })}
         </div>
     }
 }
 
-/// A box to check.
 #[component]
-pub(crate) fn CheckInput(
+pub(crate) fn SettingCheckbox(
     id: &'static str,
     title: &'static str,
-    read: fn(&Settings) -> bool,
-    write: fn(&mut Settings, bool),
+    read: fn(&RingSettings) -> bool,
+    write: fn(&mut RingSettings, bool),
 ) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     view! {

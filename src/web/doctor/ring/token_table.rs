@@ -4,29 +4,32 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::model::RingShown;
+use super::model::DisplayedRing;
 use crate::base::text;
-use crate::draw::{Target, TokenArc};
+use crate::draw::{RealRingTarget, TokenArc};
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::virtual_table::long_table;
+use crate::web::doctor::widgets::virtual_table::virtual_table;
 
-/// Closed at first, and empty until an instance is selected.
+/// Initially collapsed, and empty until an instance is selected.
 #[component]
 pub(crate) fn TokenTable() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let instance = Memo::new(move |_| session.focus.with(|focus| focus.instance));
     let tokens = Memo::new(move |_| {
-        let tokens = session.each_ring(|shown| positions(shown, instance.get()?)).flatten();
+        let tokens = session.with_ring(|ring_view| token_positions(ring_view, instance.get()?)).flatten();
         Arc::new(tokens.unwrap_or_default())
     });
     let title = move || {
-        let name = session.each_ring(|shown| {
-            let (id, _) = shown.ring().instances().get(instance.get()? as usize)?;
+        let name = session.with_ring(|ring_view| {
+            let (id, _) = ring_view.ring().instances().get(instance.get()? as usize)?;
             Some(id.to_string())
         });
         match name.flatten() {
             Some(name) => {
-                format!("Tokens of {name} ({})", text::count(tokens.with(|tokens| tokens.len()) as u64))
+                format!(
+                    "Tokens of {name} ({})",
+                    text::format_count(tokens.with(|tokens| tokens.len()) as u64)
+                )
             }
             None => "Tokens: select an instance".to_owned(),
         }
@@ -38,14 +41,14 @@ pub(crate) fn TokenTable() -> impl IntoView {
         <th scope="col" class="number">"Share of the ring"</th>
     };
     let selected = move || session.focus.with(|focus| focus.token);
-    let row = move |place, token| {
-        let arc = session.ring(|shown| shown.picture.arc(token)).flatten();
-        arc.map(|arc| row(session, arc, place))
+    let render_row = move |index, token| {
+        let arc = session.with_ring_untracked(|ring_view| ring_view.picture.arc(token)).flatten();
+        arc.map(|arc| token_row(session, arc, index))
     };
     view! {
         <details class="panel table" id="tokens-details">
             <summary><h2>{title}</h2></summary>
-            {long_table("token-table", "Tokens", head, tokens, selected, row)}
+            {virtual_table("token-table", "Tokens", head, tokens, selected, render_row)}
             <p class="note">
                 "A key belongs to the first token above it, in any zone. The column \u{201c}Owns\u{201d} above \
                  counts each zone by itself, so the numbers differ when there are several zones."
@@ -54,36 +57,36 @@ pub(crate) fn TokenTable() -> impl IntoView {
     }
 }
 
-/// The positions of an instance's tokens in the ring.
-fn positions(shown: &RingShown, instance: u32) -> Option<Vec<usize>> {
-    let (_, desc) = shown.ring().instances().get(instance as usize)?;
-    Some(desc.tokens.iter().filter_map(|&token| shown.picture.position_of(instance, token)).collect())
+/// The positions of an instance's tokens among all tokens of the ring.
+fn token_positions(ring_view: &DisplayedRing, instance: u32) -> Option<Vec<usize>> {
+    let (_, desc) = ring_view.ring().instances().get(instance as usize)?;
+    Some(desc.tokens.iter().filter_map(|&token| ring_view.picture.position_of(instance, token)).collect())
 }
 
-fn row(session: ClusterSession, arc: TokenArc, place: usize) -> impl IntoView {
+fn token_row(session: ClusterSession, arc: TokenArc, index: usize) -> impl IntoView {
     let selected = move || session.focus.with(|focus| focus.token == Some(arc.position));
     let hover = move |target| session.focus.update(|focus| focus.hover = target);
     view! {
-        <tr data-testid="token-row" aria-rowindex=place + 2 class:selected=selected
-            on:pointerenter=move |_| hover(Some(Target::Token(arc.position)))
+        <tr data-testid="token-row" aria-rowindex=index + 2 class:selected=selected
+            on:pointerenter=move |_| hover(Some(RealRingTarget::Token(arc.position)))
             on:pointerleave=move |_| hover(None)
             on:click=move |_| session.select_token(Some(arc.position))>
             <th scope="row" class="number">
                 <button type="button" class="name mono" aria-pressed=move || selected().to_string()>{arc.token}</button>
             </th>
-            <td class="mono">{range(arc)}</td>
-            <td class="number">{text::count(arc.keys)}</td>
-            <td class="number">{share(arc)}</td>
+            <td class="mono">{format_key_range(arc)}</td>
+            <td class="number">{text::format_count(arc.keys)}</td>
+            <td class="number">{format_key_share(arc)}</td>
         </tr>
     }
 }
 
 /// The keys that a token owns, including both ends.
-pub(crate) fn range(arc: TokenArc) -> String {
+pub(crate) fn format_key_range(arc: TokenArc) -> String {
     format!("{} \u{2013} {}", arc.from, arc.token.wrapping_sub(1))
 }
 
-/// Its share of all keys.
-pub(crate) fn share(arc: TokenArc) -> String {
-    text::percent(arc.keys as f64 / crate::draw::geometry::KEYS * 100.0)
+/// The arc's share of all keys.
+pub(crate) fn format_key_share(arc: TokenArc) -> String {
+    text::format_percent(arc.keys as f64 / crate::draw::geometry::KEYS * 100.0)
 }

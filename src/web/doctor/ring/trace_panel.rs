@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::model::RingShown;
-use super::settings_form::{CheckInput, TextInput};
+use super::model::DisplayedRing;
+use super::settings_form::{SettingCheckbox, SettingTextInput};
 use crate::base::text;
-use crate::dskit::ring::{InstanceState, ReplicationStrategy, RingError, Skip, Step};
-use crate::loki::trace::{Candidate, Replicas, StreamTrace, Unhealthy};
+use crate::dskit::ring::{InstanceState, ReplicationStrategy, RingError, SkipReason, WalkStep};
+use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason};
 use crate::web::doctor::session::ClusterSession;
 
-/// Further steps are hidden at first.
-const UNFOLDED_STEPS: usize = 20;
-/// Maximum number of steps; the others are counted.
-const TOLD_STEPS: usize = 150;
+/// Further steps are initially collapsed.
+const INITIAL_STEPS: usize = 20;
+/// Further steps are only counted.
+const MAX_STEPS: usize = 150;
 
 #[component]
 pub(crate) fn TracePanel() -> impl IntoView {
@@ -22,77 +22,82 @@ pub(crate) fn TracePanel() -> impl IntoView {
     let trace = move || session.trace.with(|trace| trace.as_ref()?.as_ref().ok().cloned());
     view! {
         <section class="panel trace" aria-labelledby="trace-title" id="trace">
-            <ZonesStrip />
+            <ZoneAwarenessHint />
             <h2 id="trace-title">"Trace a stream"</h2>
-            <TextInput
+            <SettingTextInput
                 id="trace-tenant" title="Tenant" mode="text"
                 read=|settings| settings.tenant.clone()
                 write=|settings, text| settings.tenant = text
             />
-            <TextInput
+            <SettingTextInput
                 id="trace-labels" title="Labels" mode="text" class="mono"
                 read=|settings| settings.labels.clone()
                 write=|settings, text| settings.labels = text
                 error_id="trace-error"
                 error=|session| session.trace.with(|trace| trace.as_ref()?.as_ref().err().cloned())
             />
-            <CheckInput
+            <SettingCheckbox
                 id="trace-service-name" title="Add service_name, as a push over HTTP does"
                 read=|settings| settings.service_name
                 write=|settings, on| settings.service_name = on
             />
             <div id="trace-result">
-                {move || trace().and_then(|trace| session.ring(|shown| result(session, shown, &trace)))}
+                {move || trace().and_then(|trace| session.with_ring_untracked(|ring_view| trace_result(session, ring_view, &trace)))}
             </div>
         </section>
     }
 }
 
-fn result(session: ClusterSession, shown: &RingShown, trace: &Arc<StreamTrace>) -> impl IntoView + use<> {
+fn trace_result(
+    session: ClusterSession,
+    ring_view: &DisplayedRing,
+    trace: &Arc<StreamTrace>,
+) -> impl IntoView + use<> {
     let steps = &trace.write.walk.steps;
-    let mut taken = 0;
-    let mut told = steps
+    let mut replica_count = 0;
+    let mut step_views = steps
         .iter()
-        .take(TOLD_STEPS)
+        .take(MAX_STEPS)
         .map(|step| {
-            taken += usize::from(step.outcome.is_ok());
-            let candidate = step.outcome.is_ok().then(|| trace.write.candidates.get(taken - 1)).flatten();
-            step_view(session, shown, step, taken, candidate)
+            replica_count += usize::from(step.outcome.is_ok());
+            let candidate =
+                step.outcome.is_ok().then(|| trace.write.candidates.get(replica_count - 1)).flatten();
+            step_view(session, ring_view, step, replica_count, candidate)
         })
         .collect::<Vec<_>>();
-    let folded = told.split_off(told.len().min(UNFOLDED_STEPS));
-    let left = steps.len().saturating_sub(TOLD_STEPS);
+    let collapsed = step_views.split_off(step_views.len().min(INITIAL_STEPS));
+    let omitted = steps.len().saturating_sub(MAX_STEPS);
     view! {
         <dl class="facts">
             <dt>"Hashed as"</dt>
             <dd class="mono" id="trace-canonical">{trace.canonical.clone()}</dd>
             <dt>"Key"</dt>
-            <dd class="mono"><span id="trace-key">{trace.key}</span>" "<span class="soft" id="trace-key-hex">{text::hex(trace.key)}</span></dd>
+            <dd class="mono"><span id="trace-key">{trace.key}</span>" "<span class="soft" id="trace-key-hex">{text::format_hex(trace.key)}</span></dd>
         </dl>
         <ol class="replicas" id="trace-replicas" aria-label="Replicas">
-            {trace.write.candidates.iter().zip(1..).map(|(candidate, number)| replica(shown, candidate, number)).collect_view()}
+            {trace.write.candidates.iter().zip(1..).map(|(candidate, number)| replica_view(ring_view, candidate, number)).collect_view()}
         </ol>
         <VerdictLine id="trace-write" title="Push" outcome=trace.write.outcome.clone() arithmetic=trace.write.arithmetic.clone() />
         <VerdictLine id="trace-read" title="Query" outcome=trace.read.outcome.clone() arithmetic=trace.read.arithmetic.clone() />
         <h3 class="label">"The walk clockwise from the key"</h3>
         <div id="trace-steps">
-            <ol class="steps">{told}</ol>
-            {(!folded.is_empty()).then(|| view! {
+            <ol class="steps">{step_views}</ol>
+            {(!collapsed.is_empty()).then(|| view! {
                 <details>
-                    <summary>{format!("{} more steps", text::count(folded.len() as u64))}</summary>
-                    <ol class="steps">{folded}</ol>
+                    <summary>{format!("{} more steps", text::format_count(collapsed.len() as u64))}</summary>
+                    <ol class="steps">{collapsed}</ol>
                 </details>
             })}
         </div>
-        {(left > 0).then(|| view! { <p class="note">{format!("\u{2026} and {} more tokens.", text::count(left as u64))}</p> })}
+        {(omitted > 0).then(|| view! { <p class="note">{format!("\u{2026} and {} more tokens.", text::format_count(omitted as u64))}</p> })}
     }
 }
 
-/// An instance found by the walk.
-fn replica(shown: &RingShown, candidate: &Candidate, number: usize) -> impl IntoView + use<> {
-    let ring = shown.ring();
+/// Renders an instance that the walk found.
+fn replica_view(ring_view: &DisplayedRing, candidate: &Candidate, number: usize) -> impl IntoView + use<> {
+    let ring = ring_view.ring();
     let zone = &ring.instance(candidate.instance).zone;
-    let state = shown.rows[candidate.instance as usize].state;
+    let state = ring_view.rows[candidate.instance as usize].state;
     let parts = [&**ring.id(candidate.instance), zone, state.name()];
     let line = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" \u{b7} ");
     view! {
@@ -102,32 +107,33 @@ fn replica(shown: &RingShown, candidate: &Candidate, number: usize) -> impl Into
     }
 }
 
-/// Why an instance that was found does not count.
-fn unhealthy_reason(shown: &RingShown, why: Unhealthy) -> String {
-    let is_read = shown.ring().config().strategy == ReplicationStrategy::Default;
-    match why {
-        Unhealthy::State(InstanceState::Leaving) if is_read => {
+/// Why an instance that the walk found doesn't count.
+fn unhealthy_reason(ring_view: &DisplayedRing, reason: UnhealthyReason) -> String {
+    let is_ingester_ring = ring_view.ring().config().strategy == ReplicationStrategy::Default;
+    match reason {
+        UnhealthyReason::State(InstanceState::Leaving) if is_ingester_ring => {
             "LEAVING: gets no pushes, still answers queries".to_owned()
         }
-        why => format!("chosen, but not healthy: {why}"),
+        reason => format!("chosen, but not healthy: {reason}"),
     }
 }
 
 /// Offers zone awareness for a ring with zones.
 #[component]
-fn ZonesStrip() -> impl IntoView {
+fn ZoneAwarenessHint() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let named = Memo::new(move |_| {
-        let count = session.each_ring(|shown| {
-            let named = shown.ring().topology().zones().iter().filter(|zone| !zone.is_empty()).count();
-            if shown.ring().config().zone_awareness_enabled { 0 } else { named }
+    let zone_count = Memo::new(move |_| {
+        let count = session.with_ring(|ring_view| {
+            let named_zones =
+                ring_view.ring().topology().zones().iter().filter(|zone| !zone.is_empty()).count();
+            if ring_view.ring().config().zone_awareness_enabled { 0 } else { named_zones }
         });
         count.unwrap_or(0)
     });
     view! {
-        <Show when=move || { named.get() > 1 }>
+        <Show when=move || { zone_count.get() > 1 }>
             <div class="strip" id="zones-strip">
-                <p>{move || format!("This ring has {} zones, but zone awareness is off in the settings below.", named.get())}</p>
+                <p>{move || format!("This ring has {} zones, but zone awareness is off in the settings below.", zone_count.get())}</p>
                 <button type="button" id="turn-on-zones"
                     on:click=move |_| session.settings.update(|settings| settings.zone_awareness = true)>"Turn on"</button>
             </div>
@@ -137,25 +143,25 @@ fn ZonesStrip() -> impl IntoView {
 
 fn step_view(
     session: ClusterSession,
-    shown: &RingShown,
-    step: &Step,
+    ring_view: &DisplayedRing,
+    step: &WalkStep,
     number: usize,
     candidate: Option<&Candidate>,
 ) -> impl IntoView + use<> {
     let position = step.position;
-    let token = shown.picture.arc(position).map_or(0, |arc| arc.token);
-    let name = shown.ring().id(step.instance).to_string();
-    let zone = &shown.ring().instance(step.instance).zone;
+    let token = ring_view.picture.arc(position).map_or(0, |arc| arc.token);
+    let name = ring_view.ring().id(step.instance).to_string();
+    let zone = &ring_view.ring().instance(step.instance).zone;
     let (class, badge, reason) = match (step.outcome, candidate) {
-        (Ok(_), Some(Candidate { health: Err(why), .. })) => {
-            ("step taken unhealthy", number.to_string(), unhealthy_reason(shown, *why))
+        (Ok(_), Some(Candidate { health: Err(problem), .. })) => {
+            ("step taken unhealthy", number.to_string(), unhealthy_reason(ring_view, *problem))
         }
         (Ok(taken), _) => {
-            let more = if taken.extends { "; its state adds one more replica" } else { "" };
-            ("step taken", number.to_string(), format!("replica {number}{more}"))
+            let extension_note = if taken.extends { "; its state adds one more replica" } else { "" };
+            ("step taken", number.to_string(), format!("replica {number}{extension_note}"))
         }
-        (Err(Skip::SameInstance), _) => ("step", String::new(), "skipped: same instance".to_owned()),
-        (Err(Skip::ZoneHasReplica), _) => {
+        (Err(SkipReason::SameInstance), _) => ("step", String::new(), "skipped: same instance".to_owned()),
+        (Err(SkipReason::ZoneHasReplica), _) => {
             ("step", String::new(), format!("skipped: zone {zone} already has a replica"))
         }
     };
@@ -173,42 +179,41 @@ fn step_view(
 #[component]
 fn VerdictLine(
     id: &'static str,
-    /// The question.
+    /// The kind of request.
     title: &'static str,
     /// The replica set or Loki's error.
     outcome: Result<Replicas, RingError>,
-    /// The explanation.
+    /// The calculation behind the outcome.
     arithmetic: String,
 ) -> impl IntoView {
-    let (class, sign, word) = match &outcome {
-        Ok(replicas) if has_no_margin(replicas) => ("warn", "!", "works, without a spare"),
+    let (class, sign, status) = match &outcome {
+        Ok(replicas) if has_no_spare(replicas) => ("warn", "!", "works, without a spare"),
         Ok(_) => ("good", "\u{2713}", "works"),
         Err(_) => ("bad", "\u{2715}", "fails"),
     };
-    let slack = outcome.as_ref().ok().map(|replicas| {
-        let of = replicas.instances.len();
+    let tolerance = outcome.as_ref().ok().map(|replicas| {
+        let count = replicas.instances.len();
         match (replicas.max_unavailable_zones, replicas.max_errors) {
-            (Some(0), _) => format!("{of} instances asked; no further zone may fail"),
+            (Some(0), _) => format!("{count} instances asked; no further zone may fail"),
             (Some(zones), _) => format!(
-                "{of} instances asked; {zones} more zone{} may fail",
+                "{count} instances asked; {zones} more zone{} may fail",
                 if zones == 1 { "" } else { "s" }
             ),
-            (None, 0) => format!("{of} instances asked; none of them may fail"),
-            (None, errors) => format!("{of} instances asked; {errors} of them may fail"),
+            (None, 0) => format!("{count} instances asked; none of them may fail"),
+            (None, errors) => format!("{count} instances asked; {errors} of them may fail"),
         }
     });
     view! {
         <div class=format!("outcome {class}") id=id data-outcome=if outcome.is_ok() { "ok" } else { "error" }>
-            <p class="outcome-word"><span class="sign" aria-hidden="true">{sign}</span>{format!("{title} {word}")}</p>
+            <p class="outcome-word"><span class="sign" aria-hidden="true">{sign}</span>{format!("{title} {status}")}</p>
             {outcome.as_ref().err().map(|error| view! { <code class="block">{error.to_string()}</code> })}
-            {slack.map(|slack| view! { <p>{slack}</p> })}
+            {tolerance.map(|tolerance| view! { <p>{tolerance}</p> })}
             <p class="soft">{arithmetic}</p>
         </div>
     }
 }
 
-/// Whether there is no spare left.
-fn has_no_margin(replicas: &Replicas) -> bool {
+fn has_no_spare(replicas: &Replicas) -> bool {
     match replicas.max_unavailable_zones {
         Some(zones) => zones == 0,
         None => replicas.max_errors == 0,

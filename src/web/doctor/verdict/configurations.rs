@@ -1,78 +1,86 @@
-//! What configurations say: findings with fixes, effective values, and a run of the described cluster.
+//! The reports on configuration files: findings with fixes, effective values, and a button to simulate the
+//! described cluster.
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
 
 use crate::base::time::Instant;
-use crate::doctor::case::report::{ConfigPart, Urgency, counts, origin};
-use crate::doctor::config::{EffectiveValue, Finding, Origin, Severity, Simulated};
+use crate::doctor::case::report::{NamedConfigReport, Urgency, describe_origin, format_counts};
+use crate::doctor::config::{ConfigFinding, ConfigScenario, EffectiveValue, Severity, ValueOrigin};
 use crate::doctor::{config, rings};
 use crate::simulator::setup::from_ring::ScenarioAt;
-use crate::web::doctor::logs::show_me;
+use crate::web::doctor::logs::scenario_link;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::folds::{finding, unless_told, word};
-use crate::web::doctor::widgets::prose::{CopyButton, prose, sources, told};
+use crate::web::doctor::widgets::folds::{finding_view, unless_in_summary, urgency_label};
+use crate::web::doctor::widgets::prose::{CopyButton, labelled_text, prose, source_list};
 use crate::web::handover::PendingScenario;
 
 #[component]
-pub(crate) fn Configurations() -> impl IntoView {
+pub(crate) fn ConfigReports() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     move || {
         let parts =
-            Arc::unwrap_or_clone(session.configs.get()).into_iter().enumerate().map(|(place, part)| {
-                let id = if place == 0 { "part-config".to_owned() } else { format!("part-config-{place}") };
-                view! { <Config part id /> }
+            Arc::unwrap_or_clone(session.configs.get()).into_iter().enumerate().map(|(index, part)| {
+                let id = if index == 0 { "part-config".to_owned() } else { format!("part-config-{index}") };
+                view! { <ConfigSection part id /> }
             });
         parts.collect_view()
     }
 }
 
 #[component]
-fn Config(part: ConfigPart, id: String) -> impl IntoView {
-    let ConfigPart { name, examined } = part;
-    let own = id.clone();
+fn ConfigSection(part: NamedConfigReport, id: String) -> impl IntoView {
+    let NamedConfigReport { name, examined } = part;
+    let section_id = id.clone();
     let flavour = examined.flavour.title();
     let run = config::scenario(&examined).map_err(|error| error.to_string());
-    let (head, told) = (format!("{flavour}."), counts(&examined.findings));
-    let findings = examined.findings.into_iter().map(|found| one(&name, found)).collect_view();
+    let (intro, told) = (format!("{flavour}."), format_counts(&examined.findings));
+    let findings = examined.findings.into_iter().map(|item| config_finding(&name, item)).collect_view();
     view! {
-        <details class="fold" id=own data-testid="config-part">
+        <details class="fold" id=section_id data-testid="config-part">
             <summary><span>"What "<bdi>{name}</bdi>" says: "{told}</span></summary>
             <div class="folded">
-                <p class="note">{head}</p>
+                <p class="note">{intro}</p>
                 <ul class="findings" data-testid="config-findings">{findings}</ul>
-                <Run run />
-                <Values values=examined.effective id />
+                <RunInSimulator run />
+                <EffectiveValues values=examined.effective id />
             </div>
         </details>
     }
 }
 
-fn one(name: &str, found: Finding) -> impl IntoView + use<> {
-    let (urgency, scenario) = (Urgency::from(found.severity), found.scenario());
-    let Finding { rule, severity, line, what, why, advice, source, fix } = found;
-    let said = Arc::<str>::from(what.as_str());
-    let tells = move |found: &rings::Finding| found.key == "config" && *found.what == *said;
+fn config_finding(name: &str, item: ConfigFinding) -> impl IntoView + use<> {
+    let (urgency, scenario) = (Urgency::from(item.severity), item.scenario());
+    let ConfigFinding { rule, severity, line, what, why, advice, source, fix } = item;
+    let description = Arc::<str>::from(what.as_str());
+    let is_same_finding = move |other: &rings::Finding| other.key == "config" && *other.what == *description;
     let what = match line {
         Some(line) => format!("Line {line}: {what}"),
         None => what,
     };
     let diff = fix.map(|fix| fix.diff(name));
-    finding(urgency, word(urgency), rule.to_owned(), what, severity == Severity::Act, move || {
-        view! {
-            {unless_told(&why, tells.clone(), |why| view! { <p>{prose(why)}</p> })}
-            {unless_told(&advice, tells.clone(), |advice| told("Do", advice))}
-            {diff.clone().map(|diff| view! { <Diff diff /> })}
-            {sources(source)}
-            {scenario.as_deref().map(show_me)}
-        }
-    })
+    finding_view(
+        urgency,
+        urgency_label(urgency),
+        rule.to_owned(),
+        what,
+        severity == Severity::Act,
+        move || {
+            view! {
+                {unless_in_summary(&why, is_same_finding.clone(), |why| view! { <p>{prose(why)}</p> })}
+                {unless_in_summary(&advice, is_same_finding.clone(), |advice| labelled_text("Do", advice))}
+                {diff.clone().map(|diff| view! { <DiffView diff /> })}
+                {source_list(source)}
+                {scenario.as_deref().map(scenario_link)}
+            }
+        },
+    )
 }
 
 /// A diff. Added and removed lines have a sign as well as a colour.
 #[component]
-fn Diff(diff: String) -> impl IntoView {
+fn DiffView(diff: String) -> impl IntoView {
     let lines = diff.lines().map(|line| {
         let class = match line.as_bytes() {
             [b'-', b'-', b'-', ..] | [b'+', b'+', b'+', ..] | [b'@', ..] => "head",
@@ -90,19 +98,20 @@ fn Diff(diff: String) -> impl IntoView {
     }
 }
 
-/// Runs the described cluster in the simulator, after listing assumptions and omissions.
+/// Lists assumptions and omissions, and offers to run the described cluster in the simulator.
 #[component]
-fn Run(run: Result<Simulated, String>) -> impl IntoView {
+fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
     let pending = expect_context::<PendingScenario>();
     match run {
-        Err(why) => {
-            view! { <p class="note">{format!("The simulator can\u{2019}t run this: {why}.")}</p> }.into_any()
+        Err(reason) => {
+            view! { <p class="note">{format!("The simulator can\u{2019}t run this: {reason}.")}</p> }
+                .into_any()
         }
-        Ok(Simulated { scenario, assumed, left_out }) => {
-            let list = |title: &'static str, all: Vec<String>| {
-                (!all.is_empty()).then(|| view! {
+        Ok(ConfigScenario { scenario, assumed, left_out }) => {
+            let list = |title: &'static str, items: Vec<String>| {
+                (!items.is_empty()).then(|| view! {
                     <p class="label">{title}</p>
-                    <ul class="doctor-told">{all.into_iter().map(|one| view! { <li>{one}</li> }).collect_view()}</ul>
+                    <ul class="doctor-told">{items.into_iter().map(|item| view! { <li>{item}</li> }).collect_view()}</ul>
                 })
             };
             view! {
@@ -122,23 +131,23 @@ fn Run(run: Result<Simulated, String>) -> impl IntoView {
 
 /// The values Loki would use.
 #[component]
-fn Values(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
-    let all = RwSignal::new(false);
+fn EffectiveValues(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
+    let show_all = RwSignal::new(false);
     let total = values.len();
-    let told = values.iter().filter(|value| value.origin != Origin::Default).count();
+    let non_default = values.iter().filter(|value| value.origin != ValueOrigin::Default).count();
     let values = StoredValue::new(values);
-    let select = format!("{id}-values");
+    let select_id = format!("{id}-values");
     let rows = move || {
         values.with_value(|values| {
-            let shown = values.iter().filter(|value| all.get() || value.origin != Origin::Default);
+            let shown = values.iter().filter(|value| show_all.get() || value.origin != ValueOrigin::Default);
             shown
                 .map(|value| {
-                    let is_default = value.origin == Origin::Default;
+                    let is_default = value.origin == ValueOrigin::Default;
                     view! {
                         <tr class:soft=is_default data-testid="value">
                             <th scope="row" class="mono">{value.key.clone()}</th>
                             <td class="mono"><bdi>{value.value.to_string()}</bdi></td>
-                            <td>{origin(value)}</td>
+                            <td>{describe_origin(value)}</td>
                         </tr>
                     }
                 })
@@ -147,10 +156,10 @@ fn Values(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
     };
     view! {
         <details class="related">
-            <summary>{format!("Effective values: {told} set or derived, {total} in total")}</summary>
+            <summary>{format!("Effective values: {non_default} set or derived, {total} in total")}</summary>
             <div class="row">
-                <label for=select.clone()>"Show"</label>
-                <select id=select data-testid="values-filter" on:change=move |event| all.set(event_target_value(&event) == "all")>
+                <label for=select_id.clone()>"Show"</label>
+                <select id=select_id data-testid="values-filter" on:change=move |event| show_all.set(event_target_value(&event) == "all")>
                     <option value="told">"set or derived"</option>
                     <option value="all">"all"</option>
                 </select>

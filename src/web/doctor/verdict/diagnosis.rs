@@ -1,4 +1,4 @@
-//! Has everything judged that was given, once for all parts of the page.
+//! Diagnoses all inputs once, and shares the result with every part of the page.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,165 +6,182 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::base::go::duration;
-use crate::cluster::pasted::Pages;
-use crate::cluster::settings::Settings;
+use crate::cluster::pasted::ProcessPages;
+use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::SourceKind;
-use crate::doctor::case::Case;
+use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{Assumed, Finding, Situation, Witness};
+use crate::doctor::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
 use crate::doctor::{config, rings};
 use crate::draw::snapshot::ProcessState;
-use crate::dskit::ring::ShownState;
+use crate::dskit::ring::DisplayedState;
 use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
 
-/// The judge's answer, as the page needs it.
+/// The doctor's result, with the extras that the page needs.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Judged {
-    pub(crate) situation: Situation,
+pub(crate) struct PageDiagnosis {
+    pub(crate) situation: ClusterDiagnosis,
     /// Contradictions between rings, logs and configurations.
-    pub(crate) together: Vec<config::Finding>,
-    /// The settings that the verdict rests on, in a sentence; empty without rings.
-    pub(crate) read_with: String,
+    pub(crate) contradictions: Vec<config::ConfigFinding>,
+    /// A sentence that lists the settings behind the verdict; empty if there are no rings.
+    pub(crate) settings_note: String,
     /// The state of each instance's process.
     pub(crate) processes: BTreeMap<Arc<str>, ProcessState>,
     pub(crate) has_wrong_clock: bool,
 }
 
-/// The judge's answer to all inputs; nothing if there are none, or while they are being opened.
+/// The diagnosis of all inputs; `None` if there are none, or while they are being opened.
 #[derive(Clone, Copy)]
-pub(crate) struct Judgement(Memo<Option<Judged>>);
+pub(crate) struct DiagnosisMemo(Memo<Option<PageDiagnosis>>);
 
-impl Judgement {
+impl DiagnosisMemo {
     pub(crate) fn new(session: ClusterSession) -> Self {
         Self(Memo::new(move |_| {
-            // Half of the files may lead to the opposite verdict.
-            if session.opening.get() > 0 { None } else { session.judge() }
+            // A subset of the files could lead to the opposite verdict.
+            if session.opening_count.get() > 0 { None } else { session.diagnose() }
         }))
     }
 
-    pub(crate) fn get_untracked(self) -> Option<Judged> {
+    pub(crate) fn get_untracked(self) -> Option<PageDiagnosis> {
         self.0.get_untracked()
     }
 
-    /// Whether there is an answer.
-    pub(crate) fn is_there(self) -> Memo<bool> {
+    pub(crate) fn is_available(self) -> Memo<bool> {
         Memo::new(move |_| self.0.with(Option::is_some))
     }
 
-    /// A part of the answer, which is only drawn again when it has changed. A watched cluster is judged every second, and you
-    /// can't select a command that keeps being replaced.
-    pub(crate) fn part<T>(self, read: fn(&Judged) -> T) -> Memo<Option<T>>
+    /// A memo of one part of the diagnosis, so that the part only re-renders when it changes. A polled
+    /// cluster is diagnosed every second, and users can't select a command that keeps being replaced.
+    pub(crate) fn select<T>(self, read: fn(&PageDiagnosis) -> T) -> Memo<Option<T>>
     where
         T: PartialEq + Send + Sync + 'static,
     {
-        Memo::new(move |_| self.0.with(|judged| judged.as_ref().map(read)))
+        Memo::new(move |_| self.0.with(|diagnosis| diagnosis.as_ref().map(read)))
     }
 
-    /// Whether any finding matches. The answer shows them, so other parts of the page need not.
-    pub(crate) fn tells(self, is_one: impl Fn(&Finding) -> bool) -> bool {
-        self.0.with(|judged| judged.iter().flat_map(|judged| &judged.situation.findings).any(is_one))
+    /// Whether any finding matches. The summary shows all findings, so other parts of the page needn't repeat
+    /// them.
+    pub(crate) fn has_finding(self, predicate: impl Fn(&Finding) -> bool) -> bool {
+        self.0.with(|diagnosis| {
+            diagnosis.iter().flat_map(|diagnosis| &diagnosis.situation.findings).any(predicate)
+        })
     }
 }
 
 impl ClusterSession {
-    fn judge(self) -> Option<Judged> {
+    fn diagnose(self) -> Option<PageDiagnosis> {
         let (log, configs) = (self.log.get(), self.configs.get());
-        let case = Case::of(self.witnesses(), &configs, log.as_deref());
+        let case = ClusterInputs::new(self.collect_evidence(), &configs, log.as_deref());
         if case.is_empty() {
             return None;
         }
-        let assumed = self.assumed(case.assumed());
-        let read_with = if case.witnesses.is_empty() { String::new() } else { read_with(&assumed) };
-        let processes = rings::processes(&case.witnesses, &assumed);
+        let assumptions = self.with_user_settings(case.assumptions());
+        let settings_note =
+            if case.witnesses.is_empty() { String::new() } else { describe_settings(&assumptions) };
+        let processes = rings::process_states(&case.witnesses, &assumptions);
         let has_wrong_clock = case.witnesses.len() > 1 && rings::has_wrong_clock(&case.witnesses);
-        let judged = case.judge_as(&assumed, browser::clock());
-        let (situation, together) = (judged.situation, judged.together);
-        Some(Judged { situation, together, read_with, processes, has_wrong_clock })
+        let result = case.diagnose_with(&assumptions, browser::wall_clock());
+        let (situation, contradictions) = (result.situation, result.together);
+        Some(PageDiagnosis { situation, contradictions, settings_note, processes, has_wrong_clock })
     }
 
-    /// What all sources say: those that are watched now, pasted and recorded ones as of their last page.
-    fn witnesses(self) -> Vec<Witness> {
+    /// The evidence of all sources: polled ones as of the current time, pasted and recorded ones as of their
+    /// last page.
+    fn collect_evidence(self) -> Vec<ProcessEvidence> {
         let (cursor, selected) = (self.cursor.get(), self.selected.get());
-        self.watched.with(|all| {
-            let at = if all.iter().any(|one| one.source.kind == SourceKind::Polled) {
+        self.tracked.with(|sources| {
+            let at = if sources.iter().any(|watched| watched.source.kind == SourceKind::Polled) {
                 self.tick.track();
-                cursor.unwrap_or_else(browser::clock)
+                cursor.unwrap_or_else(browser::wall_clock)
             } else {
-                let last = all.iter().filter_map(|one| one.source.history.latest()).map(|last| last.at).max();
-                let at = cursor.unwrap_or_else(browser::clock);
+                let last = sources
+                    .iter()
+                    .filter_map(|watched| watched.source.history.latest())
+                    .map(|last| last.at)
+                    .max();
+                let at = cursor.unwrap_or_else(browser::wall_clock);
                 last.map_or(at, |last| last.min(at))
             };
-            let mut witnesses = Vec::new();
-            let (others, own) = all.iter().partition::<Vec<_>, _>(|one| one.source.has_other_ring());
-            for one in own.into_iter().chain(others) {
-                let Some(mut witness) = Witness::of_source(&one.source, at) else { continue };
-                if let Ok(pages) = &mut witness.answer {
-                    self.read_as_set(pages, selected == Some(one.id));
+            let mut reports = Vec::new();
+            let (other_rings, ingester_rings) =
+                sources.iter().partition::<Vec<_>, _>(|watched| watched.source.has_other_ring());
+            for watched in ingester_rings.into_iter().chain(other_rings) {
+                let Some(mut report) = ProcessEvidence::from_source(&watched.source, at) else { continue };
+                if let Ok(pages) = &mut report.answer {
+                    self.apply_overrides(pages, selected == Some(watched.id));
                 }
-                gather::add_source(&mut witnesses, witness);
+                gather::add_source(&mut reports, report);
             }
-            witnesses
+            reports
         })
     }
 
-    /// Reads pages as the reader has set it: at which time, and as which ring, if they are those shown.
-    fn read_as_set(self, pages: &mut Pages, is_shown: bool) {
+    /// Applies the user's overrides: the time of evaluation and, for the pages on screen, the kind of ring.
+    fn apply_overrides(self, pages: &mut ProcessPages, is_shown: bool) {
         self.settings.with(|settings| {
-            let (config, now, _) = settings.config();
+            let (config, now, _) = settings.to_config();
             if let Some(now) = now {
-                pages.read_at(now, config.heartbeat_timeout);
+                pages.evaluate_at(now, config.heartbeat_timeout);
             }
-            if let Some(one_is_enough) = settings.ignore_unhealthy.filter(|_| is_shown) {
-                pages.insist(!one_is_enough);
+            if let Some(ignores_unhealthy) = settings.ignore_unhealthy.filter(|_| is_shown) {
+                pages.override_ring_kind(!ignores_unhealthy);
             }
         });
     }
 
-    /// Settings that no page shows: those that the reader has changed, else the known ones.
-    fn assumed(self, mut known: Assumed) -> Assumed {
+    /// The settings that ring pages don't show: the user's values where they changed one, and otherwise the
+    /// detected ones.
+    fn with_user_settings(self, mut assumptions: RingAssumptions) -> RingAssumptions {
         self.settings.with(|settings| {
-            let (own, unset) = (settings.config().0, Settings::default());
-            if settings.replication_factor != unset.replication_factor {
-                (known.ring.replication_factor, known.is_factor_known) = (own.replication_factor, true);
+            let (user_config, defaults) = (settings.to_config().0, RingSettings::default());
+            if settings.replication_factor != defaults.replication_factor {
+                (assumptions.ring.replication_factor, assumptions.is_factor_known) =
+                    (user_config.replication_factor, true);
             }
-            if settings.zone_awareness != unset.zone_awareness {
-                let is_aware = own.zone_awareness_enabled;
-                (known.ring.zone_awareness_enabled, known.is_awareness_known) = (is_aware, true);
+            if settings.zone_awareness != defaults.zone_awareness {
+                let is_zone_aware = user_config.zone_awareness_enabled;
+                (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) =
+                    (is_zone_aware, true);
             }
-            if settings.heartbeat_timeout != unset.heartbeat_timeout {
-                known.ring.heartbeat_timeout = own.heartbeat_timeout;
+            if settings.heartbeat_timeout != defaults.heartbeat_timeout {
+                assumptions.ring.heartbeat_timeout = user_config.heartbeat_timeout;
             }
-            known
+            assumptions
         })
     }
 
-    /// Of pages that were given together, selects the ring that most agree on, else the newest: a process that is cut off, or has a
-    /// wrong clock, accuses the others.
-    pub(crate) fn select_what_most_say(self) {
-        let found = self.watched.with_untracked(|all| {
-            if all.iter().any(|one| one.poller.is_some()) {
+    /// Among pages that were added together, selects the ring that most agree on, and on a tie the newest. A
+    /// process that is cut off, or has a wrong clock, would wrongly show the others as unhealthy.
+    pub(crate) fn select_majority_ring(self) {
+        let majority = self.tracked.with_untracked(|sources| {
+            if sources.iter().any(|watched| watched.poller.is_some()) {
                 return None;
             }
-            let rings = all.iter().filter(|one| !one.source.has_other_ring()).filter_map(|one| {
-                let frame = one.source.history.latest()?;
-                let page = frame.page();
-                let well = page.desc.ingesters.keys().filter(|id| page.shown_state(id) == ShownState::ACTIVE);
-                Some((one.id, frame.at, Vec::from_iter(well.cloned())))
-            });
+            let rings =
+                sources.iter().filter(|watched| !watched.source.has_other_ring()).filter_map(|watched| {
+                    let frame = watched.source.history.latest()?;
+                    let page = frame.to_page();
+                    let active = page
+                        .desc
+                        .ingesters
+                        .keys()
+                        .filter(|id| page.shown_state(id) == DisplayedState::ACTIVE);
+                    Some((watched.id, frame.at, Vec::from_iter(active.cloned())))
+                });
             let rings = Vec::from_iter(rings);
-            let votes = |well: &Vec<_>| rings.iter().filter(|(.., other)| other == well).count();
-            Some(rings.iter().max_by_key(|(_, at, well)| (votes(well), *at))?.0)
+            let votes = |active: &Vec<_>| rings.iter().filter(|(.., other)| other == active).count();
+            Some(rings.iter().max_by_key(|(_, at, active)| (votes(active), *at))?.0)
         });
-        if found.is_some() {
-            self.selected.set(found);
+        if majority.is_some() {
+            self.selected.set(majority);
         }
     }
 }
 
-fn read_with(assumed: &Assumed) -> String {
-    let config = &assumed.ring;
-    let zones = match (config.zone_awareness_enabled, assumed.is_awareness_known) {
+fn describe_settings(assumptions: &RingAssumptions) -> String {
+    let config = &assumptions.ring;
+    let zones = match (config.zone_awareness_enabled, assumptions.is_awareness_known) {
         (true, _) => "on",
         (false, true) => "off",
         (false, false) => "unknown",

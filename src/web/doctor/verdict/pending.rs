@@ -1,72 +1,82 @@
-//! The top of the page while there is no verdict: what it waits for, or why there is none.
+//! The top of the page while there is no verdict: what the page is waiting for, or what went wrong.
 
 use leptos::prelude::*;
 
-use super::Step;
-use crate::base::text::short_list;
+use super::NextSteps;
+use crate::base::text::format_short_list;
 use crate::cluster::poller::Poller;
-use crate::doctor::rings::ask_all;
-use crate::web::doctor::input::consent::AskNow;
-use crate::web::doctor::session::{ClusterSession, Content, Paper, Stage, Watched};
+use crate::doctor::rings::fetch_all_rings_step;
+use crate::web::doctor::input::consent::ConsentButton;
+use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, LogReadState, TrackedSource};
 
-/// More names make no headline.
-const NAMED: usize = 3;
+/// More names wouldn't fit in a headline.
+const MAX_HEADLINE_NAMES: usize = 3;
 
-/// Why there is no verdict.
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Lack {
+enum NoVerdictReason {
     Reading,
-    /// These processes are being asked for the first time.
-    Asking(Vec<String>),
-    /// A link has these addresses.
-    Unasked(Vec<String>),
-    /// These can't be read, the first of them for this reason.
+    /// The first request to these processes is in flight.
+    Fetching(Vec<String>),
+    /// These addresses came from a link, and wait for the user's consent.
+    AwaitingConsent(Vec<String>),
+    /// The inputs that can't be read, and the reason for the first of them.
     Unreadable(Vec<String>, String),
-    Nothing,
+    NothingRead,
 }
 
-impl Lack {
-    fn of(session: ClusterSession) -> Self {
-        if session.opening.get() > 0 || matches!(session.stage.get(), Stage::Running(_)) {
+impl NoVerdictReason {
+    fn from_session(session: ClusterSession) -> Self {
+        if session.opening_count.get() > 0 || matches!(session.log_state.get(), LogReadState::Running(_)) {
             return Self::Reading;
         }
-        let name = |one: &Watched| one.source.name.to_string();
-        let watched = session.watched.with(|all| {
-            let failing = all.iter().filter_map(|one| Some((name(one), one.failure.as_ref()?.1.what())));
-            let silent = all.iter().filter(|one| one.failure.is_none() && one.source.history.taken() == 0);
-            let (paused, others) = silent.partition::<Vec<_>, _>(|one| one.is(Poller::is_paused));
-            let asked = others.into_iter().filter(|one| one.is(Poller::is_under_way));
+        let name = |watched: &TrackedSource| watched.source.name.to_string();
+        let groups = session.tracked.with(|sources| {
+            let failing = sources
+                .iter()
+                .filter_map(|watched| Some((name(watched), watched.failure.as_ref()?.1.summary())));
+            let unanswered = sources
+                .iter()
+                .filter(|watched| watched.failure.is_none() && watched.source.history.recorded_count() == 0);
+            let (paused, others) =
+                unanswered.partition::<Vec<_>, _>(|watched| watched.poller_is(Poller::is_paused));
+            let fetching = others.into_iter().filter(|watched| watched.poller_is(Poller::is_in_flight));
             (
-                Vec::from_iter(asked.map(name)),
+                Vec::from_iter(fetching.map(name)),
                 Vec::from_iter(paused.into_iter().map(name)),
                 Vec::from_iter(failing),
             )
         });
-        let (asked, paused, mut failing) = watched;
-        let problem = |one: &Paper| match &one.content {
-            Content::Unreadable(why) => Some((one.name.clone(), why.clone())),
+        let (fetching, paused, mut failing) = groups;
+        let problem = |file: &InputFile| match &file.content {
+            FileContent::Unreadable(message) => Some((file.name.clone(), message.clone())),
             _ => None,
         };
-        failing.extend(session.papers.with(|all| Vec::from_iter(all.iter().filter_map(problem))));
-        let why = failing.first().map(|(_, why)| why.clone());
-        match (asked.is_empty(), paused.is_empty(), why) {
-            (false, ..) => Self::Asking(asked),
-            (_, false, _) => Self::Unasked(paused),
-            (.., Some(why)) => Self::Unreadable(failing.into_iter().map(|(name, _)| name).collect(), why),
-            _ => Self::Nothing,
+        failing.extend(session.files.with(|files| Vec::from_iter(files.iter().filter_map(problem))));
+        let message = failing.first().map(|(_, message)| message.clone());
+        match (fetching.is_empty(), paused.is_empty(), message) {
+            (false, ..) => Self::Fetching(fetching),
+            (_, false, _) => Self::AwaitingConsent(paused),
+            (.., Some(message)) => {
+                Self::Unreadable(failing.into_iter().map(|(name, _)| name).collect(), message)
+            }
+            _ => Self::NothingRead,
         }
     }
 
     fn headline(&self) -> String {
         match self {
             Self::Reading => "Reading\u{2026}".to_owned(),
-            Self::Asking(names) => format!("Asking {}\u{2026}", short_list(names, NAMED)),
-            Self::Unasked(names) => {
-                let rings = if names.len() == 1 { "its ring" } else { "their rings" };
-                format!("Ask {} for {rings}?", short_list(names, NAMED))
+            Self::Fetching(names) => {
+                format!("Asking {}\u{2026}", format_short_list(names, MAX_HEADLINE_NAMES))
             }
-            Self::Unreadable(names, _) => format!("Can\u{2019}t read {}.", short_list(names, NAMED)),
-            Self::Nothing => "Nothing has been read yet.".to_owned(),
+            Self::AwaitingConsent(names) => {
+                let rings = if names.len() == 1 { "its ring" } else { "their rings" };
+                format!("Ask {} for {rings}?", format_short_list(names, MAX_HEADLINE_NAMES))
+            }
+            Self::Unreadable(names, _) => {
+                format!("Can\u{2019}t read {}.", format_short_list(names, MAX_HEADLINE_NAMES))
+            }
+            Self::NothingRead => "Nothing has been read yet.".to_owned(),
         }
     }
 }
@@ -74,21 +84,24 @@ impl Lack {
 #[component]
 pub(crate) fn NoVerdict() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let lack = Memo::new(move |_| Lack::of(session));
-    let more = move || match lack.get() {
-        Lack::Reading | Lack::Asking(_) => ().into_any(),
-        Lack::Unasked(_) => view! {
+    let reason = Memo::new(move |_| NoVerdictReason::from_session(session));
+    let details = move || match reason.get() {
+        NoVerdictReason::Reading | NoVerdictReason::Fetching(_) => ().into_any(),
+        NoVerdictReason::AwaitingConsent(_) => view! {
             <p class="soft">"This comes from the link that you opened. Nothing has been sent there yet."</p>
-            <div><AskNow /></div>
+            <div><ConsentButton /></div>
         }
         .into_any(),
-        Lack::Unreadable(_, why) => {
-            view! { <p>{why}</p><Step first=ask_all() then=None avoid=None /> }.into_any()
+        NoVerdictReason::Unreadable(_, message) => {
+            view! { <p>{message}</p><NextSteps first=fetch_all_rings_step() then=None avoid=None /> }
+                .into_any()
         }
-        Lack::Nothing => view! { <Step first=ask_all() then=None avoid=None /> }.into_any(),
+        NoVerdictReason::NothingRead => {
+            view! { <NextSteps first=fetch_all_rings_step() then=None avoid=None /> }.into_any()
+        }
     };
     view! {
-        <h1 id="verdict-headline">{move || lack.with(Lack::headline)}</h1>
-        {more}
+        <h1 id="verdict-headline">{move || reason.with(NoVerdictReason::headline)}</h1>
+        {details}
     }
 }

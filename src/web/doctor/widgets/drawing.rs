@@ -1,44 +1,43 @@
-//! A picture on a canvas, with a line about what is under the pointer. It is painted at most once a frame, and only when something
-//! has changed: its content, its size or the theme.
+//! A diagram on a canvas, with a line about what is under the pointer. The canvas is painted at most once per
+//! frame, and only when its content, its size or the theme has changed.
 
 use leptos::html::Canvas;
 use leptos::prelude::*;
 
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
-use crate::web::page::Page;
+use crate::web::page::PageContext;
 use crate::web::surface::{Surface, watch_size};
 
-/// Paints a content of this size. Returns whether it moves on by itself.
-type Paint<T> = fn(&mut T, Size, &mut Scene) -> bool;
+/// Paints the content at the given size. Returns whether it is animating and needs another frame.
+type PaintFn<T> = fn(&mut T, Size, &mut Scene) -> bool;
 
-/// A handle to what a canvas shows.
-pub(crate) struct Drawing<T: 'static> {
-    /// Attach it to the canvas.
+/// A `Copy` handle to a canvas and its content.
+pub(crate) struct CanvasHandle<T: 'static> {
+    /// Pass this as the `<canvas>`'s `node_ref`.
     pub(crate) node: NodeRef<Canvas>,
     content: StoredValue<T, LocalStorage>,
     surface: StoredValue<Option<Surface>, LocalStorage>,
-    /// Whether a frame has been asked for.
-    is_due: StoredValue<bool>,
-    paint: Paint<T>,
+    is_frame_scheduled: StoredValue<bool>,
+    paint: PaintFn<T>,
 }
 
-impl<T: 'static> Copy for Drawing<T> {}
+impl<T: 'static> Copy for CanvasHandle<T> {}
 
-impl<T: 'static> Clone for Drawing<T> {
+impl<T: 'static> Clone for CanvasHandle<T> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<T: 'static> Drawing<T> {
-    pub(crate) fn new(content: T, paint: Paint<T>) -> Self {
-        let page = expect_context::<Page>();
+impl<T: 'static> CanvasHandle<T> {
+    pub(crate) fn new(content: T, paint: PaintFn<T>) -> Self {
+        let page = expect_context::<PageContext>();
         let drawing = Self {
             node: NodeRef::new(),
             content: StoredValue::new_local(content),
             surface: StoredValue::new_local(None),
-            is_due: StoredValue::new(false),
+            is_frame_scheduled: StoredValue::new(false),
             paint,
         };
         drawing.node.on_load(move |canvas| {
@@ -47,48 +46,49 @@ impl<T: 'static> Drawing<T> {
         });
         Effect::new(move || {
             page.dark.track();
-            drawing.surface.update_value(|surface| surface.iter_mut().for_each(Surface::restyle));
+            drawing.surface.update_value(|surface| surface.iter_mut().for_each(Surface::load_theme_colours));
             drawing.repaint();
         });
         drawing
     }
 
-    /// Reads or changes what is shown; `None` if the reader has left.
-    pub(crate) fn with<R>(self, ask: impl FnOnce(&mut T) -> R) -> Option<R> {
-        self.content.try_update_value(ask)
+    /// Reads or changes the content; `None` once the component is unmounted.
+    pub(crate) fn with<R>(self, access: impl FnOnce(&mut T) -> R) -> Option<R> {
+        self.content.try_update_value(access)
     }
 
-    /// Paints it in the next frame.
+    /// Schedules painting for the next animation frame.
     pub(crate) fn repaint(self) {
-        let was_due = self.is_due.try_update_value(|is_due| std::mem::replace(is_due, true));
-        if was_due == Some(false) {
+        let was_scheduled =
+            self.is_frame_scheduled.try_update_value(|is_scheduled| std::mem::replace(is_scheduled, true));
+        if was_scheduled == Some(false) {
             request_animation_frame(move || self.frame());
         }
     }
 
     fn frame(self) {
-        self.is_due.set_value(false);
-        let moves = self.surface.try_update_value(|surface| {
+        self.is_frame_scheduled.set_value(false);
+        let needs_frame = self.surface.try_update_value(|surface| {
             let surface = surface.as_mut()?;
-            let size = surface.fit()?;
-            let mut moves = false;
-            self.with(|content| surface.paint(|scene| moves = (self.paint)(content, size, scene)));
-            Some(moves)
+            let size = surface.fit_to_element()?;
+            let mut is_animating = false;
+            self.with(|content| surface.paint(|scene| is_animating = (self.paint)(content, size, scene)));
+            Some(is_animating)
         });
-        if moves.flatten() == Some(true) {
+        if needs_frame.flatten() == Some(true) {
             self.repaint();
         }
     }
 }
 
-/// What is under the pointer, otherwise a hint.
+/// Describes what is under the pointer, or shows `hint` if `text` is empty.
 #[component]
-pub(crate) fn Pointed(words: RwSignal<String>, hint: &'static str) -> impl IntoView {
+pub(crate) fn HoverReadout(text: RwSignal<String>, hint: &'static str) -> impl IntoView {
     view! {
         <p class="readout">
-            {move || match words.get() {
-                words if words.is_empty() => view! { <span class="soft">{hint}</span> }.into_any(),
-                words => view! { <span>{words}</span> }.into_any(),
+            {move || match text.get() {
+                text if text.is_empty() => view! { <span class="soft">{hint}</span> }.into_any(),
+                text => view! { <span>{text}</span> }.into_any(),
             }}
         </p>
     }

@@ -1,18 +1,17 @@
-//! Shared by all parts of the page: folds, and findings that can be opened.
+//! Widgets shared across the page: collapsible sections, and expandable findings.
 
 use leptos::html::Details;
 use leptos::prelude::*;
 
 use crate::doctor::case::report::Urgency;
 use crate::doctor::rings::Finding;
-use crate::web::doctor::verdict::diagnosis::Judgement;
+use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
 
-/// A part of the page that is folded. Its title says what is inside.
 #[component]
-pub(crate) fn Fold(
+pub(crate) fn CollapsibleSection(
     id: &'static str,
     #[prop(into)] title: Signal<String>,
-    /// Whether it is open until the reader folds it.
+    /// Whether the section is open until the user collapses it.
     #[prop(optional, into)]
     open: Signal<bool>,
     children: Children,
@@ -25,64 +24,68 @@ pub(crate) fn Fold(
     }
 }
 
-/// Shows a text, unless a finding of the answer already has it.
-pub(crate) fn unless_told<V, F, T>(text: &str, tells: T, show: F) -> impl IntoView + use<V, F, T>
+/// Renders `text`, unless a finding in the summary matches `is_duplicate` and so already shows it.
+pub(crate) fn unless_in_summary<V, F, T>(
+    text: &str,
+    is_duplicate: T,
+    render: F,
+) -> impl IntoView + use<V, F, T>
 where
     V: IntoView + 'static,
     F: Fn(&str) -> V + Send + 'static,
     T: Fn(&Finding) -> bool + Send + Sync + 'static,
 {
-    let (judgement, text) = (expect_context::<Judgement>(), text.to_owned());
-    let is_told = Memo::new(move |_| judgement.tells(&tells));
-    move || (!is_told.get()).then(|| show(&text))
+    let (diagnosis, text) = (expect_context::<DiagnosisMemo>(), text.to_owned());
+    let is_in_summary = Memo::new(move |_| diagnosis.has_finding(&is_duplicate));
+    move || (!is_in_summary.get()).then(|| render(&text))
 }
 
-/// How urgent a finding is that is not from a log.
-pub(crate) const fn word(urgency: Urgency) -> &'static str {
+/// The urgency label of a finding that doesn't come from a log.
+pub(crate) const fn urgency_label(urgency: Urgency) -> &'static str {
     match urgency {
         Urgency::Act | Urgency::Look => urgency.title(),
         _ => "Good to know",
     }
 }
 
-/// A finding: its title, and details that are rendered when first opened.
-pub(crate) fn finding<V: IntoView + 'static>(
+/// An expandable finding. Its body is rendered when it is first opened.
+pub(crate) fn finding_view<V: IntoView + 'static>(
     urgency: Urgency,
-    word: &'static str,
+    label: &'static str,
     key: String,
     title: String,
     open: bool,
     body: impl Fn() -> V + Send + Sync + 'static,
 ) -> impl IntoView {
-    let opened = RwSignal::new(open);
+    let was_opened = RwSignal::new(open);
     let (class, mark) = match urgency {
         Urgency::Unknown => ("plain", "?"),
         Urgency::NothingFound => ("plain", "\u{2013}"),
         // Notes are neutral, not good news.
-        Urgency::Harmless if word != urgency.title() => ("plain", "i"),
+        Urgency::Harmless if label != urgency.title() => ("plain", "i"),
         Urgency::Harmless => ("good", "\u{2713}"),
         Urgency::Look => ("warn", "!"),
         Urgency::Wait => ("warn", "\u{2026}"),
         Urgency::Act => ("bad", "\u{2715}"),
     };
     let node = NodeRef::<Details>::new();
-    let toggled = move |_| {
+    let on_toggle = move |_| {
         if node.get_untracked().is_some_and(|node| node.open()) {
-            opened.set(true);
+            was_opened.set(true);
         }
     };
     view! {
         <li data-testid="finding" data-finding=key data-urgency=urgency.key()>
-            <details open=open node_ref=node on:toggle=toggled>
+            <details open=open node_ref=node on:toggle=on_toggle>
                 <summary>
                     <span class=format!("sign {class}") aria-hidden="true">{mark}</span>
                     <span class="what">
-                        <span class=format!("severity {class}")>{word}<span class="unseen">": "</span></span>
+                        <span class=format!("severity {class}")>{label}<span class="unseen">": "</span></span>
                         <span>{title}</span>
                     </span>
                     <span class="note mono doctor-id">{key.clone()}</span>
                 </summary>
-                <Show when=move || opened.get()><div class="doctor-body">{body()}</div></Show>
+                <Show when=move || was_opened.get()><div class="doctor-body">{body()}</div></Show>
             </details>
         </li>
     }

@@ -1,55 +1,56 @@
-//! Sentences with code in them, commands to copy, and lists that show more on request.
+//! Renders sentences with inline code, commands to copy, and lists with a "Show more" button.
 
 use leptos::prelude::*;
 
-use crate::doctor::finding::prose::{Passage, Piece, links, passages, pieces};
-use crate::web::page::Page;
+use crate::doctor::finding::prose::{Passage, TextSpan, parse_sources, parse_spans, passages};
+use crate::web::page::PageContext;
 
-/// A sentence in which text between backticks is code.
+/// Renders a sentence, with text between backticks as code.
 pub(crate) fn prose(text: &str) -> impl IntoView + use<> {
-    let piece = |piece: Piece<'_>| match piece {
-        Piece::Words(words) => view! { <span>{words.to_owned()}</span> }.into_any(),
-        Piece::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
+    let render_piece = |render_piece: TextSpan<'_>| match render_piece {
+        TextSpan::Words(plain) => view! { <span>{plain.to_owned()}</span> }.into_any(),
+        TextSpan::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
     };
-    pieces(text).into_iter().map(piece).collect_view()
+    parse_spans(text).into_iter().map(render_piece).collect_view()
 }
 
-/// A text with a short heading, and its commands for copying. Nothing if it is empty.
-pub(crate) fn told(heading: &'static str, text: &str) -> Option<impl IntoView + use<>> {
-    let part = |(place, Passage { words, command }): (usize, Passage<'_>)| {
-        let heading = (place == 0).then(|| view! { <strong>{heading}": "</strong> });
-        let has_words = heading.is_some() || !words.is_empty();
+/// Renders a text after a short heading, with a Copy button for each command in it. `None` if the text is
+/// empty.
+pub(crate) fn labelled_text(heading: &'static str, text: &str) -> Option<impl IntoView + use<>> {
+    let render_passage = |(index, Passage { words: sentence, command }): (usize, Passage<'_>)| {
+        let heading = (index == 0).then(|| view! { <strong>{heading}": "</strong> });
+        let has_text = heading.is_some() || !sentence.is_empty();
         view! {
-            {has_words.then(|| view! { <p class="told">{heading}{prose(&words)}</p> })}
-            {command.map(|command| view! { <Command command=command.to_owned() /> })}
+            {has_text.then(|| view! { <p class="told">{heading}{prose(&sentence)}</p> })}
+            {command.map(|command| view! { <CommandBlock command=command.to_owned() /> })}
         }
     };
-    (!text.is_empty()).then(|| passages(text).into_iter().enumerate().map(part).collect_view())
+    (!text.is_empty()).then(|| passages(text).into_iter().enumerate().map(render_passage).collect_view())
 }
 
-/// Sources: links, and places in source code.
-pub(crate) fn sources(source: &str) -> impl IntoView + use<> {
-    let part = |part: Piece<'_>| match part {
-        Piece::Code(link) => view! { <li>{outside(link)}</li> }.into_any(),
-        Piece::Words(place) => view! { <li class="soft">{place.to_owned()}</li> }.into_any(),
+/// Renders a list of references: links, and locations in source code.
+pub(crate) fn source_list(source: &str) -> impl IntoView + use<> {
+    let render_piece = |render_piece: TextSpan<'_>| match render_piece {
+        TextSpan::Code(link) => view! { <li>{external_link(link)}</li> }.into_any(),
+        TextSpan::Words(location) => view! { <li class="soft">{location.to_owned()}</li> }.into_any(),
     };
-    view! { <ul class="doctor-links">{links(source).into_iter().map(part).collect_view()}</ul> }
+    view! { <ul class="doctor-links">{parse_sources(source).into_iter().map(render_piece).collect_view()}</ul> }
 }
 
-/// An external link. Text that is not a link stays text.
-pub(crate) fn outside(link: &str) -> impl IntoView + use<> {
-    let shown = link.trim_start_matches("https://").to_owned();
+/// Renders an `https://` URL as a link, and anything else as text.
+pub(crate) fn external_link(link: &str) -> impl IntoView + use<> {
+    let label = link.trim_start_matches("https://").to_owned();
     match link.starts_with("https://") {
         true => {
-            view! { <a href=link.to_owned() rel="noopener noreferrer" target="_blank">{shown}</a> }.into_any()
+            view! { <a href=link.to_owned() rel="noopener noreferrer" target="_blank">{label}</a> }.into_any()
         }
-        false => view! { <span>{shown}</span> }.into_any(),
+        false => view! { <span>{label}</span> }.into_any(),
     }
 }
 
 /// A command with a button that copies it.
 #[component]
-pub(crate) fn Command(command: String) -> impl IntoView {
+pub(crate) fn CommandBlock(command: String) -> impl IntoView {
     view! {
         <div class="command">
             <pre tabindex="0" aria-label="Command">{command.clone()}</pre>
@@ -60,36 +61,36 @@ pub(crate) fn Command(command: String) -> impl IntoView {
 
 #[component]
 pub(crate) fn CopyButton(text: String) -> impl IntoView {
-    let page = expect_context::<Page>();
+    let page = expect_context::<PageContext>();
     let copy = move |_| page.copy(text.clone(), "Select the text and copy it.");
     view! { <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button> }
 }
 
-/// A list that shows more on request.
-pub(crate) fn cut<T, V>(
-    all: Vec<T>,
-    step: usize,
-    what: &'static str,
-    row: impl Fn(&T) -> V + Send + Sync + 'static,
+/// A list that starts with `initial_count` items, and shows ten times as many more with each click.
+pub(crate) fn expandable_list<T, V>(
+    items: Vec<T>,
+    initial_count: usize,
+    noun: &'static str,
+    render_row: impl Fn(&T) -> V + Send + Sync + 'static,
 ) -> impl IntoView
 where
     T: Send + Sync + 'static,
     V: IntoView + 'static,
 {
-    let shown = RwSignal::new(step);
-    let count = all.len();
-    let rows = StoredValue::new(all);
-    let row = StoredValue::new(row);
+    let visible_count = RwSignal::new(initial_count);
+    let count = items.len();
+    let rows = StoredValue::new(items);
+    let render_row = StoredValue::new(render_row);
     view! {
-        <For each=move || 0..shown.get().min(count) key=|place| *place children=move |place| {
-            rows.with_value(|rows| row.with_value(|row| row(&rows[place])))
+        <For each=move || 0..visible_count.get().min(count) key=|index| *index children=move |index| {
+            rows.with_value(|rows| render_row.with_value(|render_row| render_row(&rows[index])))
         } />
-        {move || (shown.get() < count).then(|| {
-            let rest = count - shown.get();
+        {move || (visible_count.get() < count).then(|| {
+            let rest = count - visible_count.get();
             view! {
                 <li class="more"><button type="button" class="chip" data-testid="more"
-                    on:click=move |_| shown.update(|shown| *shown += step * 10)>
-                    {format!("Show {} more {what}", rest.min(step * 10))}{(rest > step * 10).then(|| format!(" of {rest}"))}
+                    on:click=move |_| visible_count.update(|visible| *visible += initial_count * 10)>
+                    {format!("Show {} more {noun}", rest.min(initial_count * 10))}{(rest > initial_count * 10).then(|| format!(" of {rest}"))}
                 </button></li>
             }
         })}

@@ -1,4 +1,4 @@
-//! Long tables: only visible rows are in the document, with spacers above and below.
+//! A virtualized table: only the visible rows are in the DOM, with spacers above and below.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -6,20 +6,21 @@ use std::sync::Arc;
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use crate::draw::table::Window;
+use crate::draw::table::RowWindow;
 use crate::web::doctor::session::ClusterSession;
 
-/// Height of a row in the style sheet.
+/// In pixels. Must match the style sheet.
 const ROW_HEIGHT: f64 = 41.0;
 
-/// A table about the ring shown, in a box that scrolls to what is selected. `row` gets the number of each row.
-pub(crate) fn long_table<T, V>(
+/// A table about the displayed ring, in a box that scrolls to the selected row. `render_row` gets each row's
+/// index and item.
+pub(crate) fn virtual_table<T, V>(
     id: &'static str,
     label: &'static str,
     head: impl IntoView + 'static,
     rows: Memo<Arc<Vec<T>>>,
     selected: impl Fn() -> Option<T> + Send + Sync + 'static,
-    row: impl Fn(usize, T) -> V + Clone + Send + 'static,
+    render_row: impl Fn(usize, T) -> V + Clone + Send + 'static,
 ) -> impl IntoView
 where
     T: Copy + Eq + Hash + Send + Sync + 'static,
@@ -28,38 +29,38 @@ where
     let session = expect_context::<ClusterSession>();
     let node = NodeRef::<Div>::new();
     let count = Memo::new(move |_| rows.with(|rows| rows.len()));
-    // How far the box is scrolled, and its height.
-    let position = RwSignal::new((0.0, 480.0));
+    // The scroll offset and the height of the box.
+    let viewport = RwSignal::new((0.0, 480.0));
     let window = Memo::new(move |_| {
-        let (top, height) = position.get();
-        Window::at(count.get(), top, height, ROW_HEIGHT)
+        let (top, height) = viewport.get();
+        RowWindow::for_scroll(count.get(), top, height, ROW_HEIGHT)
     });
-    let scrolled = move || {
+    let sync_viewport = move || {
         if let Some(node) = node.get_untracked() {
-            position.set((f64::from(node.scroll_top()), f64::from(node.client_height())));
+            viewport.set((f64::from(node.scroll_top()), f64::from(node.client_height())));
         }
     };
     let selected = Memo::new(move |_| selected());
     Effect::new(move || {
         let Some(selected) = selected.get() else { return };
-        let place = rows.with_untracked(|rows| rows.iter().position(|one| *one == selected));
-        let (Some(node), Some(place)) = (node.get_untracked(), place) else { return };
+        let index = rows.with_untracked(|rows| rows.iter().position(|item| *item == selected));
+        let (Some(node), Some(index)) = (node.get_untracked(), index) else { return };
         let (top, height) = (f64::from(node.scroll_top()), f64::from(node.client_height()));
-        // Just enough to show the row. The sticky header covers the height of the first one.
-        let (from, to) = (place as f64 * ROW_HEIGHT, (place + 2) as f64 * ROW_HEIGHT);
+        // Scroll just enough to show the row. The sticky header covers one row's height.
+        let (from, to) = (index as f64 * ROW_HEIGHT, (index + 2) as f64 * ROW_HEIGHT);
         if from < top {
             node.set_scroll_top(from as i32);
         } else if to > top + height {
             node.set_scroll_top((to - height) as i32);
         }
-        scrolled();
+        sync_viewport();
     });
-    // Identifies a row by ring, number and content, so that visible rows keep their elements.
-    let shown = move || {
-        let (window, ring) = (window.get(), session.shown.get());
+    // A row's key is its ring, index and item, so that visible rows keep their elements.
+    let visible_rows = move || {
+        let (window, ring) = (window.get(), session.ring_version.get());
         rows.with(|rows| {
             let rows = rows.iter().enumerate().take(window.end).skip(window.first);
-            Vec::from_iter(rows.map(|(place, &one)| (ring, place, one)))
+            Vec::from_iter(rows.map(|(index, &item)| (ring, index, item)))
         })
     };
     let spacer = |rows: usize| {
@@ -68,12 +69,12 @@ where
     };
     view! {
         <div class="scroller" id=format!("{id}-box") tabindex="0" role="region" aria-label=label
-            node_ref=node on:scroll=move |_| scrolled()>
+            node_ref=node on:scroll=move |_| sync_viewport()>
             <table id=id aria-rowcount=move || count.get() + 1>
                 <thead><tr>{head}</tr></thead>
                 <tbody>
                     {move || spacer(window.get().first)}
-                    <For each=shown key=|row| *row children=move |(_, place, one)| row(place, one) />
+                    <For each=visible_rows key=|row| *row children=move |(_, index, item)| render_row(index, item) />
                     {move || spacer(count.get().saturating_sub(window.get().end))}
                 </tbody>
             </table>

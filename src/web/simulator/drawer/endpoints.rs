@@ -1,21 +1,20 @@
-//! The pages of a node at this instant, in their real formats.
+//! Shows a node's HTTP endpoints at the current instant, in their real formats.
 
 use leptos::prelude::*;
 
 use crate::sim::Response;
 use crate::simulator::view::inspect::endpoints;
 use crate::web::browser;
-use crate::web::simulator::session::LabSession;
+use crate::web::simulator::session::SimulatorSession;
 
-/// Real time between updates while the clock runs.
-const PACE_MILLIS: f64 = 500.0;
-/// Maximum length shown.
-const MOST_BYTES: usize = 100_000;
+/// Wall-clock time between updates during playback.
+const REFRESH_MILLIS: f64 = 500.0;
+const MAX_SHOWN_BYTES: usize = 100_000;
 
-/// The selected page. Kept when the panel is closed.
+/// The selected endpoint, which survives closing the panel.
 #[derive(Clone, Copy)]
 pub(crate) struct PagesState {
-    /// The selected pod; otherwise the observer, the selected node, or the first pod.
+    /// The chosen pod. `None` falls back to the observer, the selected node, or the first pod.
     pod: RwSignal<Option<u32>>,
     path: RwSignal<String>,
 }
@@ -26,67 +25,71 @@ impl PagesState {
     }
 }
 
-/// A response as shown.
+/// A response, prepared for display.
 #[derive(Debug, Clone, PartialEq)]
-struct Shown {
+struct ResponseView {
     status: String,
     ok: bool,
     text: String,
-    /// Total length, if only a part is shown.
-    cut: Option<usize>,
+    /// The full length in bytes, if `text` is truncated.
+    full_len: Option<usize>,
 }
 
 #[component]
 pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     let PagesState { pod, path } = state;
-    let whose = Memo::new(move |_| {
+    let target_pod = Memo::new(move |_| {
         let fallback = session.observer.get().or(session.selection.get().node());
         pod.get().or(fallback).unwrap_or(0)
     });
-    let names = session.names();
+    let names = session.node_names();
     let paths = Memo::new(move |_| {
-        let whose = whose.get();
-        session.read(|state| endpoints::paths(state.lab.simulation(), whose)).unwrap_or_default()
+        let pod_index = target_pod.get();
+        session.read(|state| endpoints::paths(state.simulator.simulation(), pod_index)).unwrap_or_default()
     });
     // A path that this process does not serve can still be requested; it returns 404.
-    let offered = Memo::new(move |_| {
-        let mut offered = paths.get();
+    let path_options = Memo::new(move |_| {
+        let mut options = paths.get();
         let path = path.get();
-        if !offered.contains(&path) {
-            offered.push(path);
+        if !options.contains(&path) {
+            options.push(path);
         }
-        offered
+        options
     });
-    let asked = StoredValue::new_local((f64::MIN, 0_u64));
-    let answer = Memo::new(move |before: Option<&((u32, String), Option<Shown>)>| {
-        let question = (whose.get(), path.get());
+    let last_refresh = StoredValue::new_local((f64::MIN, 0_u64));
+    let result = Memo::new(move |previous: Option<&((u32, String), Option<ResponseView>)>| {
+        let request = (target_pod.get(), path.get());
         let edits = session.edits.get();
         session.tick.track();
         let now = browser::performance_now();
-        let (last, seen) = asked.get_value();
-        if let Some(before) = before
+        let (last_at, last_edits) = last_refresh.get_value();
+        if let Some(previous) = previous
             && session.playing.get_untracked()
-            && before.0 == question
-            && seen == edits
-            && now - last < PACE_MILLIS
+            && previous.0 == request
+            && last_edits == edits
+            && now - last_at < REFRESH_MILLIS
         {
-            return before.clone();
+            return previous.clone();
         }
-        asked.set_value((now, edits));
-        let shown = ask(session, question.0, &question.1).map(|(response, text)| shown(&response, text));
-        (question, shown)
+        last_refresh.set_value((now, edits));
+        let display = fetch_page(session, request.0, &request.1)
+            .map(|(response, text)| to_response_view(&response, text));
+        (request, display)
     });
-    let part = move |part: fn(&Shown) -> String| {
-        Memo::new(move |_| answer.with(|(_, shown)| shown.as_ref().map_or_else(String::new, part)))
+    let field = move |field: fn(&ResponseView) -> String| {
+        Memo::new(move |_| result.with(|(_, display)| display.as_ref().map_or_else(String::new, field)))
     };
-    let status = part(|shown| shown.status.clone());
-    let text = part(|shown| shown.text.clone());
-    let ok = Memo::new(move |_| answer.with(|(_, shown)| shown.as_ref().is_some_and(|shown| shown.ok)));
-    let cut = Memo::new(move |_| answer.with(|(_, shown)| shown.as_ref().and_then(|shown| shown.cut)));
-    let whole = move || ask(session, whose.get_untracked(), &path.get_untracked()).map(|(_, text)| text);
+    let status = field(|display| display.status.clone());
+    let text = field(|display| display.text.clone());
+    let ok =
+        Memo::new(move |_| result.with(|(_, display)| display.as_ref().is_some_and(|display| display.ok)));
+    let full_len =
+        Memo::new(move |_| result.with(|(_, display)| display.as_ref().and_then(|display| display.full_len)));
+    let full_text =
+        move || fetch_page(session, target_pod.get_untracked(), &path.get_untracked()).map(|(_, text)| text);
     let copy = move |_| {
-        if let Some(text) = whole() {
+        if let Some(text) = full_text() {
             session.copy(text, "Select the text and copy it.");
         }
     };
@@ -109,9 +112,9 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
                 <label>"GET "
                     <select data-testid="pages-path" class="mono" on:change=move |event| path.set(event_target_value(&event))
                         prop:value=move || path.get()>
-                        {move || offered.get().into_iter().map(|one| {
-                            let is_it = path.get_untracked() == one;
-                            view! { <option value=one.clone() selected=is_it>{one.clone()}</option> }
+                        {move || path_options.get().into_iter().map(|option_path| {
+                            let is_selected = path.get_untracked() == option_path;
+                            view! { <option value=option_path.clone() selected=is_selected>{option_path.clone()}</option> }
                         }).collect_view()}
                     </select>
                 </label>
@@ -121,8 +124,8 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
                 </p>
             </div>
             <pre class="lab-page" tabindex="0" role="region" aria-label="Response" data-testid="pages-body">{move || text.get()}</pre>
-            {move || cut.get().map(|all| view! {
-                <p class="note">{format!("Showing the first {} kB of {} kB. Copy takes all of it.", MOST_BYTES / 1000, all / 1000)}</p>
+            {move || full_len.get().map(|total| view! {
+                <p class="note">{format!("Showing the first {} kB of {} kB. Copy takes all of it.", MAX_SHOWN_BYTES / 1000, total / 1000)}</p>
             })}
             <p class="note">"Reading pages here does not affect the run. A real request to /ready would: it starts \
                              min_ready_duration."</p>
@@ -130,26 +133,31 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
     }
 }
 
-/// The response with a formatted body.
-fn ask(session: LabSession, pod: u32, path: &str) -> Option<(Response, String)> {
+/// Requests `path` from a pod. Returns the response and its formatted body.
+fn fetch_page(session: SimulatorSession, pod: u32, path: &str) -> Option<(Response, String)> {
     session.with(|state| {
-        let response = endpoints::ask(state.lab.current_mut().simulation_mut(), pod, path);
+        let response = endpoints::peek(state.simulator.current_mut().simulation_mut(), pod, path);
         // Some JSON pages are sent as text.
         let text = match response.body.starts_with(['{', '[']) {
-            true => endpoints::pretty(&response.body),
+            true => endpoints::pretty_json(&response.body),
             false => response.body.clone(),
         };
         (response, text)
     })
 }
 
-fn shown(response: &Response, mut text: String) -> Shown {
+fn to_response_view(response: &Response, mut text: String) -> ResponseView {
     let status = match response.status {
         0 => "no answer".to_owned(),
         status => format!("{status} {} \u{b7} {}", response.reason(), response.content_type),
     };
-    let all = text.len();
-    let end = text.floor_char_boundary(MOST_BYTES);
+    let total = text.len();
+    let end = text.floor_char_boundary(MAX_SHOWN_BYTES);
     text.truncate(end);
-    Shown { status, ok: response.status == 200, text, cut: (all > MOST_BYTES).then_some(all) }
+    ResponseView {
+        status,
+        ok: response.status == 200,
+        text,
+        full_len: (total > MAX_SHOWN_BYTES).then_some(total),
+    }
 }

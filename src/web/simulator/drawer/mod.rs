@@ -1,4 +1,5 @@
-//! What can be opened below the picture: nodes, log, charts and Loki's own pages. Only the open one is updated.
+//! The drawer below the diagram, with tabs for nodes, log, charts and Loki's own endpoints. Only the open tab
+//! is updated.
 
 mod charts;
 mod endpoints;
@@ -11,28 +12,28 @@ use leptos::html::Section;
 use leptos::prelude::*;
 use log::LogPanel;
 
-use super::session::LabSession;
-use super::session::open_panels::Drawer;
+use super::session::SimulatorSession;
+use super::session::open_panels::DrawerTab;
 use super::stage::follow::FollowButton;
-use super::stage::text_alternative::TextAlternative;
-use crate::web::surface::capture;
+use super::stage::text_alternative::NodeTable;
+use crate::web::surface::capture_pointer;
 
-/// In pixels.
-const LEAST_HEIGHT: f64 = 120.0;
-const MOST_HEIGHT: f64 = 900.0;
-const STEP: f64 = 24.0;
+/// The drawer's height limits and the step of an arrow key, in pixels.
+const MIN_HEIGHT: f64 = 120.0;
+const MAX_HEIGHT: f64 = 900.0;
+const RESIZE_STEP: f64 = 24.0;
 
-/// The buttons that open them, on the picture.
+/// The buttons on the diagram that open the drawer and other views.
 #[component]
 pub(super) fn DrawerButtons() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     view! {
         <div class="lab-openers" role="group" aria-label="More about this moment">
             <FollowButton />
             <button type="button" data-testid="beliefs" aria-pressed=move || session.beliefs.get().to_string()
                 title="What every node believes of every other (2)"
-                on:click=move |_| session.run(super::shortcuts::Action::Beliefs)>"Who believes what"</button>
-            {Drawer::FIRST.map(|drawer| view! {
+                on:click=move |_| session.run(super::shortcuts::UiAction::ToggleBeliefs)>"Who believes what"</button>
+            {DrawerTab::PRIMARY.map(|drawer| view! {
                 <button type="button" data-testid=format!("open-{}", drawer.key()) aria-controls="lab-drawer"
                     aria-expanded=move || (session.drawer.get() == Some(drawer)).to_string()
                     on:click=move |_| session.drawer.update(|open| *open = (*open != Some(drawer)).then_some(drawer))>
@@ -43,38 +44,38 @@ pub(super) fn DrawerButtons() -> impl IntoView {
     }
 }
 
-/// The open one, as high as the reader has made it.
+/// The resizable drawer with its open tab.
 #[component]
-pub(super) fn OpenDrawer() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(super) fn DrawerPanel() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let (log, pages) = (expect_context(), PagesState::new());
-    let whole = NodeRef::<Section>::new();
+    let drawer_ref = NodeRef::<Section>::new();
     let height = session.drawer_height;
-    let resize = move |to: f64| height.set(to.clamp(LEAST_HEIGHT, MOST_HEIGHT).round());
+    let resize = move |new_height: f64| height.set(new_height.clamp(MIN_HEIGHT, MAX_HEIGHT).round());
     let drag = move |event: PointerEvent| {
         if event.buttons() & 1 == 1
-            && let Some(whole) = whole.get_untracked()
+            && let Some(element) = drawer_ref.get_untracked()
         {
-            resize(whole.get_bounding_client_rect().bottom() - f64::from(event.client_y()));
+            resize(element.get_bounding_client_rect().bottom() - f64::from(event.client_y()));
         }
     };
-    let keys = move |event: KeyboardEvent| {
+    let on_key_down = move |event: KeyboardEvent| {
         match event.key().as_str() {
-            "ArrowUp" => resize(height.get_untracked() + STEP),
-            "ArrowDown" => resize(height.get_untracked() - STEP),
+            "ArrowUp" => resize(height.get_untracked() + RESIZE_STEP),
+            "ArrowDown" => resize(height.get_untracked() - RESIZE_STEP),
             _ => return,
         }
         event.prevent_default();
         event.stop_propagation();
     };
     view! {
-        <section class="lab-drawer" id="lab-drawer" aria-label="More about this moment" node_ref=whole
+        <section class="lab-drawer" id="lab-drawer" aria-label="More about this moment" node_ref=drawer_ref
             class:gone=move || session.drawer.get().is_none() style:height=move || format!("{}px", height.get())>
             <div class="lab-grip" role="separator" aria-orientation="horizontal" aria-label="Height" tabindex="0"
-                aria-valuemin=LEAST_HEIGHT aria-valuemax=MOST_HEIGHT aria-valuenow=move || height.get()
-                on:pointerdown=move |event| capture(&event) on:pointermove=drag on:keydown=keys></div>
+                aria-valuemin=MIN_HEIGHT aria-valuemax=MAX_HEIGHT aria-valuenow=move || height.get()
+                on:pointerdown=move |event| capture_pointer(&event) on:pointermove=drag on:keydown=on_key_down></div>
             <div class="lab-tabs" role="group" aria-label="What is shown here">
-                {Drawer::ALL.map(|drawer| view! {
+                {DrawerTab::ALL.map(|drawer| view! {
                     <button type="button" class="quiet" data-testid=format!("show-{}", drawer.key())
                         aria-pressed=move || (session.drawer.get() == Some(drawer)).to_string()
                         on:click=move |_| session.drawer.set(Some(drawer))>{drawer.name()}</button>
@@ -83,10 +84,10 @@ pub(super) fn OpenDrawer() -> impl IntoView {
             <button type="button" class="quiet icon lab-shut" aria-label="Close" data-testid="drawer-close"
                 on:click=move |_| session.drawer.set(None)>"\u{d7}"</button>
             {move || session.drawer.get().map(|drawer| match drawer {
-                Drawer::Nodes => view! { <TextAlternative /> }.into_any(),
-                Drawer::Log => view! { <LogPanel state=log /> }.into_any(),
-                Drawer::Charts => view! { <Charts /> }.into_any(),
-                Drawer::Pages => view! { <PagesPanel state=pages /> }.into_any(),
+                DrawerTab::Nodes => view! { <NodeTable /> }.into_any(),
+                DrawerTab::Log => view! { <LogPanel state=log /> }.into_any(),
+                DrawerTab::Charts => view! { <Charts /> }.into_any(),
+                DrawerTab::Pages => view! { <PagesPanel state=pages /> }.into_any(),
             })}
         </section>
     }

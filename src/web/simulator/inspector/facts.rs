@@ -1,12 +1,12 @@
-//! The rows of the inspector: a label, a value, and how it sounds.
+//! The rows of the inspector: a label and a value, coloured by tone.
 
 use leptos::prelude::*;
 
-use crate::simulator::view::inspect::{Fact, Section, Tone};
+use crate::simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
 
-/// The rows of a section. Elements are kept while their text changes.
+/// The rows of the section called `title`. The DOM elements are reused when their text changes.
 #[component]
-pub(crate) fn Facts(sections: Memo<Vec<Section>>, title: String) -> impl IntoView {
+pub(crate) fn FactList(sections: Memo<Vec<InspectorSection>>, title: String) -> impl IntoView {
     let title = StoredValue::new(title);
     let rows = Memo::new(move |_| {
         sections.with(|sections| {
@@ -17,8 +17,8 @@ pub(crate) fn Facts(sections: Memo<Vec<Section>>, title: String) -> impl IntoVie
     let count = Memo::new(move |_| rows.with(Vec::len));
     view! {
         <ul class="lab-facts">
-            <For each=move || 0..count.get() key=|place| *place children=move |place| {
-                let fact = Memo::new(move |_| rows.with(|rows| rows.get(place).cloned()));
+            <For each=move || 0..count.get() key=|index| *index children=move |index| {
+                let fact = Memo::new(move |_| rows.with(|rows| rows.get(index).cloned()));
                 view! { <FactRow fact /> }
             } />
         </ul>
@@ -26,24 +26,24 @@ pub(crate) fn Facts(sections: Memo<Vec<Section>>, title: String) -> impl IntoVie
 }
 
 #[component]
-pub(crate) fn FactRow(fact: Memo<Option<Fact>>) -> impl IntoView {
-    let part = move |part: fn(&Fact) -> String| {
-        move || fact.with(|fact| fact.as_ref().map_or_else(String::new, part))
+pub(crate) fn FactRow(fact: Memo<Option<InspectorRow>>) -> impl IntoView {
+    let field = move |field: fn(&InspectorRow) -> String| {
+        move || fact.with(|fact| fact.as_ref().map_or_else(String::new, field))
     };
     let help = Memo::new(move |_| fact.with(|fact| fact.as_ref().and_then(|fact| fact.help)));
-    let class = part(|fact| {
+    let class = field(|fact| {
         match fact.tone {
-            Tone::Plain => "lab-fact",
-            Tone::Good => "lab-fact is-good",
-            Tone::Warn => "lab-fact is-warn",
-            Tone::Bad => "lab-fact is-bad",
+            RowTone::Plain => "lab-fact",
+            RowTone::Good => "lab-fact is-good",
+            RowTone::Warn => "lab-fact is-warn",
+            RowTone::Bad => "lab-fact is-bad",
         }
         .to_owned()
     });
     view! {
         <li class=class title=move || help.get()>
-            <span class="lab-label" aria-description=move || help.get()>{part(|fact| fact.label.to_string())}</span>
-            <span class="lab-value">{part(|fact| fact.value.clone())}</span>
+            <span class="lab-label" aria-description=move || help.get()>{field(|fact| fact.label.to_string())}</span>
+            <span class="lab-value">{field(|fact| fact.value.clone())}</span>
         </li>
     }
 }

@@ -1,28 +1,28 @@
-//! The head of the inspector for a node: its state and since when, what others say of it, and the usual actions.
+//! The top of a node's inspector: its state and since when, how other nodes see it, and the common actions.
 
 use leptos::prelude::*;
 
 use super::facts::FactRow;
 use crate::draw::snapshot::Phase;
-use crate::simulator::actions::menu::{Act, Target, menu_for, usual};
+use crate::simulator::actions::menu::{MenuAction, MenuTarget, menu_for, primary_actions};
 use crate::simulator::view::inspect;
-use crate::simulator::view::inspect::Fact;
+use crate::simulator::view::inspect::InspectorRow;
 use crate::web::simulator::drawer::log::LogState;
 use crate::web::simulator::menu::items::MenuItems;
-use crate::web::simulator::session::LabSession;
-use crate::web::simulator::session::open_panels::Drawer;
+use crate::web::simulator::session::SimulatorSession;
+use crate::web::simulator::session::open_panels::DrawerTab;
 
 #[component]
-pub(crate) fn Brief(node: u32) -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let standing = Memo::new(move |_| {
+pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let status = Memo::new(move |_| {
         session.edits.track();
         session
             .read(|state| {
-                let (now, history) = (state.now(), &state.lab.current().record().history);
+                let (now, history) = (state.now(), &state.simulator.current().record().history);
                 let lane = history.lanes.get(node as usize)?;
                 let since = lane.phases().iter().rev().find(|(since, _)| *since <= now);
-                Some((lane.at(now), since.map(|(since, _)| since.on_watch(0))))
+                Some((lane.phase_at(now), since.map(|(since, _)| since.format_stopwatch(0))))
             })
             .flatten()
             .unwrap_or_default()
@@ -30,64 +30,65 @@ pub(crate) fn Brief(node: u32) -> impl IntoView {
     let facts = Memo::new(move |_| {
         session.edits.track();
         let facts = session.read(|state| {
-            let seen = state.ring.as_ref().map(|ring| (ring, state.wall));
-            inspect::brief(state.lab.simulation(), node, seen).rows
+            let observed_ring = state.ring.as_ref().map(|ring| (ring, state.observer_clock));
+            inspect::summary(state.simulator.simulation(), node, observed_ring).rows
         });
         facts.unwrap_or_default()
     });
-    let tone = move || match standing.get().0 {
+    let tone = move || match status.get().0 {
         Phase::Active => "good",
         Phase::Waiting | Phase::Up => "",
         Phase::Pending | Phase::Joining | Phase::Leaving => "warn",
         Phase::Unhealthy | Phase::Paused | Phase::Down => "bad",
     };
-    let says = move || {
-        let (phase, since) = standing.get();
+    let status_text = move || {
+        let (phase, since) = status.get();
         since.map_or_else(|| phase.name().to_owned(), |since| format!("{} since {since}", phase.name()))
     };
     view! {
-        <p class=move || format!("verdict-chip {}", tone()) data-testid="standing">{says}</p>
+        <p class=move || format!("verdict-chip {}", tone()) data-testid="standing">{status_text}</p>
         <ul class="lab-facts" data-testid="brief">
-            <For each=move || 0..facts.with(Vec::len) key=|place| *place children=move |place| {
-                let fact = Memo::new(move |_| facts.with(|facts: &Vec<Fact>| facts.get(place).cloned()));
+            <For each=move || 0..facts.with(Vec::len) key=|index| *index children=move |index| {
+                let fact = Memo::new(move |_| facts.with(|facts: &Vec<InspectorRow>| facts.get(index).cloned()));
                 view! { <FactRow fact /> }
             } />
         </ul>
-        <Usual node done=Callback::new(|()| ()) />
+        <QuickActions node done=Callback::new(|()| ()) />
     }
 }
 
-/// The two usual actions, the log, and all the others. `done` is called after each.
+/// Buttons for the node's two most common actions, its log, and a menu of all other actions. `done` is called
+/// after each action.
 #[component]
-pub(crate) fn Usual(node: u32, done: Callback<()>) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let log = expect_context::<LogState>();
     let is_open = RwSignal::new(false);
-    let usual = Memo::new(move |_| {
+    let common_items = Memo::new(move |_| {
         let observer = session.observer.get();
         session.edits.track();
         let items = session.read(|state| {
-            let mut items = menu_for(Target::Node(node), observer, state.lab.simulation());
-            let places = usual(&items);
-            items = places.into_iter().map(|place| items[place].clone()).collect();
+            let mut items = menu_for(MenuTarget::Node(node), observer, state.simulator.simulation());
+            let indices = primary_actions(&items);
+            items = indices.into_iter().map(|index| items[index].clone()).collect();
             items
         });
         items.unwrap_or_default()
     });
     let show_log = move |_| {
         log.show_selected();
-        session.drawer.set(Some(Drawer::Log));
+        session.drawer.set(Some(DrawerTab::Log));
         done.run(());
     };
     let is_observer = move || session.observer.get() == Some(node);
-    let observe = move |_| session.observe((!is_observer()).then_some(node));
+    let observe = move |_| session.set_observer((!is_observer()).then_some(node));
     view! {
         <div class="lab-usual">
-            <For each=move || usual.get() key=|item| item.label.clone() children=move |item| {
-                let Act::Do(commands) = item.act else { return ().into_any() };
+            <For each=move || common_items.get() key=|item| item.label.clone() children=move |item| {
+                let MenuAction::Do(commands) = item.act else { return ().into_any() };
                 view! {
                     <button type="button" title=item.about data-testid=format!("usual-{}", item.key)
-                        on:click=move |_| { session.command(commands.clone()); done.run(()); }>{item.label}</button>
+                        on:click=move |_| { session.send_commands(commands.clone()); done.run(()); }>{item.label}</button>
                 }.into_any()
             } />
             <button type="button" data-testid="its-log" on:click=show_log>"Its log"</button>
@@ -97,7 +98,7 @@ pub(crate) fn Usual(node: u32, done: Callback<()>) -> impl IntoView {
         <Show when=move || is_open.get()>
             <button type="button" class="chip" data-testid="inspector-observe"
                 aria-pressed=move || is_observer().to_string() on:click=observe>"See the cluster as it does"</button>
-            <MenuItems target=Target::Node(node) done=Callback::new(move |()| { is_open.set(false); done.run(()) }) />
+            <MenuItems target=MenuTarget::Node(node) done=Callback::new(move |()| { is_open.set(false); done.run(()) }) />
         </Show>
     }
 }

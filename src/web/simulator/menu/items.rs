@@ -1,4 +1,4 @@
-//! Actions as a list of buttons, with their keys, or with the reason why they are not possible.
+//! Renders a target's actions as buttons, each with its shortcut key or the reason why it is disabled.
 
 use std::collections::BTreeSet;
 
@@ -7,192 +7,198 @@ use leptos::html::{Div, Input};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use crate::simulator::actions::menu::{Act, Group, MenuItem, Question, Target, menu_for, why_not};
+use crate::simulator::actions::menu::{
+    MenuAction, MenuGroup, MenuItem, MenuPrompt, MenuTarget, common_disabled_reason, menu_for,
+};
 use crate::web::browser;
-use crate::web::simulator::session::LabSession;
-use crate::web::simulator::widgets::panel::Part;
+use crate::web::simulator::session::SimulatorSession;
+use crate::web::simulator::widgets::panel::DetailsSection;
 
-/// The actions for a target. `done` is called after each.
+/// The actions for a target. `done` is called after each action.
 #[component]
-pub(crate) fn MenuItems(target: Target, done: Callback<()>) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let list = NodeRef::<Div>::new();
-    let asking = RwSignal::new(None::<(usize, Question)>);
+    let open_question = RwSignal::new(None::<(usize, MenuPrompt)>);
     let items = Memo::new(move |_| {
         let observer = session.observer.get();
-        session.read(|state| menu_for(target, observer, state.lab.simulation())).unwrap_or_default()
+        session.read(|state| menu_for(target, observer, state.simulator.simulation())).unwrap_or_default()
     });
     let groups = Memo::new(move |_| items.with(|items| grouped(items)));
-    let pointed = RwSignal::new(None::<usize>);
-    let act = move |place: usize| {
+    let hovered = RwSignal::new(None::<usize>);
+    let run_item = move |index: usize| {
         // While the clock runs, the list may be slightly out of date.
         let observer = session.observer.get_untracked();
-        let now = session.with(|state| menu_for(target, observer, state.lab.simulation()));
-        let Some(item) = now.and_then(|mut items| (place < items.len()).then(|| items.swap_remove(place)))
+        let current_items = session.with(|state| menu_for(target, observer, state.simulator.simulation()));
+        let Some(item) =
+            current_items.and_then(|mut items| (index < items.len()).then(|| items.swap_remove(index)))
         else {
             return;
         };
         match (item.disabled_reason, item.act) {
-            (Some(disabled_reason), _) => session.say(format!("Not possible: {disabled_reason}.")),
-            (None, Act::Ask(question)) => asking.set(Some((place, question))),
-            (None, Act::Follow(name)) => {
+            (Some(disabled_reason), _) => session.announce(format!("Not possible: {disabled_reason}.")),
+            (None, MenuAction::Ask(question)) => open_question.set(Some((index, question))),
+            (None, MenuAction::Follow(name)) => {
                 if !session.unfollow() || name.is_some() {
                     session.follow(name.as_deref());
                 }
                 done.run(());
             }
-            (None, Act::Do(commands)) => {
-                asking.set(None);
-                session.command(commands);
+            (None, MenuAction::Do(commands)) => {
+                open_question.set(None);
+                session.send_commands(commands);
                 done.run(());
             }
         }
     };
-    let keys = move |event: KeyboardEvent| {
-        let on = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-        let is_typing = on.is_some_and(|element| element.tag_name() == "INPUT");
+    let on_key_down = move |event: KeyboardEvent| {
+        let event_target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let is_typing = event_target.is_some_and(|element| element.tag_name() == "INPUT");
         if is_typing || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
         let key = event.key();
         match key.as_str() {
-            "ArrowDown" => step(list, 1),
-            "ArrowUp" => step(list, -1),
+            "ArrowDown" => move_focus(list, 1),
+            "ArrowUp" => move_focus(list, -1),
             _ => {
                 let mut letters = key.chars();
                 let (Some(letter), None) = (letters.next(), letters.next()) else { return };
-                let place = items.with_untracked(|items| items.iter().position(|item| item.key == letter));
-                let Some(place) = place else { return };
-                act(place);
+                let index = items.with_untracked(|items| items.iter().position(|item| item.key == letter));
+                let Some(index) = index else { return };
+                run_item(index);
             }
         }
         event.prevent_default();
         event.stop_propagation();
     };
-    let answered = Callback::new(move |is_done: bool| {
-        if let (Some(list), Some((place, _))) = (list.get_untracked(), asking.get_untracked()) {
-            focus_first(&list, &format!("[data-place='{place}']"));
+    let on_close = Callback::new(move |is_done: bool| {
+        if let (Some(list), Some((index, _))) = (list.get_untracked(), open_question.get_untracked()) {
+            focus_first(&list, &format!("[data-place='{index}']"));
         }
-        asking.set(None);
+        open_question.set(None);
         if is_done {
             done.run(());
         }
     });
     view! {
-        <div class="lab-menu-items" node_ref=list on:keydown=keys data-testid="menu-items">
-            <For each=move || groups.get() key=Clone::clone children=move |(group, places)| view! {
+        <div class="lab-menu-items" node_ref=list on:keydown=on_key_down data-testid="menu-items">
+            <For each=move || groups.get() key=Clone::clone children=move |(group, indices)| view! {
                 <section class="lab-menu-group">
-                    <h4>{group.name()}</h4>
+                    <h4>{group.heading()}</h4>
                     <ul>
-                        {places.into_iter().map(|place| view! {
+                        {indices.into_iter().map(|index| view! {
                             <li>
-                                <MenuButton items place pointed on_act=Callback::new(act) />
-                                {move || asking.get().filter(|(asked, _)| *asked == place).map(|(_, question)| view! {
-                                    <Answer question answered />
+                                <MenuButton items index hovered on_act=Callback::new(run_item) />
+                                {move || open_question.get().filter(|(question_index, _)| *question_index == index).map(|(_, question)| view! {
+                                    <QuestionForm question on_close />
                                 })}
                             </li>
                         }).collect_view()}
                     </ul>
                 </section>
             } />
-            <p class="lab-menu-about" data-testid="menu-about">{move || items.with(|items| about(items, pointed.get()))}</p>
+            <p class="lab-menu-about" data-testid="menu-about">{move || items.with(|items| hint_text(items, hovered.get()))}</p>
         </div>
     }
 }
 
-/// The groups of a menu, each with the places of its items.
-fn grouped(items: &[MenuItem]) -> Vec<(Group, Vec<usize>)> {
-    let places = Vec::from_iter(0..items.len());
-    let groups = places.chunk_by(|one, next| items[*one].group == items[*next].group);
-    groups.map(|places| (items[places[0]].group, places.to_vec())).collect()
+/// The groups of a menu, each with the indices of its items.
+fn grouped(items: &[MenuItem]) -> Vec<(MenuGroup, Vec<usize>)> {
+    let indices = Vec::from_iter(0..items.len());
+    let groups = indices.chunk_by(|a, b| items[*a].group == items[*b].group);
+    groups.map(|indices| (items[indices[0]].group, indices.to_vec())).collect()
 }
 
-/// What the item under the pointer does, or why it can't; without one, why most of what can't be done can't.
-fn about(items: &[MenuItem], pointed: Option<usize>) -> String {
-    let not_now = |why: &str| format!("Not now: {why}.");
-    match pointed.and_then(|place| items.get(place)) {
-        Some(MenuItem { disabled_reason: Some(why), .. }) => not_now(why),
+/// The hint below the menu: what the hovered item does, or why it is disabled. Without a hovered item, the
+/// most common reason among the disabled items.
+fn hint_text(items: &[MenuItem], hovered: Option<usize>) -> String {
+    let not_now = |reason: &str| format!("Not now: {reason}.");
+    match hovered.and_then(|index| items.get(index)) {
+        Some(MenuItem { disabled_reason: Some(reason), .. }) => not_now(reason),
         Some(item) => item.about.clone(),
-        None => why_not(items).map(not_now).unwrap_or_default(),
+        None => common_disabled_reason(items).map(not_now).unwrap_or_default(),
     }
 }
 
-/// A button. Its action may change, as from pause to resume.
+/// The button for the item at `index`. The item may change, for example from pause to resume.
 #[component]
 fn MenuButton(
     items: Memo<Vec<MenuItem>>,
-    place: usize,
-    pointed: RwSignal<Option<usize>>,
+    index: usize,
+    hovered: RwSignal<Option<usize>>,
     on_act: Callback<usize>,
 ) -> impl IntoView {
-    let part = move |part: fn(&MenuItem) -> String| {
-        Memo::new(move |_| items.with(|items| items.get(place).map(part).unwrap_or_default()))
+    let text_memo = move |text_memo: fn(&MenuItem) -> String| {
+        Memo::new(move |_| items.with(|items| items.get(index).map(text_memo).unwrap_or_default()))
     };
-    let label = part(|item| item.label.clone());
-    let key = part(|item| item.key.to_string());
-    let about = Memo::new(move |_| items.with(|items| about(items, Some(place))));
-    let is = move |question: fn(&MenuItem) -> bool| {
-        Memo::new(move |_| items.with(|items| items.get(place).is_some_and(question)))
+    let label = text_memo(|item| item.label.clone());
+    let key = text_memo(|item| item.key.to_string());
+    let hint = Memo::new(move |_| items.with(|items| hint_text(items, Some(index))));
+    let flag_memo = move |predicate: fn(&MenuItem) -> bool| {
+        Memo::new(move |_| items.with(|items| items.get(index).is_some_and(predicate)))
     };
-    let (is_danger, is_off) = (is(|item| item.danger), is(|item| item.disabled_reason.is_some()));
+    let (is_danger, is_disabled) =
+        (flag_memo(|item| item.danger), flag_memo(|item| item.disabled_reason.is_some()));
     view! {
-        <button type="button" class="lab-menu-item" data-place=place.to_string() class:danger=move || is_danger.get()
-            aria-disabled=move || is_off.get().to_string()
-            aria-keyshortcuts=move || key.get() aria-description=move || about.get()
-            title=move || format!("{} ({})", about.get(), key.get())
+        <button type="button" class="lab-menu-item" data-place=index.to_string() class:danger=move || is_danger.get()
+            aria-disabled=move || is_disabled.get().to_string()
+            aria-keyshortcuts=move || key.get() aria-description=move || hint.get()
+            title=move || format!("{} ({})", hint.get(), key.get())
             data-testid=move || format!("menu-item-{}", key.get())
-            on:pointerenter=move |_| pointed.set(Some(place)) on:focus=move |_| pointed.set(Some(place))
-            on:pointerleave=move |_| pointed.set(None)
-            on:click=move |_| { pointed.set(Some(place)); on_act.run(place) }>
+            on:pointerenter=move |_| hovered.set(Some(index)) on:focus=move |_| hovered.set(Some(index))
+            on:pointerleave=move |_| hovered.set(None)
+            on:click=move |_| { hovered.set(Some(index)); on_act.run(index) }>
             {move || label.get()}
         </button>
     }
 }
 
-/// Asks a question first.
+/// Asks for the value that an action needs. `on_close` gets `true` if the action ran, and `false` if it was
+/// cancelled.
 #[component]
-fn Answer(question: Question, answered: Callback<bool>) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+fn QuestionForm(question: MenuPrompt, on_close: Callback<bool>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let input = NodeRef::<Input>::new();
-    let text = RwSignal::new(question.proposal().to_owned());
-    let wrong = RwSignal::new(None::<String>);
+    let text = RwSignal::new(question.default_answer().to_owned());
+    let error_message = RwSignal::new(None::<String>);
     input.on_load(|input| {
         request_animation_frame(move || {
             let _ = input.focus();
             input.select();
         });
     });
-    let prompt = question.prompt();
+    let prompt = question.text();
     let submit = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        match question.answer(&text.get_untracked()) {
+        match question.parse_answer(&text.get_untracked()) {
             Ok(command) => {
-                if session.command(vec![command]) {
-                    answered.run(true);
+                if session.send_commands(vec![command]) {
+                    on_close.run(true);
                 }
             }
-            Err(why) => wrong.set(Some(why)),
+            Err(message) => error_message.set(Some(message)),
         }
     };
     let escape = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             event.prevent_default();
             event.stop_propagation();
-            answered.run(false);
+            on_close.run(false);
         }
     };
     view! {
         <form class="lab-answer" data-testid="menu-item-question" on:submit=submit on:keydown=escape>
             <label>{prompt}
                 <input type="text" class="mono" node_ref=input data-testid="menu-item-answer" autocomplete="off"
-                    aria-invalid=move || wrong.with(Option::is_some).to_string()
+                    aria-invalid=move || error_message.with(Option::is_some).to_string()
                     prop:value=move || text.get()
-                    on:input=move |event| { text.set(event_target_value(&event)); wrong.set(None); } />
+                    on:input=move |event| { text.set(event_target_value(&event)); error_message.set(None); } />
             </label>
-            <p class="error" role="alert">{move || wrong.get()}</p>
+            <p class="error" role="alert">{move || error_message.get()}</p>
             <div class="row">
                 <button type="submit" class="primary" data-testid="menu-item-do">"Do it"</button>
-                <button type="button" on:click=move |_| answered.run(false)>"Cancel"</button>
+                <button type="button" on:click=move |_| on_close.run(false)>"Cancel"</button>
             </div>
         </form>
     }
@@ -201,7 +207,7 @@ fn Answer(question: Question, answered: Callback<bool>) -> impl IntoView {
 /// Actions for the network, DNS, the ring store and zones.
 #[component]
 pub(crate) fn FaultPanel() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     let done = Callback::new(|()| ());
     let zones = Memo::new(move |_| {
         let zones = session.read(|state| {
@@ -215,24 +221,24 @@ pub(crate) fn FaultPanel() -> impl IntoView {
         zones.unwrap_or_default()
     });
     let opened = RwSignal::new(BTreeSet::new());
-    let group = move |title: String, target: Target| {
-        view! { <Part opened title><MenuItems target done /></Part> }
+    let group = move |title: String, target: MenuTarget| {
+        view! { <DetailsSection opened title><MenuItems target done /></DetailsSection> }
     };
     view! {
         <details class="panel lab-panel" data-testid="faults">
             <summary><h2>"Faults"</h2></summary>
             <p class="note">"For a node, link or message, click it in a picture or select it below."</p>
-            {group("Network".into(), Target::Network)}
-            {group("DNS server".into(), Target::Dns)}
-            {group("Ring store".into(), Target::Store)}
+            {group("Network".into(), MenuTarget::Network)}
+            {group("DNS server".into(), MenuTarget::Dns)}
+            {group("Ring store".into(), MenuTarget::Store)}
             <For each=move || zones.get() key=Clone::clone children=move |(number, name)| {
-                group(format!("Zone {name}"), Target::Zone(number))
+                group(format!("Zone {name}"), MenuTarget::Zone(number))
             } />
         </details>
     }
 }
 
-/// Moves the focus to the first button.
+/// Focuses the first element in `within` that matches `selector`.
 pub(crate) fn focus_first(within: &web_sys::Element, selector: &str) {
     if let Ok(Some(found)) = within.query_selector(selector)
         && let Ok(found) = found.dyn_into::<web_sys::HtmlElement>()
@@ -241,14 +247,14 @@ pub(crate) fn focus_first(within: &web_sys::Element, selector: &str) {
     }
 }
 
-/// Moves the focus by this many buttons.
-fn step(list: NodeRef<Div>, by: i32) {
+/// Moves the focus by `offset` buttons, wrapping around.
+fn move_focus(list: NodeRef<Div>, offset: i32) {
     let Some(list) = list.get_untracked() else { return };
     let active = browser::window().and_then(|window| window.document()?.active_element());
     let buttons = list.get_elements_by_tag_name("button");
     let count = buttons.length() as i32;
-    let at = (0..count).find(|place| buttons.item(*place as u32) == active);
-    let next = at.map_or(0, |at| (at + by).rem_euclid(count.max(1)));
+    let current = (0..count).find(|index| buttons.item(*index as u32) == active);
+    let next = current.map_or(0, |current| (current + offset).rem_euclid(count.max(1)));
     if let Some(next) =
         buttons.item(next as u32).and_then(|next| next.dyn_into::<web_sys::HtmlElement>().ok())
     {

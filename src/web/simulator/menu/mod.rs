@@ -1,4 +1,4 @@
-//! The menu of actions next to what was clicked.
+//! The context menu, which opens next to the clicked target.
 
 pub(super) mod items;
 
@@ -6,43 +6,43 @@ use items::{MenuItems, focus_first};
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use super::inspector::summary::Usual;
-use super::session::LabSession;
+use super::inspector::summary::QuickActions;
+use super::session::SimulatorSession;
 use crate::draw::geometry::Point;
-use crate::simulator::actions::menu::Target;
+use crate::simulator::actions::menu::MenuTarget;
 use crate::web::browser;
 
 /// The target of the open menu, and its position in the pane.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Menu {
-    pub(super) on: Target,
-    pub(super) at: Point,
+pub(super) struct OpenMenu {
+    pub(super) target: MenuTarget,
+    pub(super) position: Point,
 }
 
-/// The menu of a pane.
+/// The context menu of a pane.
 #[component]
-pub(super) fn NodeMenu(menu: RwSignal<Option<Menu>>) -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let node = NodeRef::<Div>::new();
+pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let menu_ref = NodeRef::<Div>::new();
     // The menu takes the keyboard focus when it opens.
     Effect::new(move || {
         if menu.get().is_some()
-            && let Some(node) = node.get()
+            && let Some(element) = menu_ref.get()
         {
             request_animation_frame(move || {
-                focus_first(&node, ".lab-usual button, .lab-menu-item:not([aria-disabled='true'])")
+                focus_first(&element, ".lab-usual button, .lab-menu-item:not([aria-disabled='true'])")
             });
         }
     });
-    // The menu stays with its target if the selection changes elsewhere.
+    // Close the menu if another target is selected elsewhere.
     Effect::new(move || {
         let selection = session.selection.get();
-        if menu.with_untracked(|menu| menu.is_some_and(|menu| menu.on != selection)) {
+        if menu.with_untracked(|menu| menu.is_some_and(|menu| menu.target != selection)) {
             menu.set(None);
         }
     });
     let close = move || {
-        let pane = node.get_untracked().and_then(|node| node.parent_element());
+        let pane = menu_ref.get_untracked().and_then(|element| element.parent_element());
         menu.set(None);
         session.invalidate();
         if let Some(pane) = pane {
@@ -50,27 +50,28 @@ pub(super) fn NodeMenu(menu: RwSignal<Option<Menu>>) -> impl IntoView {
         }
     };
     let title = move || {
-        let on = menu.get()?.on;
-        session.read(|state| super::inspector::title(state, on))
+        let target = menu.get()?.target;
+        session.read(|state| super::inspector::target_title(state, target))
     };
-    let place = move || menu.get().map(|Menu { at, .. }| (at.x + 8.0, at.y + 8.0)).unwrap_or_default();
-    let left = move || format!("min({:.0}px, calc(100% - 26rem))", place().0);
-    let top = move || format!("min({:.0}px, 12%)", place().1);
+    let origin =
+        move || menu.get().map(|OpenMenu { position: at, .. }| (at.x + 8.0, at.y + 8.0)).unwrap_or_default();
+    let left = move || format!("min({:.0}px, calc(100% - 26rem))", origin().0);
+    let top = move || format!("min({:.0}px, 12%)", origin().1);
     view! {
         <Show when=move || menu.with(Option::is_some)>
-            <div class="lab-menu" node_ref=node role="group" aria-label="Actions" style:left=left style:top=top data-testid="menu"
+            <div class="lab-menu" node_ref=menu_ref role="group" aria-label="Actions" style:left=left style:top=top data-testid="menu"
                 on:keydown=move |event| if event.key() == "Escape" { event.prevent_default(); event.stop_propagation(); close(); }>
                 <div class="row spread">
                     <h3>{title}</h3>
                     <button type="button" class="quiet icon" aria-label="Close" data-testid="menu-close"
                         on:click=move |_| close()>"\u{d7}"</button>
                 </div>
-                {move || menu.get().map(|Menu { on, .. }| {
+                {move || menu.get().map(|OpenMenu { target, .. }| {
                     let done = Callback::new(move |()| close());
-                    // A menu of everything would hide the picture from a finger.
-                    match on.node().filter(|_| browser::matches_media("(max-width: 760px), (pointer: coarse)")) {
-                        Some(node) => view! { <Usual node done /> }.into_any(),
-                        None => view! { <MenuItems target=on done /> }.into_any(),
+                    // On a small or touch screen, the full menu would cover the diagram.
+                    match target.node().filter(|_| browser::matches_media("(max-width: 760px), (pointer: coarse)")) {
+                        Some(node) => view! { <QuickActions node done /> }.into_any(),
+                        None => view! { <MenuItems target done /> }.into_any(),
                     }
                 })}
             </div>

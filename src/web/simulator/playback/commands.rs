@@ -1,4 +1,4 @@
-//! The list of all commands of the run, done and planned.
+//! The editable list of a run's commands, both executed and scheduled.
 
 use leptos::prelude::*;
 
@@ -7,22 +7,21 @@ use crate::base::time::Instant;
 use crate::sim::TimedCommand;
 use crate::simulator::actions::script;
 use crate::web::browser;
-use crate::web::simulator::session::LabSession;
+use crate::web::simulator::session::SimulatorSession;
 
-/// A command in the list.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-struct Row {
-    /// Index in the order in which they were given.
-    place: usize,
+struct CommandRow {
+    /// The index in the run's steps, which aren't sorted by time.
+    step_index: usize,
     at: Instant,
-    words: String,
+    description: String,
     note: String,
     json: String,
 }
 
-/// The command being edited.
+/// Which command is being edited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Editing {
+enum EditTarget {
     Nothing,
     New,
     Row(usize),
@@ -30,33 +29,35 @@ enum Editing {
 
 #[component]
 pub(crate) fn CommandList() -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let editing = RwSignal::new(Editing::Nothing);
+    let session = expect_context::<SimulatorSession>();
+    let editing = RwSignal::new(EditTarget::Nothing);
     let rows = Memo::new(move |_| {
         session.edits.track();
-        session.with(|state| rows_of(state.lab.current().steps())).unwrap_or_default()
+        session.with(|state| command_rows(state.simulator.current().steps())).unwrap_or_default()
     });
     let done = Memo::new(move |_| {
         session.edits.track();
-        session.read(|state| script::done(state.lab.current().steps(), state.now())).unwrap_or(0)
+        session
+            .read(|state| script::executed_count(state.simulator.current().steps(), state.now()))
+            .unwrap_or(0)
     });
-    let places = move || rows.with(|rows| rows.iter().cloned().enumerate().collect::<Vec<_>>());
+    let numbered_rows = move || rows.with(|rows| rows.iter().cloned().enumerate().collect::<Vec<_>>());
     let summary = move || match (rows.with(Vec::len), done.get()) {
         (0, _) => "No commands yet. Everything you do to this cluster is listed here.".to_owned(),
-        (all, done) if all == done => format!("{all} done"),
-        (all, done) => format!("{done} done, {} to come", all - done),
+        (total, done) if total == done => format!("{total} done"),
+        (total, done) => format!("{done} done, {} to come", total - done),
     };
     let save = move |_| {
         let file = session.with(|state| {
-            let scenario = state.lab.current().scenario();
-            (format!("{}.json", file_name(&scenario.name)), scenario.to_json())
+            let scenario = state.simulator.current().scenario();
+            (format!("{}.json", safe_file_name(&scenario.name)), scenario.to_json())
         });
         if let Some((name, text)) = file {
             browser::download(&name, &text, "application/json");
         }
     };
     let copy = move |_| {
-        let text = session.with(|state| serde_json::to_string_pretty(state.lab.current().steps()));
+        let text = session.with(|state| serde_json::to_string_pretty(state.simulator.current().steps()));
         if let Some(Ok(text)) = text {
             session.copy(text, "Save the file instead.");
         }
@@ -66,14 +67,14 @@ pub(crate) fn CommandList() -> impl IntoView {
             <h2 id="lab-commands-title">"Commands"</h2>
             <p class="note" data-testid="commands-summary">{summary}</p>
             <ol>
-                <For each=places key=|row| row.clone() let:row>
-                    <RowView number=row.0 row=row.1 done editing />
+                <For each=numbered_rows key=|row| row.clone() let:row>
+                    <CommandRowView number=row.0 row=row.1 done editing />
                 </For>
             </ol>
-            <Show when=move || editing.get() == Editing::New fallback=move || view! {
-                <button type="button" data-testid="command-add" on:click=move |_| editing.set(Editing::New)>"Add a command"</button>
+            <Show when=move || editing.get() == EditTarget::New fallback=move || view! {
+                <button type="button" data-testid="command-add" on:click=move |_| editing.set(EditTarget::New)>"Add a command"</button>
             }>
-                <Editor row=None editing />
+                <CommandEditor row=None editing />
             </Show>
             <Show when=move || rows.with(|rows| !rows.is_empty())>
                 <div class="row">
@@ -86,56 +87,56 @@ pub(crate) fn CommandList() -> impl IntoView {
 }
 
 /// A file name that works on every system.
-pub(crate) fn file_name(name: &str) -> String {
-    let plain = |c: char| if c.is_ascii_alphanumeric() || c == '-' { c } else { '-' };
-    let name: String = name.chars().take(60).map(plain).collect();
+pub(crate) fn safe_file_name(name: &str) -> String {
+    let sanitize = |c: char| if c.is_ascii_alphanumeric() || c == '-' { c } else { '-' };
+    let name: String = name.chars().take(60).map(sanitize).collect();
     if name.is_empty() { "scenario".to_owned() } else { name }
 }
 
-fn rows_of(steps: &[TimedCommand]) -> Vec<Row> {
-    let row = |place: usize| {
-        let TimedCommand { at, command, note } = &steps[place];
-        let (words, json) = (command.describe(), script::to_json(command));
-        Row { place, at: Instant::START + at.0, words, note: note.clone(), json }
+fn command_rows(steps: &[TimedCommand]) -> Vec<CommandRow> {
+    let row = |step_index: usize| {
+        let TimedCommand { at, command, note } = &steps[step_index];
+        let (description, json) = (command.describe(), script::to_json(command));
+        CommandRow { step_index, at: Instant::START + at.0, description, note: note.clone(), json }
     };
-    script::in_order(steps).into_iter().map(row).collect()
+    script::execution_order(steps).into_iter().map(row).collect()
 }
 
 #[component]
-fn RowView(
-    /// Index in order of time.
+fn CommandRowView(
+    /// The row's index in execution order.
     number: usize,
-    row: Row,
+    row: CommandRow,
     /// Number of commands that have run.
     done: Memo<usize>,
-    editing: RwSignal<Editing>,
+    editing: RwSignal<EditTarget>,
 ) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     let is_past = Memo::new(move |_| number < done.get());
-    let Row { place, at, words, note, .. } = row.clone();
-    let go = move |_| session.go_to(at);
-    let is_edited = move || editing.get() == Editing::Row(place);
-    let when = at.on_watch(3);
-    let name = format!("Go to {when}: {words}");
-    let change = format!("Edit: {words}");
+    let CommandRow { step_index, at, description, note, .. } = row.clone();
+    let go_to_command = move |_| session.go_to(at);
+    let is_edited = move || editing.get() == EditTarget::Row(step_index);
+    let time_text = at.format_stopwatch(3);
+    let go_label = format!("Go to {time_text}: {description}");
+    let edit_label = format!("Edit: {description}");
     view! {
         <li class:past=move || is_past.get() data-testid="command">
             <div class="lab-command">
-                <button type="button" class="lab-when" aria-label=name title="Go there" data-testid="command-go" on:click=go>{when}</button>
+                <button type="button" class="lab-when" aria-label=go_label title="Go there" data-testid="command-go" on:click=go_to_command>{time_text}</button>
                 <span class="lab-words">
-                    {words}
+                    {description}
                     <span class="unseen">{move || if is_past.get() { ", done" } else { ", to come" }}</span>
                     {(!note.is_empty()).then(|| view! { <span class="soft">" \u{2013} "{note}</span> })}
                 </span>
-                <button type="button" class="quiet" aria-label=change aria-expanded=move || is_edited().to_string()
+                <button type="button" class="quiet" aria-label=edit_label aria-expanded=move || is_edited().to_string()
                     data-testid="command-edit"
-                    on:click=move |_| editing.set(if untrack(is_edited) { Editing::Nothing } else { Editing::Row(place) })>"Edit"</button>
+                    on:click=move |_| editing.set(if untrack(is_edited) { EditTarget::Nothing } else { EditTarget::Row(step_index) })>"Edit"</button>
             </div>
             {
                 let row = StoredValue::new(row);
                 view! {
                     <Show when=is_edited>
-                        <Editor row=Some(row.get_value()) editing />
+                        <CommandEditor row=Some(row.get_value()) editing />
                     </Show>
                 }
             }
@@ -145,86 +146,87 @@ fn RowView(
 
 /// Edits a command, or adds one.
 #[component]
-fn Editor(row: Option<Row>, editing: RwSignal<Editing>) -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let place = row.as_ref().map(|row| row.place);
-    let templates = session.with(|state| script::templates(state.lab.simulation())).unwrap_or_default();
-    let begin =
+fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let step_index = row.as_ref().map(|row| row.step_index);
+    let templates = session.with(|state| script::templates(state.simulator.simulation())).unwrap_or_default();
+    let template_json =
         |index: usize| templates.get(index).map(|(_, command)| script::to_json(command)).unwrap_or_default();
     let now = session.with(|state| state.now()).unwrap_or_default();
-    // A new one starts a little later, where it does not change anything already seen.
+    // A new command defaults to a little later, so that it doesn't change recorded history.
     let at = row.as_ref().map_or(now + std::time::Duration::from_secs(5), |row| row.at);
-    // As the clock shows it, unless that leaves something out.
-    let at = match at.in_short() {
-        short if Instant::read(&short) == Some(at) => short,
+    // Use the clock's short format unless it loses precision.
+    let at = match at.format_compact() {
+        short if Instant::parse(&short) == Some(at) => short,
         _ => duration::format(at.since(Instant::START)),
     };
     let at = RwSignal::new(at);
     let note = RwSignal::new(row.as_ref().map(|row| row.note.clone()).unwrap_or_default());
-    let json = RwSignal::new(row.map_or_else(|| begin(0), |row| row.json));
-    let wrong = RwSignal::new(None::<String>);
+    let json = RwSignal::new(row.map_or_else(|| template_json(0), |row| row.json));
+    let error_message = RwSignal::new(None::<String>);
     let labels = Vec::from_iter(templates.iter().map(|(label, _)| *label));
     let templates = StoredValue::new(templates);
-    let names = Memo::new(move |_| {
+    let field_names = Memo::new(move |_| {
         json.with(|json| script::fields(json)).into_iter().map(|(name, _)| name).collect::<Vec<_>>()
     });
-    let change = move |steps: Vec<TimedCommand>| {
-        let result = session.with(|state| state.lab.change(steps)).unwrap_or(Ok(()));
-        wrong.set(result.as_ref().err().map(ToString::to_string));
+    let apply_steps = move |steps: Vec<TimedCommand>| {
+        let result = session.with(|state| state.simulator.replace_steps(steps)).unwrap_or(Ok(()));
+        error_message.set(result.as_ref().err().map(ToString::to_string));
         if result.is_ok() {
-            editing.set(Editing::Nothing);
-            session.changed();
+            editing.set(EditTarget::Nothing);
+            session.mark_changed();
         }
     };
-    let steps = move || session.with(|state| state.lab.current().steps().to_vec()).unwrap_or_default();
+    let steps = move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
     let save = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         let timed = script::parse(at.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
         match timed {
-            Err(error) => wrong.set(Some(error.to_string())),
+            Err(error) => error_message.set(Some(error.to_string())),
             Ok(timed) => {
                 let mut steps = steps();
-                match place.and_then(|place| steps.get_mut(place)) {
+                match step_index.and_then(|step_index| steps.get_mut(step_index)) {
                     Some(step) => *step = timed,
                     None => steps.push(timed),
                 }
-                change(steps);
+                apply_steps(steps);
             }
         }
     };
     let delete = move |_| {
         let mut steps = steps();
-        if let Some(place) = place.filter(|place| *place < steps.len()) {
-            steps.remove(place);
-            change(steps);
+        if let Some(step_index) = step_index.filter(|step_index| *step_index < steps.len()) {
+            steps.remove(step_index);
+            apply_steps(steps);
         }
     };
-    let choose = move |event: leptos::ev::Event| {
+    let choose_template = move |event: leptos::ev::Event| {
         let index = event_target_value(&event).parse::<usize>().ok();
         let chosen = index.and_then(|index| {
-            templates.with_value(|all| all.get(index).map(|(_, command)| script::to_json(command)))
+            templates
+                .with_value(|templates| templates.get(index).map(|(_, command)| script::to_json(command)))
         });
         if let Some(chosen) = chosen {
             json.set(chosen);
         }
     };
-    let field = move |name: String| {
-        let known = name.clone();
+    let field_view = move |name: String| {
+        let field_name = name.clone();
         let value = Memo::new(move |_| {
             json.with(|json| script::fields(json))
                 .into_iter()
-                .find(|(name, _)| *name == known)
+                .find(|(name, _)| *name == field_name)
                 .map(|(_, text)| text)
                 .unwrap_or_default()
         });
         let key = name.clone();
-        let put = move |text: String| json.update(|json| *json = script::with_field(json, &key, &text));
-        let is_flag = value.with_untracked(|value| value == "true" || value == "false");
-        match is_flag {
+        let set_field = move |text: String| json.update(|json| *json = script::with_field(json, &key, &text));
+        let is_bool = value.with_untracked(|value| value == "true" || value == "false");
+        match is_bool {
             true => view! {
                 <label class="check">
                     <input type="checkbox" prop:checked=move || value.with(|value| value == "true")
-                        on:change=move |event| put(event_target_checked(&event).to_string()) />
+                        on:change=move |event| set_field(event_target_checked(&event).to_string()) />
                     {name}
                 </label>
             }
@@ -232,7 +234,7 @@ fn Editor(row: Option<Row>, editing: RwSignal<Editing>) -> impl IntoView {
             false => view! {
                 <label>{name}
                     <input type="text" class="mono" autocomplete="off" spellcheck="false" prop:value=move || value.get()
-                        on:change=move |event| put(event_target_value(&event)) />
+                        on:change=move |event| set_field(event_target_value(&event)) />
                 </label>
             }
             .into_any(),
@@ -240,10 +242,10 @@ fn Editor(row: Option<Row>, editing: RwSignal<Editing>) -> impl IntoView {
     };
     view! {
         <form class="lab-editor" on:submit=save data-testid="command-editor"
-            on:keydown=move |event| if event.key() == "Escape" { editing.set(Editing::Nothing); event.stop_propagation(); }>
-            {place.is_none().then(|| view! {
+            on:keydown=move |event| if event.key() == "Escape" { editing.set(EditTarget::Nothing); event.stop_propagation(); }>
+            {step_index.is_none().then(|| view! {
                 <label>"What"
-                    <select data-testid="command-kind" on:change=choose>
+                    <select data-testid="command-kind" on:change=choose_template>
                         {labels.into_iter().enumerate().map(|(index, label)| view! {
                             <option value=index.to_string()>{label}</option>
                         }).collect_view()}
@@ -254,7 +256,7 @@ fn Editor(row: Option<Row>, editing: RwSignal<Editing>) -> impl IntoView {
                 <input type="text" class="mono" autocomplete="off" data-testid="command-at" prop:value=move || at.get()
                     on:input=move |event| at.set(event_target_value(&event)) />
             </label>
-            <For each=move || names.get() key=|name| name.clone() children=field />
+            <For each=move || field_names.get() key=|name| name.clone() children=field_view />
             <label>"Note"
                 <input type="text" data-testid="command-note" prop:value=move || note.get()
                     on:input=move |event| note.set(event_target_value(&event)) />
@@ -264,11 +266,11 @@ fn Editor(row: Option<Row>, editing: RwSignal<Editing>) -> impl IntoView {
                 <textarea rows="4" spellcheck="false" aria-label="The command as JSON" data-testid="command-json"
                     prop:value=move || json.get() on:input=move |event| json.set(event_target_value(&event))></textarea>
             </details>
-            <p class="error" role="alert" data-testid="command-error">{move || wrong.get()}</p>
+            <p class="error" role="alert" data-testid="command-error">{move || error_message.get()}</p>
             <div class="row">
-                <button type="submit" class="primary" data-testid="command-save">{if place.is_some() { "Change" } else { "Add" }}</button>
-                <button type="button" class="quiet" on:click=move |_| editing.set(Editing::Nothing)>"Cancel"</button>
-                {place.map(|_| view! {
+                <button type="submit" class="primary" data-testid="command-save">{if step_index.is_some() { "Change" } else { "Add" }}</button>
+                <button type="button" class="quiet" on:click=move |_| editing.set(EditTarget::Nothing)>"Cancel"</button>
+                {step_index.map(|_| view! {
                     <button type="button" class="quiet bad" data-testid="command-delete" on:click=delete>"Delete"</button>
                 })}
             </div>

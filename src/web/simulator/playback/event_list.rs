@@ -1,35 +1,35 @@
-//! What has happened and what comes next, in words; each moment is a way to it.
+//! The list of past and upcoming events. Clicking an event's time seeks there.
 
 use leptos::prelude::*;
 
-use crate::base::text::cut;
-use crate::draw::snapshot::Why;
-use crate::simulator::narration::event_list::{Kind, Moment, moments};
-use crate::web::simulator::session::LabSession;
+use crate::base::text::ellipsize;
+use crate::draw::snapshot::MilestoneCause;
+use crate::simulator::narration::event_list::{TimelineEvent, TimelineEventKind, timeline_events};
+use crate::web::simulator::session::SimulatorSession;
 use crate::web::text::unbroken;
 
-/// Longer texts are cut, in letters.
-const LONGEST: usize = 110;
+/// Longer texts are truncated.
+const MAX_TEXT_CHARS: usize = 110;
 
-/// The story of the selected node, or of all.
+/// The events of the selected node, or of the whole cluster.
 #[component]
-pub(crate) fn Story() -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let moments = Memo::new(move |_| {
-        let on = session.selection.get();
+pub(crate) fn EventList() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let events = Memo::new(move |_| {
+        let selection = session.selection.get();
         session.edits.track();
-        session.read(|state| moments(state.lab.current(), on.node())).unwrap_or_default()
+        session.read(|state| timeline_events(state.simulator.current(), selection.node())).unwrap_or_default()
     });
     view! {
         <ol class="lab-story" data-testid="story">
-            <For each=move || moments.get() key=Clone::clone children=move |Moment { at, words, why, kind }| view! {
-                <li class:soft=kind == Kind::Coming class:turn=kind == Kind::Turn>
-                    <button type="button" class="quiet" title="Go there" on:click=move |_| session.go_to(at)>{at.on_watch(0)}</button>
+            <For each=move || events.get() key=Clone::clone children=move |TimelineEvent { at, words, why, kind }| view! {
+                <li class:soft=kind == TimelineEventKind::Coming class:turn=kind == TimelineEventKind::Turn>
+                    <button type="button" class="quiet" title="Go there" on:click=move |_| session.go_to(at)>{at.format_stopwatch(0)}</button>
                     <span>
-                        {(kind == Kind::Coming).then_some("next: ")}{unbroken(&cut(&words, LONGEST))}
+                        {(kind == TimelineEventKind::Coming).then_some("next: ")}{unbroken(&ellipsize(&words, MAX_TEXT_CHARS))}
                         {why.map(|why| match why {
-                            Why::Reason(text) => view! { <small>{unbroken(&cut(&text, LONGEST))}</small> }.into_any(),
-                            Why::Loki(text) => view! { <code>{cut(&text, LONGEST)}</code> }.into_any(),
+                            MilestoneCause::Reason(text) => view! { <small>{unbroken(&ellipsize(&text, MAX_TEXT_CHARS))}</small> }.into_any(),
+                            MilestoneCause::Loki(text) => view! { <code>{ellipsize(&text, MAX_TEXT_CHARS)}</code> }.into_any(),
                         })}
                     </span>
                 </li>

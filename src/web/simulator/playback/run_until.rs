@@ -5,57 +5,57 @@ use leptos::prelude::*;
 
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::simulator::Until;
-use crate::web::simulator::session::LabSession;
-use crate::web::simulator::widgets::panel::is_left;
+use crate::simulator::StopCondition;
+use crate::web::simulator::session::SimulatorSession;
+use crate::web::simulator::widgets::panel::is_focus_leaving;
 
-/// The button with its list.
+/// The "run until" button and its popover.
 #[component]
 pub(crate) fn UntilMenu() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     let open = RwSignal::new(false);
     let text = RwSignal::new(String::new());
     let time = RwSignal::new(String::new());
-    let wrong = RwSignal::new(None::<String>);
-    let until = move |until: Until| {
+    let error_message = RwSignal::new(None::<String>);
+    let run_until = move |run_until: StopCondition| {
         open.set(false);
-        session.change(|lab| lab.run_until(until));
+        session.change(|simulator| simulator.run_until(run_until));
     };
-    let entry = move |condition: Until, id: &'static str| {
-        let words = condition.to_string();
+    let entry = move |condition: StopCondition, id: &'static str| {
+        let label = condition.to_string();
         view! {
-            <li><button type="button" class="quiet" data-testid=id on:click=move |_| until(condition.clone())>{words}</button></li>
+            <li><button type="button" class="quiet" data-testid=id on:click=move |_| run_until(condition.clone())>{label}</button></li>
         }
     };
-    let line = move |event: leptos::ev::SubmitEvent| {
+    let submit_log_text = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         let text = text.get_untracked();
         if !text.trim().is_empty() {
-            until(Until::LogLine { text });
+            run_until(StopCondition::LogLine { text });
         }
     };
-    let at = move |event: leptos::ev::SubmitEvent| {
+    let submit_time = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         match duration::parse(time.get_untracked().trim()) {
             Ok(span) => {
-                wrong.set(None);
+                error_message.set(None);
                 open.set(false);
                 session.go_to(Instant::START + span);
             }
-            Err(error) => wrong.set(Some(error.to_string())),
+            Err(error) => error_message.set(Some(error.to_string())),
         }
     };
-    let selected = move || {
+    let selected_name = move || {
         let node = session.selection.get().node()?;
-        session.read(|state| state.name(node))?
+        session.read(|state| state.pod_name(node))?
     };
-    let whole = NodeRef::<Div>::new();
-    let running = move || session.read(|state| state.lab.is_busy()).unwrap_or(false);
+    let container = NodeRef::<Div>::new();
+    let is_running = move || session.read(|state| state.simulator.is_busy()).unwrap_or(false);
     view! {
-        <div class="lab-until" node_ref=whole on:focusout=move |event| if is_left(whole, &event) { open.set(false) }
+        <div class="lab-until" node_ref=container on:focusout=move |event| if is_focus_leaving(container, &event) { open.set(false) }
             on:keydown=move |event| if event.key() == "Escape" && open.get_untracked() { open.set(false); event.stop_propagation(); }>
-            <Show when=move || !running() fallback=move || view! {
-                <button type="button" data-testid="until-stop" on:click=move |_| session.change(|lab| lab.stop())>"stop"</button>
+            <Show when=move || !is_running() fallback=move || view! {
+                <button type="button" data-testid="until-stop" on:click=move |_| session.change(|simulator| simulator.stop())>"stop"</button>
             }>
                 <button type="button" data-testid="until" aria-expanded=move || open.get().to_string()
                     on:click=move |_| open.update(|open| *open = !*open)>"run until\u{2026}"</button>
@@ -64,31 +64,31 @@ pub(crate) fn UntilMenu() -> impl IntoView {
                 <div class="lab-popover" role="group" aria-label="Run until" tabindex="-1">
                     <h2>"Run until"</h2>
                     <ul>
-                        {entry(Until::FirstFailedPush, "until-push")}
-                        {entry(Until::FirstFailedQuery, "until-query")}
-                        {entry(Until::Served, "until-served")}
-                        {entry(Until::ViewsAgree, "until-agree")}
-                        {entry(Until::NextMilestone, "until-next")}
-                        {move || selected().map(|name| view! {
-                            {entry(Until::Unhealthy { id: name.clone() }, "until-unhealthy")}
-                            {entry(Until::Suspected { pod: name }, "until-suspected")}
+                        {entry(StopCondition::FirstFailedPush, "until-push")}
+                        {entry(StopCondition::FirstFailedQuery, "until-query")}
+                        {entry(StopCondition::Served, "until-served")}
+                        {entry(StopCondition::ViewsAgree, "until-agree")}
+                        {entry(StopCondition::NextMilestone, "until-next")}
+                        {move || selected_name().map(|name| view! {
+                            {entry(StopCondition::Unhealthy { id: name.clone() }, "until-unhealthy")}
+                            {entry(StopCondition::Suspected { pod: name }, "until-suspected")}
                         })}
                     </ul>
-                    <form on:submit=line class="field">
+                    <form on:submit=submit_log_text class="field">
                         <label>"a log line contains "
                             <input type="text" data-testid="until-text" prop:value=move || text.get()
                                 on:input=move |event| text.set(event_target_value(&event)) />
                         </label>
                         <button type="submit">"Run"</button>
                     </form>
-                    <form on:submit=at class="field">
+                    <form on:submit=submit_time class="field">
                         <label>"a time, such as 2m30s "
                             <input type="text" data-testid="until-time" prop:value=move || time.get()
                                 on:input=move |event| time.set(event_target_value(&event)) />
                         </label>
                         <button type="submit">"Go there"</button>
                     </form>
-                    <p class="error" role="alert">{move || wrong.get()}</p>
+                    <p class="error" role="alert">{move || error_message.get()}</p>
                 </div>
             </Show>
         </div>

@@ -1,5 +1,5 @@
-//! The state of a simulator page. Large data is in [`LabState`], outside Leptos' signals. Panels read `tick`, which
-//! goes up at most ten times per second when there is something new.
+//! The state of a simulator page. Large data is in [`SimulatorState`], outside Leptos' signals. Panels track
+//! `tick`, which is incremented at most ten times per second when there is something new.
 
 pub(super) mod open_panels;
 pub(super) mod pane;
@@ -9,117 +9,117 @@ pub(super) mod settings_state;
 use std::time::Duration;
 
 use leptos::prelude::*;
-use open_panels::{Drawer, Side, USUAL_HEIGHT};
-use pane::{Pane, PaneContent, PictureKind};
+use open_panels::{DEFAULT_DRAWER_HEIGHT, DrawerTab, SideTab};
+use pane::{Pane, PaneContent, PaneKind};
 
 use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::Snapshot;
 use crate::dskit::ring::Ring;
 use crate::loki::Labels;
-use crate::sim::{Command, MOST_MEGABYTES, Scenario};
-use crate::simulator::actions::menu::Target;
+use crate::sim::{Command, MAX_MEGABYTES, Scenario};
+use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::Remedy;
-use crate::simulator::story::{STREAM, opens_at, stream_of};
-use crate::simulator::view::snapshot::{Observer, SnapshotRequest, look_at_ring_from, messages};
-use crate::simulator::{AllPushes, LabError, Laboratory, Speed, Until};
+use crate::simulator::story::{DEFAULT_STREAM, opens_at, stream_of};
+use crate::simulator::view::snapshot::{
+    SnapshotObserver, SnapshotRequest, collect_messages, observe_ring_from,
+};
+use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, StopCondition};
 use crate::web::browser;
-use crate::web::stopped::LastSeen;
+use crate::web::stopped::RecoveryPoint;
 
-/// The data of the page.
-pub(super) struct LabState {
-    pub(super) lab: Laboratory,
+/// The page's non-reactive data.
+pub(super) struct SimulatorState {
+    pub(super) simulator: Simulator,
     pub(super) snapshot: Snapshot,
-    /// The compared branch, if there is one.
-    pub(super) other: Snapshot,
-    main_observer: Observer,
-    other_observer: Observer,
+    /// The snapshot of the compared branch, if there is one.
+    pub(super) compared_snapshot: Snapshot,
+    main_observer: SnapshotObserver,
+    compared_observer: SnapshotObserver,
     pub(super) panes: Vec<Pane>,
-    /// From when on the two compared runs differ.
-    parts_at: Option<Instant>,
-    /// Version of the laboratory when the snapshot was taken.
-    seen: Option<u64>,
+    /// When the two compared runs start to differ.
+    diverges_at: Option<Instant>,
+    /// The simulator's version when the snapshot was taken; `None` forces a new snapshot.
+    snapshot_version: Option<u64>,
     /// The ring as the observer sees it, and the observer's clock.
     pub(super) ring: Option<Ring>,
-    pub(super) wall: WallTime,
-    pub(super) other_ring: Option<Ring>,
-    /// The rings of the parts into which the cluster has fallen, and what comes of pushes there.
-    pub(super) part_rings: Vec<(Option<Ring>, AllPushes)>,
-    ring_at: f64,
+    pub(super) observer_clock: WallTime,
+    pub(super) compared_ring: Option<Ring>,
+    /// The ring and the cached push outcome of each part of a split cluster.
+    pub(super) part_rings: Vec<(Option<Ring>, PushOutcomeCache)>,
+    ring_built_at: f64,
     last_frame: Option<f64>,
-    /// When there was a picture last, or the reader began to wait for one.
+    /// When the panes were last painted, or when the user began to wait for that.
     last_painted: f64,
-    /// Whether a run was just opened: its first picture is that of the instant it goes to.
-    opens: bool,
+    /// Whether a run was just opened. It isn't painted until it reaches its opening time.
+    is_opening: bool,
     last_tick: f64,
-    /// Milliseconds that recent snapshots and paintings took.
-    painting: f64,
-    scheduled: bool,
-    /// Panels need one more update, when it is due.
-    untold: bool,
-    /// Duration of each frame, if measured.
-    record: Option<js_sys::Array>,
-    last_seen: Option<LastSeen>,
+    /// A moving average of the milliseconds that a snapshot and painting take.
+    paint_millis: f64,
+    is_frame_scheduled: bool,
+    /// Whether the panels need an update at the next tick.
+    needs_tick: bool,
+    /// The duration of each frame, if it is being measured.
+    frame_times: Option<js_sys::Array>,
+    last_seen: Option<RecoveryPoint>,
 }
 
-/// A handle to the state.
+/// A `Copy` handle to the state, with the page's signals.
 #[derive(Clone, Copy)]
-pub(crate) struct LabSession {
-    state: StoredValue<Option<LabState>, LocalStorage>,
-    /// Goes up when panels should update.
+pub(crate) struct SimulatorSession {
+    state: StoredValue<Option<SimulatorState>, LocalStorage>,
+    /// Incremented when panels should update.
     pub(super) tick: RwSignal<u64>,
-    /// Goes up with every action of the reader.
+    /// Incremented with every user action.
     pub(super) edits: RwSignal<u64>,
     pub(super) playing: RwSignal<bool>,
     /// The observer; `None` is the true state.
     pub(super) observer: RwSignal<Option<u32>>,
-    pub(super) selection: RwSignal<Target>,
-    /// Whether what every node believes is shown beside the cluster.
+    pub(super) selection: RwSignal<MenuTarget>,
+    /// Whether the beliefs diagram is shown beside the cluster.
     pub(super) beliefs: RwSignal<bool>,
-    /// What is open at the side, and below the picture.
-    pub(super) side: RwSignal<Option<Side>>,
-    pub(super) drawer: RwSignal<Option<Drawer>>,
+    /// The open tab of the side panel.
+    pub(super) side: RwSignal<Option<SideTab>>,
+    pub(super) drawer: RwSignal<Option<DrawerTab>>,
     pub(super) drawer_height: RwSignal<f64>,
     pub(super) tenant: RwSignal<String>,
     pub(super) labels: RwSignal<String>,
     pub(super) problem: RwSignal<Option<String>>,
-    /// What would help against the problem.
-    pub(super) offer: RwSignal<Option<Remedy>>,
-    pub(super) said: RwSignal<String>,
-    /// Goes up when what is under the pointer changes.
-    pub(super) hovered: RwSignal<u32>,
-    /// What a drag through the picture would do.
+    /// A remedy for `problem`.
+    pub(super) offered_remedy: RwSignal<Option<Remedy>>,
+    pub(super) announcement: RwSignal<String>,
+    /// Incremented when the hovered element changes.
+    pub(super) hover_version: RwSignal<u32>,
+    /// Describes what the current drag would do.
     pub(super) hint: RwSignal<Option<String>>,
-    /// Whether the command palette is open.
-    pub(super) palette: RwSignal<bool>,
-    /// Whether the help sheet is open.
-    pub(super) sheet: RwSignal<bool>,
-    /// Whether the share panel is open.
-    pub(super) sharing: RwSignal<bool>,
+    pub(super) is_palette_open: RwSignal<bool>,
+    pub(super) is_help_open: RwSignal<bool>,
+    pub(super) is_share_open: RwSignal<bool>,
     pub(super) dark: RwSignal<bool>,
-    /// Initial speed, and whether time passes faster while nothing happens.
-    pub(super) pace: StoredValue<(Speed, bool)>,
+    /// The initial speed, and whether idle time is skipped.
+    pub(super) initial_playback: StoredValue<(Speed, bool)>,
 }
 
-/// Time budgets per frame in milliseconds. While the clock runs, the simulation gets what snapshots and painting
-/// leave, but at least the second value. While the reader waits, it gets [`BUSY_MILLIS`].
+/// The time budget of a frame. During playback, the simulation gets what snapshots and painting leave of it,
+/// but at least `MIN_SIMULATION_MILLIS`. While the user waits for a seek or search, it gets [`BUSY_MILLIS`].
 const FRAME_MILLIS: f64 = 11.0;
-const LEAST_MILLIS: f64 = 2.0;
-/// A picture that takes longer than a frame, such as that of a thousand ingesters, leaves half of its time to the simulation:
-/// otherwise it would show hardly any progress.
-const SLOW_MILLIS: f64 = 16.0;
-/// No input waits longer than this and one more slice.
+const MIN_SIMULATION_MILLIS: f64 = 2.0;
+/// If painting takes longer than this, as with a thousand ingesters, the simulation gets half as long as the
+/// painting. Otherwise it would hardly progress.
+const SLOW_PAINT_MILLIS: f64 = 16.0;
+/// The budget while the user waits. Input is delayed by at most this plus one slice.
 const BUSY_MILLIS: f64 = 42.0;
-/// While the reader waits, at most a tenth of the time goes to pictures on the way.
-const BUSY_SHARE: f64 = 10.0;
-/// Of more pods than that, everything but the messages is looked at only this often while time passes.
-const CROWD: usize = 300;
-const CROWD_MILLIS: f64 = 600.0;
+/// While the user waits, at most a tenth of the time goes to painting intermediate states.
+const BUSY_PAINT_DIVISOR: f64 = 10.0;
+/// Above this many pods, playback refreshes everything but the messages only every `LARGE_REFRESH_MILLIS`.
+const LARGE_CLUSTER_PODS: usize = 300;
+const LARGE_REFRESH_MILLIS: f64 = 600.0;
 const TICK_MILLIS: f64 = 100.0;
-/// A run that is opened is computed at once for so long, which is usually enough; then the picture before it stays for a while.
+/// A newly opened run is simulated synchronously for this long, which is usually enough. After that, the
+/// previous diagram stays for up to `MAX_OPENING_WAIT_MILLIS`.
 const OPENING_MILLIS: f64 = 300.0;
-const PATIENCE_MILLIS: f64 = 1_500.0;
+const MAX_OPENING_WAIT_MILLIS: f64 = 1_500.0;
 
-impl LabSession {
+impl SimulatorSession {
     pub(super) fn new(dark: RwSignal<bool>) -> Self {
         Self {
             state: StoredValue::new_local(None),
@@ -131,42 +131,44 @@ impl LabSession {
             beliefs: RwSignal::new(false),
             side: RwSignal::new(None),
             drawer: RwSignal::new(None),
-            drawer_height: RwSignal::new(USUAL_HEIGHT),
+            drawer_height: RwSignal::new(DEFAULT_DRAWER_HEIGHT),
             tenant: RwSignal::new("fake".into()),
-            labels: RwSignal::new(STREAM.into()),
+            labels: RwSignal::new(DEFAULT_STREAM.into()),
             problem: RwSignal::default(),
-            offer: RwSignal::default(),
-            said: RwSignal::default(),
-            hovered: RwSignal::new(0),
+            offered_remedy: RwSignal::default(),
+            announcement: RwSignal::default(),
+            hover_version: RwSignal::new(0),
             hint: RwSignal::default(),
-            palette: RwSignal::new(false),
-            sheet: RwSignal::new(false),
-            sharing: RwSignal::new(false),
+            is_palette_open: RwSignal::new(false),
+            is_help_open: RwSignal::new(false),
+            is_share_open: RwSignal::new(false),
             dark,
-            pace: StoredValue::new((Speed::REAL, true)),
+            initial_playback: StoredValue::new((Speed::REAL, true)),
         }
     }
 
-    /// Starts another cluster. If that fails, the current one stays.
+    /// Opens another scenario, and returns whether that worked. On failure, the current one stays.
     pub(super) fn open(self, scenario: Scenario) -> bool {
-        // A stream that the reader has chosen stays.
-        let before = self.with(|state| stream_of(&state.lab.current().scenario().name)).unwrap_or(STREAM);
+        // Switch to the new scenario's stream, unless the user has chosen one.
+        let previous_stream = self
+            .with(|state| stream_of(&state.simulator.current().scenario().name))
+            .unwrap_or(DEFAULT_STREAM);
         let stream = stream_of(&scenario.name);
-        if self.labels.with_untracked(|labels| labels == before) {
+        if self.labels.with_untracked(|labels| labels == previous_stream) {
             self.labels.set(stream.into());
         }
         let opened = match self.state.with_value(Option::is_some) {
-            true => self.with(|state| state.lab.open(scenario)).unwrap_or(Ok(())),
-            false => Laboratory::new(scenario).map(|mut lab| {
-                (lab.clock.speed, lab.clock.skips_idle) = self.pace.get_value();
-                self.state.set_value(Some(LabState::new(lab)));
+            true => self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(())),
+            false => Simulator::new(scenario).map(|mut simulator| {
+                (simulator.clock.speed, simulator.clock.skips_idle) = self.initial_playback.get_value();
+                self.state.set_value(Some(SimulatorState::new(simulator)));
             }),
         };
         match opened {
             Ok(()) => {
-                self.selection.set(Target::default());
+                self.selection.set(MenuTarget::default());
                 self.observer.set(None);
-                self.changed();
+                self.mark_changed();
                 true
             }
             Err(error) => {
@@ -176,8 +178,8 @@ impl LabSession {
         }
     }
 
-    /// Opens a scenario where its story begins, and plays it.
-    pub(super) fn tell(self, scenario: Scenario) -> bool {
+    /// Opens a scenario at its default opening time, and plays it.
+    pub(super) fn open_and_play(self, scenario: Scenario) -> bool {
         let at = opens_at(&scenario);
         let is_open = self.open(scenario);
         if is_open {
@@ -186,65 +188,67 @@ impl LabSession {
         is_open
     }
 
-    /// Takes a run that was just opened to an instant, and plays on from there if that is wanted. With less motion nothing
-    /// plays by itself.
-    pub(super) fn begin_at(self, at: Instant, plays: bool) {
+    /// Seeks a newly opened run to `at`, and plays from there if `autoplay` is set and the user doesn't
+    /// prefer reduced motion.
+    pub(super) fn begin_at(self, at: Instant, autoplay: bool) {
         let start = browser::performance_now();
         self.with(|state| {
-            state.lab.seek(at);
-            state.lab.frame(Duration::ZERO, || browser::performance_now() - start < OPENING_MILLIS);
-            state.lab.clock.playing = plays && !browser::wants_less_motion();
-            state.opens = true;
-            // Panels that are made now need not say that there is no ring.
-            state.look(None, start, true);
+            state.simulator.seek(at);
+            state.simulator.frame(Duration::ZERO, || browser::performance_now() - start < OPENING_MILLIS);
+            state.simulator.clock.playing = autoplay && !browser::prefers_reduced_motion();
+            state.is_opening = true;
+            // Take a snapshot right away, so that panels created next don't report a missing ring.
+            state.take_snapshots(None, start, true);
         });
-        self.changed();
+        self.mark_changed();
     }
 
-    /// Reads or changes the state.
-    pub(super) fn with<T>(self, ask: impl FnOnce(&mut LabState) -> T) -> Option<T> {
-        self.state.try_update_value(|state| state.as_mut().map(ask)).flatten()
+    /// Reads or changes the state without tracking. `None` until a scenario is open.
+    pub(super) fn with<T>(self, access: impl FnOnce(&mut SimulatorState) -> T) -> Option<T> {
+        self.state.try_update_value(|state| state.as_mut().map(access)).flatten()
     }
 
-    /// The same for panels, which are updated when there is something new.
-    pub(super) fn read<T>(self, ask: impl FnOnce(&mut LabState) -> T) -> Option<T> {
+    /// Like `with`, but tracks `tick`, so that the calling panel updates.
+    pub(super) fn read<T>(self, access: impl FnOnce(&mut SimulatorState) -> T) -> Option<T> {
         self.tick.track();
-        self.with(ask)
+        self.with(access)
     }
 
-    /// Runs an action and shows its effect.
-    pub(super) fn act(self, act: impl FnOnce(&mut Laboratory) -> Result<(), LabError>) -> bool {
-        let result = self.with(|state| act(&mut state.lab)).unwrap_or(Ok(()));
+    /// Runs an action and shows its effect or its error. Returns whether it succeeded.
+    pub(super) fn try_change(
+        self,
+        try_change: impl FnOnce(&mut Simulator) -> Result<(), SimulatorError>,
+    ) -> bool {
+        let result = self.with(|state| try_change(&mut state.simulator)).unwrap_or(Ok(()));
         self.problem.set(result.as_ref().err().map(ToString::to_string));
-        self.offer.set(None);
-        self.changed();
+        self.offered_remedy.set(None);
+        self.mark_changed();
         result.is_ok()
     }
 
-    /// The same for what cannot fail.
-    pub(super) fn change(self, change: impl FnOnce(&mut Laboratory)) {
-        self.act(|lab| {
-            change(lab);
+    /// Like `try_change`, for an action that can't fail.
+    pub(super) fn change(self, change: impl FnOnce(&mut Simulator)) {
+        self.try_change(|simulator| {
+            change(simulator);
             Ok(())
         });
     }
 
-    /// Goes to an instant, and stops there.
+    /// Seeks to an instant and pauses there.
     pub(super) fn go_to(self, at: Instant) {
-        self.change(|lab| {
-            lab.clock.playing = false;
-            lab.seek(at);
+        self.change(|simulator| {
+            simulator.clock.playing = false;
+            simulator.seek(at);
         });
     }
 
-    /// Selects something.
-    pub(super) fn select(self, on: Target) {
-        self.selection.set(on);
-        self.changed();
+    pub(super) fn select(self, target: MenuTarget) {
+        self.selection.set(target);
+        self.mark_changed();
     }
 
-    /// The names of all nodes, by number.
-    pub(super) fn names(self) -> Memo<Vec<String>> {
+    /// The names of all nodes, by index.
+    pub(super) fn node_names(self) -> Memo<Vec<String>> {
         Memo::new(move |_| {
             self.edits.track();
             let names = self
@@ -253,78 +257,79 @@ impl LabSession {
         })
     }
 
-    /// Copies a text, or says what to do where the browser does not allow it.
-    pub(super) fn copy(self, text: String, otherwise: &'static str) {
+    /// Copies text to the clipboard. If the browser blocks that, announces `fallback_hint`.
+    pub(super) fn copy(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
             match browser::copy(text).await {
-                true => self.say("Copied."),
-                false => self.say(format!("The browser blocked copying. {otherwise}")),
+                true => self.announce("Copied."),
+                false => self.announce(format!("The browser blocked copying. {fallback_hint}")),
             }
         });
     }
 
-    /// Sends commands to the cluster.
-    pub(super) fn command(self, commands: Vec<Command>) -> bool {
-        let words = Vec::from_iter(commands.iter().map(Command::describe)).join(", ");
-        let done = self.act(|lab| lab.act(commands));
-        if done {
-            self.say(words);
+    /// Sends commands to the cluster, and returns whether they were accepted.
+    pub(super) fn send_commands(self, commands: Vec<Command>) -> bool {
+        let description = Vec::from_iter(commands.iter().map(Command::describe)).join(", ");
+        let succeeded = self.try_change(|simulator| simulator.apply_commands(commands));
+        if succeeded {
+            self.announce(description);
         }
-        done
+        succeeded
     }
 
-    /// Takes damage back, and shows what comes of it.
-    pub(super) fn help(self, remedy: Remedy) {
-        if self.command(remedy.commands) {
-            self.change(|lab| lab.clock.playing = !browser::wants_less_motion());
+    /// Applies a remedy, and plays on to show its effect.
+    pub(super) fn apply_remedy(self, remedy: Remedy) {
+        if self.send_commands(remedy.commands) {
+            self.change(|simulator| simulator.clock.playing = !browser::prefers_reduced_motion());
         }
     }
 
-    /// Announces a text to screen readers.
-    pub(super) fn say(self, text: impl Into<String>) {
-        self.said.set(text.into());
+    /// Announces text to screen readers.
+    pub(super) fn announce(self, text: impl Into<String>) {
+        self.announcement.set(text.into());
     }
 
-    /// After an action: the next frame shows it, and panels update.
-    pub(super) fn changed(self) {
+    /// Call this after an action, so that the next frame shows it and the panels update.
+    pub(super) fn mark_changed(self) {
         let playing = self.with(|state| {
-            state.seen = None;
-            state.parts_at = state.lab.parts_at();
-            state.untold = true;
+            state.snapshot_version = None;
+            state.diverges_at = state.simulator.diverges_at();
+            state.needs_tick = true;
             state.last_tick = 0.0;
-            state.lab.clock.playing
+            state.simulator.clock.playing
         });
         self.playing.set(playing.unwrap_or(false));
         self.edits.update(|edits| *edits += 1);
         self.invalidate();
     }
 
-    /// Clears a selection or an observer that doesn't exist: at another time or in another run there may be fewer nodes.
-    fn forget_beyond(self, count: u32) {
-        let last = match self.selection.get_untracked() {
-            Target::Node(node) => Some(node),
-            Target::Link { from, to } => Some(from.max(to)),
+    /// Clears a selection or an observer that doesn't exist: at another time or in another run, there may be
+    /// fewer nodes.
+    fn clear_missing_nodes(self, node_count: u32) {
+        let max_selected = match self.selection.get_untracked() {
+            MenuTarget::Node(node) => Some(node),
+            MenuTarget::Link { from, to } => Some(from.max(to)),
             _ => None,
         };
-        if last.is_some_and(|last| last >= count) {
-            self.selection.set(Target::default());
+        if max_selected.is_some_and(|index| index >= node_count) {
+            self.selection.set(MenuTarget::default());
         }
-        if self.observer.get_untracked().is_some_and(|pod| pod >= count) {
+        if self.observer.get_untracked().is_some_and(|pod| pod >= node_count) {
             self.observer.set(None);
-            self.changed();
+            self.mark_changed();
         }
     }
 
     /// Requests a frame.
     pub(super) fn invalidate(self) {
-        let ask = self.with(|state| !std::mem::replace(&mut state.scheduled, true));
-        if ask == Some(true) {
+        let needs_request = self.with(|state| !std::mem::replace(&mut state.is_frame_scheduled, true));
+        if needs_request == Some(true) {
             request_animation_frame(move || self.frame());
         }
     }
 
     fn frame(self) {
-        // The reader may have left since the frame was asked for.
+        // The page may have been unmounted since the frame was requested.
         let Some(observer) = self.observer.try_get_untracked() else { return };
         let selection = self.selection.get_untracked();
         let labels = Labels::parse(&self.labels.get_untracked()).ok();
@@ -332,201 +337,216 @@ impl LabSession {
         let edits = self.edits.get_untracked();
         let start = browser::performance_now();
         let outcome = self.with(|state| {
-            state.scheduled = false;
-            let real = state.last_frame.map_or(16.0, |last| start - last).clamp(0.0, 1_000.0);
+            state.is_frame_scheduled = false;
+            let elapsed_millis = state.last_frame.map_or(16.0, |last| start - last).clamp(0.0, 1_000.0);
             if state.last_frame.is_none() {
                 state.last_painted = start;
             }
-            let patience =
-                if state.opens { PATIENCE_MILLIS } else { TICK_MILLIS.max(BUSY_SHARE * state.painting) };
-            let is_overdue = start - state.last_painted >= patience;
-            let budget = match state.painting {
-                painting if state.lab.is_busy() && is_overdue => (BUSY_MILLIS - painting).max(LEAST_MILLIS),
-                _ if state.lab.is_busy() => BUSY_MILLIS,
-                SLOW_MILLIS.. => state.painting / 2.0,
-                painting => (FRAME_MILLIS - painting).max(LEAST_MILLIS),
+            let max_paint_delay = if state.is_opening {
+                MAX_OPENING_WAIT_MILLIS
+            } else {
+                TICK_MILLIS.max(BUSY_PAINT_DIVISOR * state.paint_millis)
             };
-            let goes_on = || browser::performance_now() - start < budget;
-            let is_outage = state.lab.searches_for() == Some(&Until::Served);
-            let frame = state.lab.frame(Duration::from_micros((real * 1e3) as u64), goes_on);
-            let is_missed = matches!(frame.found, Some(Err(_)));
-            let run = state.lab.current();
-            let offer =
-                (is_outage && is_missed).then(|| Remedy::first(run.simulation(), run.steps())).flatten();
-            let ran = browser::performance_now();
-            let active = state.lab.clock.playing || state.lab.is_busy();
-            state.last_frame = active.then_some(start);
-            let is_playing = state.lab.clock.playing && !state.lab.is_busy();
-            let is_due = !state.lab.is_busy() || is_overdue;
-            state.opens &= !is_due;
-            if is_due {
-                if state.seen != Some(state.lab.version()) && !(is_playing && state.glance(start)) {
-                    state.look(observer, start, !active);
-                    state.each_pane(|pane, content| pane.observe(content, &tenant, labels.as_ref()));
-                    state.untold = true;
+            let is_overdue = start - state.last_painted >= max_paint_delay;
+            let budget = match state.paint_millis {
+                paint_millis if state.simulator.is_busy() && is_overdue => {
+                    (BUSY_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS)
                 }
-                let was_looking = state.panes.iter().any(Pane::is_looking);
-                state.each_pane(|pane, content| pane.paint(content, selection));
-                state.untold |= was_looking && !state.panes.iter().any(Pane::is_looking);
+                _ if state.simulator.is_busy() => BUSY_MILLIS,
+                SLOW_PAINT_MILLIS.. => state.paint_millis / 2.0,
+                paint_millis => (FRAME_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS),
+            };
+            let has_time_left = || browser::performance_now() - start < budget;
+            let awaits_recovery = state.simulator.search_target() == Some(&StopCondition::Served);
+            let frame =
+                state.simulator.frame(Duration::from_micros((elapsed_millis * 1e3) as u64), has_time_left);
+            let search_failed = matches!(frame.found, Some(Err(_)));
+            let run = state.simulator.current();
+            let offer = (awaits_recovery && search_failed)
+                .then(|| Remedy::first(run.simulation(), run.steps()))
+                .flatten();
+            let simulated_at = browser::performance_now();
+            let active = state.simulator.clock.playing || state.simulator.is_busy();
+            state.last_frame = active.then_some(start);
+            let is_playing = state.simulator.clock.playing && !state.simulator.is_busy();
+            let is_due = !state.simulator.is_busy() || is_overdue;
+            state.is_opening &= !is_due;
+            if is_due {
+                if state.snapshot_version != Some(state.simulator.version())
+                    && !(is_playing && state.try_update_messages(start))
+                {
+                    state.take_snapshots(observer, start, !active);
+                    state.for_each_pane(|pane, content| pane.observe(content, &tenant, labels.as_ref()));
+                    state.needs_tick = true;
+                }
+                let was_advising = state.panes.iter().any(Pane::is_advising);
+                state.for_each_pane(|pane, content| pane.paint(content, selection));
+                state.needs_tick |= was_advising && !state.panes.iter().any(Pane::is_advising);
                 if let Some(last_seen) = &state.last_seen {
-                    last_seen.keep(edits, state.lab.current());
+                    last_seen.update(edits, state.simulator.current());
                 }
                 state.last_painted = start;
-                state.painting += (browser::performance_now() - ran - state.painting) / 4.0;
+                state.paint_millis += (browser::performance_now() - simulated_at - state.paint_millis) / 4.0;
             }
-            let tell = state.untold && !state.opens && (start - state.last_tick >= TICK_MILLIS || !active);
-            if tell {
+            let should_tick =
+                state.needs_tick && !state.is_opening && (start - state.last_tick >= TICK_MILLIS || !active);
+            if should_tick {
                 state.last_tick = start;
-                state.untold = false;
+                state.needs_tick = false;
             }
-            if let Some(record) = &state.record {
-                record.push(&(browser::performance_now() - start).into());
+            if let Some(frame_times) = &state.frame_times {
+                frame_times.push(&(browser::performance_now() - start).into());
             }
-            let goes_on = active || state.panes.iter().any(Pane::is_looking);
-            let there = (!state.lab.is_busy()).then(|| state.lab.simulation().pods.len() as u32);
-            (frame, offer, goes_on, tell, state.lab.clock.playing, there)
+            let needs_frame = active || state.panes.iter().any(Pane::is_advising);
+            let pod_count =
+                (!state.simulator.is_busy()).then(|| state.simulator.simulation().pods.len() as u32);
+            (frame, offer, needs_frame, should_tick, state.simulator.clock.playing, pod_count)
         });
-        let Some((frame, offer, goes_on, tell, playing, there)) = outcome else { return };
-        if let Some(count) = there {
-            self.forget_beyond(count);
+        let Some((frame, offer, needs_frame, should_tick, playing, pod_count)) = outcome else { return };
+        if let Some(count) = pod_count {
+            self.clear_missing_nodes(count);
         }
         if self.playing.get_untracked() != playing {
             self.playing.set(playing);
         }
         if let Some(found) = frame.found {
             match found {
-                Ok(found) => self.say(format!("Found: {}", found.why)),
+                Ok(found) => self.announce(format!("Found: {}", found.why)),
                 Err(text) => {
                     self.problem.set(Some(text.clone()));
-                    self.offer.set(offer);
-                    self.say(text);
+                    self.offered_remedy.set(offer);
+                    self.announce(text);
                 }
             }
         }
         if frame.is_full {
             self.problem.set(Some(format!(
-                "The run stops here: it has reached {MOST_MEGABYTES} MB, the most this page keeps. Go back, \
+                "The run stops here: it has reached {MAX_MEGABYTES} MB, the most this page keeps. Go back, \
                  restart with fewer pods or lower rates, or use the command line."
             )));
         }
-        if tell {
+        if should_tick {
             self.tick.update(|tick| *tick += 1);
         }
-        if goes_on {
+        if needs_frame {
             self.invalidate();
         }
     }
 }
 
-impl LabState {
-    fn new(lab: Laboratory) -> Self {
+impl SimulatorState {
+    fn new(simulator: Simulator) -> Self {
         Self {
-            lab,
+            simulator,
             snapshot: Snapshot::default(),
-            other: Snapshot::default(),
-            main_observer: Observer::default(),
-            other_observer: Observer::default(),
+            compared_snapshot: Snapshot::default(),
+            main_observer: SnapshotObserver::default(),
+            compared_observer: SnapshotObserver::default(),
             panes: Vec::new(),
-            parts_at: None,
-            seen: None,
+            diverges_at: None,
+            snapshot_version: None,
             ring: None,
-            wall: WallTime::from_unix_secs(0),
-            other_ring: None,
+            observer_clock: WallTime::from_unix_secs(0),
+            compared_ring: None,
             part_rings: Vec::new(),
-            ring_at: f64::MIN,
+            ring_built_at: f64::MIN,
             last_frame: None,
             last_painted: 0.0,
-            opens: false,
+            is_opening: false,
             last_tick: 0.0,
-            painting: 0.0,
-            scheduled: false,
-            untold: true,
-            record: browser::recorder("__ringside_lab_frames"),
-            last_seen: browser::window().map(|window| LastSeen::at(window.into())),
+            paint_millis: 0.0,
+            is_frame_scheduled: false,
+            needs_tick: true,
+            frame_times: browser::frame_time_recorder("__ringside_lab_frames"),
+            last_seen: browser::window().map(|window| RecoveryPoint::register(window.into())),
         }
     }
 
-    /// Between two looks at a crowd, follows only its messages. Returns whether that is enough.
-    fn glance(&mut self, now: f64) -> bool {
-        let is_recent = self.seen.is_some() && now - self.ring_at < CROWD_MILLIS;
-        let mut is_enough = is_recent && self.snapshot.nodes.len() > CROWD && self.lab.compared().is_none();
-        self.each_pane(|pane, content| is_enough = is_enough && pane.observe_traffic(content));
+    /// Between two full snapshots of a large cluster, updates only the messages. Returns `false` if a full
+    /// snapshot is needed.
+    fn try_update_messages(&mut self, now: f64) -> bool {
+        let is_recent = self.snapshot_version.is_some() && now - self.ring_built_at < LARGE_REFRESH_MILLIS;
+        let mut is_enough = is_recent
+            && self.snapshot.nodes.len() > LARGE_CLUSTER_PODS
+            && self.simulator.compared().is_none();
+        self.for_each_pane(|pane, content| is_enough = is_enough && pane.observe_traffic(content));
         if is_enough {
-            self.snapshot.now = self.lab.now();
-            messages(self.lab.simulation(), self.window(), &mut self.snapshot.messages);
+            self.snapshot.now = self.simulator.now();
+            collect_messages(self.simulator.simulation(), self.message_window(), &mut self.snapshot.messages);
         }
         is_enough
     }
 
-    /// Takes the snapshots for the panes. `rests`: no further frame follows by itself.
-    fn look(&mut self, observer: Option<u32>, now: f64, rests: bool) {
-        let fresh = rests || self.seen.is_none();
-        self.seen = Some(self.lab.version());
-        let shows = |kind: PictureKind| self.panes.iter().any(|pane| pane.kind == kind);
-        let has_messages = shows(PictureKind::Cluster) || shows(PictureKind::Timeline);
-        let wanted = SnapshotRequest {
+    /// Takes the snapshots for the panes. `is_idle` means that no further frame is scheduled.
+    fn take_snapshots(&mut self, observer: Option<u32>, now: f64, is_idle: bool) {
+        let force_rebuild = is_idle || self.snapshot_version.is_none();
+        self.snapshot_version = Some(self.simulator.version());
+        let shows = |kind: PaneKind| self.panes.iter().any(|pane| pane.kind == kind);
+        let has_messages = shows(PaneKind::Cluster) || shows(PaneKind::Timeline);
+        let request = SnapshotRequest {
             observer,
-            messages: if has_messages { self.window() } else { Duration::ZERO },
-            beliefs: shows(PictureKind::Beliefs),
+            messages: if has_messages { self.message_window() } else { Duration::ZERO },
+            beliefs: shows(PaneKind::Beliefs),
         };
-        self.main_observer.observe(self.lab.simulation(), wanted, &mut self.snapshot);
+        self.main_observer.observe(self.simulator.simulation(), request, &mut self.snapshot);
         // Building a ring costs more than reading it.
-        let large = self.snapshot.nodes.len() > 100;
-        let due = fresh || now - self.ring_at >= if large { 400.0 } else { 90.0 };
-        if due {
+        let is_large = self.snapshot.nodes.len() > 100;
+        let is_ring_due = force_rebuild || now - self.ring_built_at >= if is_large { 400.0 } else { 90.0 };
+        if is_ring_due {
             let newest = self.main_observer.newest();
-            self.wall = look_at_ring_from(newest, self.lab.simulation(), observer, &mut self.ring);
-            self.ring_at = now;
+            self.observer_clock =
+                observe_ring_from(newest, self.simulator.simulation(), observer, &mut self.ring);
+            self.ring_built_at = now;
         }
-        if let Some(other) = self.lab.compared() {
-            self.other_observer.observe(other.simulation(), wanted, &mut self.other);
-            if due {
-                let newest = self.other_observer.newest();
-                look_at_ring_from(newest, other.simulation(), observer, &mut self.other_ring);
+        if let Some(compared) = self.simulator.compared() {
+            self.compared_observer.observe(compared.simulation(), request, &mut self.compared_snapshot);
+            if is_ring_due {
+                let newest = self.compared_observer.newest();
+                observe_ring_from(newest, compared.simulation(), observer, &mut self.compared_ring);
             }
         }
     }
 
-    fn each_pane(&mut self, mut act: impl FnMut(&mut Pane, PaneContent<'_>)) {
+    fn for_each_pane(&mut self, mut visit: impl FnMut(&mut Pane, PaneContent<'_>)) {
         let mut panes = std::mem::take(&mut self.panes);
-        panes.iter_mut().for_each(|pane| act(pane, self.content(pane.is_other)));
+        panes.iter_mut().for_each(|pane| visit(pane, self.content(pane.is_compared)));
         self.panes = panes;
     }
 
-    /// The branch that a picture shows.
-    pub(super) fn content(&self, is_other: bool) -> PaneContent<'_> {
-        let (snapshot, ring, branch, observer) = match self.lab.compared() {
-            Some(branch) if is_other => (&self.other, self.other_ring.as_ref(), branch, &self.other_observer),
-            _ => (&self.snapshot, self.ring.as_ref(), self.lab.current(), &self.main_observer),
+    /// The data of the current branch, or of the compared one.
+    pub(super) fn content(&self, is_compared: bool) -> PaneContent<'_> {
+        let (snapshot, ring, branch, observer) = match self.simulator.compared() {
+            Some(branch) if is_compared => {
+                (&self.compared_snapshot, self.compared_ring.as_ref(), branch, &self.compared_observer)
+            }
+            _ => (&self.snapshot, self.ring.as_ref(), self.simulator.current(), &self.main_observer),
         };
         PaneContent {
             snapshot,
             history: &branch.record().history,
             ring,
-            window: self.window(),
-            shown: branch.simulation(),
+            message_window: self.message_window(),
+            simulation: branch.simulation(),
             newest: observer.newest(),
             steps: branch.steps(),
-            parts_at: self.parts_at,
+            diverges_at: self.diverges_at,
         }
     }
 
-    /// Number of the pod with this name.
-    pub(super) fn pod(&self, name: &str) -> Option<u32> {
-        self.lab.simulation().known_pod(name).ok()
+    pub(super) fn pod_index(&self, name: &str) -> Option<u32> {
+        self.simulator.simulation().find_pod(name).ok()
     }
 
-    /// The name of the pod with this number.
-    pub(super) fn name(&self, pod: u32) -> Option<String> {
-        Some(self.lab.simulation().pods.get(pod as usize)?.name.to_string())
+    pub(super) fn pod_name(&self, pod: u32) -> Option<String> {
+        Some(self.simulator.simulation().pods.get(pod as usize)?.name.to_string())
     }
 
-    /// Minimum virtual time for which a message is drawn.
-    pub(super) fn window(&self) -> Duration {
-        self.lab.flight()
+    /// The minimum virtual time for which a message is drawn.
+    pub(super) fn message_window(&self) -> Duration {
+        self.simulator.min_flight_time()
     }
 
     pub(super) fn now(&self) -> Instant {
-        self.lab.now()
+        self.simulator.now()
     }
 }

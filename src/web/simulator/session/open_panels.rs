@@ -1,29 +1,27 @@
-//! What a reader can open beside and below the picture.
+//! The tabs of the side panel, and of the drawer below the diagram.
 
-/// What the panel at the side shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Side {
+pub(crate) enum SideTab {
     Scenario,
     Settings,
     Commands,
 }
 
-/// What a drawer has in it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Drawer {
+pub(crate) enum DrawerTab {
     Nodes,
     Log,
     Charts,
     Pages,
 }
 
-/// How high a drawer is at first, in pixels.
-pub(crate) const USUAL_HEIGHT: f64 = 304.0;
+/// In pixels.
+pub(crate) const DEFAULT_DRAWER_HEIGHT: f64 = 304.0;
 
-impl Drawer {
+impl DrawerTab {
     pub(crate) const ALL: [Self; 4] = [Self::Log, Self::Charts, Self::Nodes, Self::Pages];
-    /// Those with a button on the picture; from there it is one more click to the others.
-    pub(crate) const FIRST: [Self; 2] = [Self::Log, Self::Charts];
+    /// The tabs with a button on the diagram. The others are reached from the open drawer.
+    pub(crate) const PRIMARY: [Self; 2] = [Self::Log, Self::Charts];
 
     pub(crate) const fn name(self) -> &'static str {
         match self {
@@ -34,7 +32,7 @@ impl Drawer {
         }
     }
 
-    /// Its name in tests, and where it is remembered.
+    /// The identifier used in test IDs and stored preferences.
     pub(crate) const fn key(self) -> &'static str {
         match self {
             Self::Nodes => "nodes",
@@ -44,7 +42,7 @@ impl Drawer {
         }
     }
 
-    pub(crate) fn of(key: &str) -> Option<Self> {
+    pub(crate) fn from_key(key: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|drawer| drawer.key() == key)
     }
 }

@@ -1,35 +1,35 @@
-//! A canvas with one picture of the current instant.
+//! A pane: a canvas with one diagram of the current instant.
 
 use std::time::Duration;
 
 use crate::base::time::Instant;
-use crate::draw::beliefs::BeliefPicture;
+use crate::draw::beliefs::BeliefMatrix;
 use crate::draw::geometry::Point;
 use crate::draw::snapshot::{History, Snapshot};
-use crate::draw::timeline::{TimeWindow, TimelinePicture};
+use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::{Desc, Ring};
 use crate::loki::Labels;
-use crate::loki::service::Service;
+use crate::loki::service::Availability;
 use crate::sim::{Simulation, TimedCommand};
-use crate::simulator::actions::menu::Target;
+use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::{Adviser, Remedy};
-use crate::simulator::health::verdicts::{push_word, query_word};
-use crate::simulator::narration::event_list::coming;
-use crate::simulator::view::cluster_picture::{ClusterPicture, Parted};
-use crate::simulator::view::ring_view::{Traced, colours};
+use crate::simulator::health::verdicts::{push_label, query_label};
+use crate::simulator::narration::event_list::upcoming_events;
+use crate::simulator::view::cluster_picture::{ClusterDiagram, PartitionGesture};
+use crate::simulator::view::ring_view::{StreamSelection, colour_indices};
 use crate::web::browser;
 use crate::web::surface::Surface;
 
 /// What a pane can show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PictureKind {
+pub(crate) enum PaneKind {
     Cluster,
     Beliefs,
     Timeline,
 }
 
-impl PictureKind {
+impl PaneKind {
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Cluster => "Cluster",
@@ -38,7 +38,7 @@ impl PictureKind {
         }
     }
 
-    /// Its name in tests.
+    /// The identifier used in test IDs.
     pub(crate) const fn key(self) -> &'static str {
         match self {
             Self::Cluster => "cluster",
@@ -48,34 +48,33 @@ impl PictureKind {
     }
 }
 
-/// A canvas and its picture.
+/// A canvas with its diagram and pointer state.
 pub(crate) struct Pane {
-    /// Distinguishes the panes.
     pub(crate) id: u32,
-    pub(crate) kind: PictureKind,
-    /// Whether it shows the compared branch.
-    pub(crate) is_other: bool,
+    pub(crate) kind: PaneKind,
+    /// Whether the pane shows the compared branch instead of the current one.
+    pub(crate) is_compared: bool,
     surface: Surface,
-    cluster: ClusterPicture,
-    beliefs: BeliefPicture,
-    strip: TimelinePicture,
-    /// The time range of the timeline, if the reader has chosen one.
+    cluster: ClusterDiagram,
+    beliefs: BeliefMatrix,
+    timeline: TimelineDiagram,
+    /// The time range of the timeline, if the user has zoomed or panned.
     pub(crate) window: Option<TimeWindow>,
     /// What is under the pointer.
     pub(crate) hover: Option<Hover>,
     /// A line being dragged from a node.
     pub(crate) drag: Option<(u32, Point)>,
-    /// A line being dragged through the picture.
+    /// A line being dragged across the diagram to cut the network.
     pub(crate) cut: Option<(Point, Point)>,
-    /// What takes damage back, and where its button has room.
+    /// The suggested remedy, and a free position for its button.
     pub(crate) remedy: Option<(Remedy, Point)>,
     adviser: Adviser,
     reduced_motion: bool,
 }
 
-/// The picture of the cluster: of the run itself, or of the one beside it.
-pub(crate) fn cluster(panes: &[Pane], is_other: bool) -> Option<&Pane> {
-    panes.iter().find(|pane| pane.kind == PictureKind::Cluster && pane.is_other == is_other)
+/// The cluster pane of the current run, or of the compared run.
+pub(crate) fn cluster_pane(panes: &[Pane], is_compared: bool) -> Option<&Pane> {
+    panes.iter().find(|pane| pane.kind == PaneKind::Cluster && pane.is_compared == is_compared)
 }
 
 /// What a pane shows: a branch at its instant, as the observer sees it.
@@ -84,78 +83,80 @@ pub(crate) struct PaneContent<'a> {
     pub(crate) snapshot: &'a Snapshot,
     pub(crate) history: &'a History,
     pub(crate) ring: Option<&'a Ring>,
-    /// For how much virtual time a message is drawn at least.
-    pub(crate) window: Duration,
-    /// The cluster itself, and the newest entries of its ring.
-    pub(crate) shown: &'a Simulation,
+    /// The minimum virtual time for which a message is drawn.
+    pub(crate) message_window: Duration,
+    pub(crate) simulation: &'a Simulation,
     pub(crate) newest: &'a Desc,
-    /// What has been done to it, and will be.
+    /// The run's commands, both executed and scheduled.
     pub(crate) steps: &'a [TimedCommand],
-    /// From when on it differs from the run beside it.
-    pub(crate) parts_at: Option<Instant>,
+    /// When this run and the compared one start to differ.
+    pub(crate) diverges_at: Option<Instant>,
 }
 
 impl Pane {
-    pub(crate) fn new(id: u32, kind: PictureKind, is_other: bool, surface: Surface) -> Self {
+    pub(crate) fn new(id: u32, kind: PaneKind, is_compared: bool, surface: Surface) -> Self {
         Self {
             id,
             kind,
-            is_other,
+            is_compared,
             surface,
-            cluster: ClusterPicture::new(Traced { tenant: String::new(), labels: Labels::default() }),
-            beliefs: BeliefPicture::new(),
-            strip: TimelinePicture::new(),
+            cluster: ClusterDiagram::new(StreamSelection {
+                tenant: String::new(),
+                labels: Labels::default(),
+            }),
+            beliefs: BeliefMatrix::new(),
+            timeline: TimelineDiagram::new(),
             window: None,
             hover: None,
             drag: None,
             cut: None,
             remedy: None,
             adviser: Adviser::default(),
-            reduced_motion: browser::wants_less_motion(),
+            reduced_motion: browser::prefers_reduced_motion(),
         }
     }
 
-    /// Reads the colours of the theme.
+    /// Reloads the theme's colours.
     pub(crate) fn restyle(&mut self) {
-        self.surface.restyle();
+        self.surface.load_theme_colours();
     }
 
-    /// The picture of the cluster, as it was last observed.
-    pub(crate) fn picture(&self) -> &ClusterPicture {
+    /// The cluster diagram, as last observed.
+    pub(crate) fn picture(&self) -> &ClusterDiagram {
         &self.cluster
     }
 
-    /// Looks at the present instant.
+    /// Updates the cluster diagram to the current instant.
     pub(crate) fn observe(&mut self, content: PaneContent<'_>, tenant: &str, labels: Option<&Labels>) {
-        if self.kind != PictureKind::Cluster {
+        if self.kind != PaneKind::Cluster {
             return;
         }
         if let Some(labels) = labels.filter(|labels| **labels != self.cluster.traced.labels) {
             self.cluster.traced.labels = labels.clone();
         }
         tenant.clone_into(&mut self.cluster.traced.tenant);
-        let PaneContent { newest, shown, snapshot, window, .. } = content;
-        self.cluster.observe_from(newest, shown, snapshot.observer, window);
+        let PaneContent { newest, simulation, snapshot, message_window, .. } = content;
+        self.cluster.observe_from(newest, simulation, snapshot.observer, message_window);
     }
 
-    /// Looks only at the messages of the present instant. Returns whether that is enough for its picture.
+    /// Updates only the messages in flight. Returns `false` if the diagram needs a full update.
     pub(crate) fn observe_traffic(&mut self, content: PaneContent<'_>) -> bool {
         match self.kind {
-            PictureKind::Cluster => self.cluster.observe_traffic(content.shown, content.window),
-            PictureKind::Beliefs => false,
-            PictureKind::Timeline => true,
+            PaneKind::Cluster => self.cluster.observe_traffic(content.simulation, content.message_window),
+            PaneKind::Beliefs => false,
+            PaneKind::Timeline => true,
         }
     }
 
-    /// Paints what was seen last.
-    pub(crate) fn paint(&mut self, content: PaneContent<'_>, selection: Target) {
-        let Some(size) = self.surface.fit() else { return };
-        let PaneContent { snapshot, history, shown, steps, parts_at, .. } = content;
-        let look = Interaction {
+    /// Paints the last observed state.
+    pub(crate) fn paint(&mut self, content: PaneContent<'_>, selection: MenuTarget) {
+        let Some(size) = self.surface.fit_to_element() else { return };
+        let PaneContent { snapshot, history, simulation, steps, diverges_at, .. } = content;
+        let interaction = Interaction {
             node: selection.node(),
             hover: self.hover,
             message: match selection {
-                Target::Message(message) => Some(message),
+                MenuTarget::Message(message) => Some(message),
                 _ => None,
             },
             drag: self.drag,
@@ -163,108 +164,117 @@ impl Pane {
             reduced_motion: self.reduced_motion,
         };
         match self.kind {
-            PictureKind::Cluster => {
+            PaneKind::Cluster => {
                 let cluster = &mut self.cluster;
-                let remedy = match self.is_other {
+                let remedy = match self.is_compared {
                     true => None,
-                    false => self.adviser.advise(cluster, shown, steps, look.node).cloned(),
+                    false => self.adviser.advise(cluster, simulation, steps, interaction.node).cloned(),
                 };
-                let mut place = None;
+                let mut button_position = None;
                 self.surface.paint(|scene| {
-                    cluster.paint(&look, size, scene);
-                    place =
-                        remedy.as_ref().and_then(|one| cluster.room_for(&one.words, one.pod, size, scene));
+                    cluster.paint(&interaction, size, scene);
+                    button_position = remedy
+                        .as_ref()
+                        .and_then(|remedy| cluster.button_position(&remedy.words, remedy.pod, size, scene));
                 });
-                self.remedy = remedy.zip(place);
+                self.remedy = remedy.zip(button_position);
             }
-            PictureKind::Beliefs => {
+            PaneKind::Beliefs => {
                 let beliefs = &mut self.beliefs;
-                self.surface.paint(|scene| beliefs.paint(snapshot, &look, size, scene));
+                self.surface.paint(|scene| beliefs.paint(snapshot, &interaction, size, scene));
             }
-            PictureKind::Timeline => {
-                let window = self.window.unwrap_or_else(|| whole(content));
-                let strip = &mut self.strip;
-                strip.parts_at = parts_at;
-                strip.owners = colours(shown);
-                strip.coming.clear();
-                let coming = coming(shown, steps, history.explored);
-                strip.coming.extend(coming.map(|(moment, _)| (moment.at, moment.words.to_string())));
-                self.surface.paint(|scene| strip.paint(history, snapshot, window, &look, size, scene));
+            PaneKind::Timeline => {
+                let window = self.window.unwrap_or_else(|| default_window(content));
+                let timeline = &mut self.timeline;
+                timeline.parts_at = diverges_at;
+                timeline.owners = colour_indices(simulation);
+                timeline.coming.clear();
+                let upcoming = upcoming_events(simulation, steps, history.explored);
+                timeline.coming.extend(upcoming.map(|(event, _)| (event.at, event.words.to_string())));
+                self.surface
+                    .paint(|scene| timeline.paint(history, snapshot, window, &interaction, size, scene));
             }
         }
     }
 
-    /// What is under a point.
-    pub(crate) fn hit(&self, at: Point, slack: f64) -> Option<Hover> {
+    /// What is under a point, within `tolerance` pixels.
+    pub(crate) fn hit(&self, at: Point, tolerance: f64) -> Option<Hover> {
         match self.kind {
-            PictureKind::Cluster => self.cluster.hit(at, slack),
-            PictureKind::Beliefs => self.beliefs.hit(at).map(Hover::from),
-            PictureKind::Timeline => self.strip.hit(at, slack),
+            PaneKind::Cluster => self.cluster.hit(at, tolerance),
+            PaneKind::Beliefs => self.beliefs.hit_test(at).map(Hover::from),
+            PaneKind::Timeline => self.timeline.hit_test(at, tolerance),
         }
     }
 
-    /// Whether it will know more about what helps.
-    pub(crate) fn is_looking(&self) -> bool {
-        self.kind == PictureKind::Cluster && !self.is_other && self.adviser.is_looking()
+    /// Whether the adviser is still searching for a remedy.
+    pub(crate) fn is_advising(&self) -> bool {
+        self.kind == PaneKind::Cluster && !self.is_compared && self.adviser.is_searching()
     }
 
-    /// Whether it shows a cluster that has fallen apart.
-    pub(crate) fn is_parted(&self) -> bool {
-        self.kind == PictureKind::Cluster && self.cluster.rings() > 1
+    /// Whether the pane shows a cluster that has split into several rings.
+    pub(crate) fn is_split(&self) -> bool {
+        self.kind == PaneKind::Cluster && self.cluster.ring_count() > 1
     }
 
-    /// What comes of pushes and queries in a few words each; of a cluster that has fallen apart, on the side where it is worse.
-    pub(crate) fn outlook(&self) -> Option<[(Service, String); 2]> {
-        let (push, query) = self.cluster.worst()?;
-        Some([(push.service, push_word(push)), (query.service, query_word(query).to_owned())])
+    /// The status and a short label for pushes and for queries. A split cluster reports its worst side.
+    pub(crate) fn outlook(&self) -> Option<[(Availability, String); 2]> {
+        let (push, query) = self.cluster.worst_outlooks()?;
+        Some([(push.service, push_label(push)), (query.service, query_label(query).to_owned())])
     }
 
-    /// Whom the line that is being dragged parts from the others.
-    pub(crate) fn parted(&self) -> Option<Parted> {
+    /// The pods that the line being dragged would separate from the others.
+    pub(crate) fn pending_partition(&self) -> Option<PartitionGesture> {
         let (from, to) = self.cut?;
         self.cluster.cut(from, to)
     }
 
-    /// The instant at a place of the timeline.
+    /// The instant at position `x` of the timeline.
     pub(crate) fn instant_at(&self, x: f64) -> Instant {
-        self.strip.instant_at(x)
+        self.timeline.instant_at(x)
     }
 
-    /// Zooms at a point.
+    /// Zooms the timeline around a point. Other diagrams don't zoom.
     pub(crate) fn zoom(&mut self, content: PaneContent<'_>, at: Point, factor: f64) {
-        if self.kind == PictureKind::Timeline {
-            let instant = self.strip.instant_at(at.x);
-            let mut window = self.window.unwrap_or_else(|| whole(content));
+        if self.kind == PaneKind::Timeline {
+            let instant = self.timeline.instant_at(at.x);
+            let mut window = self.window.unwrap_or_else(|| default_window(content));
             window.zoom_at(instant, factor);
             self.window = Some(window);
         }
     }
 
-    /// Pans, if the picture can.
-    pub(crate) fn pan(&mut self, content: PaneContent<'_>, by: Point) {
-        if self.kind == PictureKind::Timeline {
-            let mut window = self.window.unwrap_or_else(|| whole(content));
-            window.pan(-by.x / self.strip.width().max(1.0));
+    /// Pans the timeline. Other diagrams don't pan.
+    pub(crate) fn pan(&mut self, content: PaneContent<'_>, delta: Point) {
+        if self.kind == PaneKind::Timeline {
+            let mut window = self.window.unwrap_or_else(|| default_window(content));
+            window.pan(-delta.x / self.timeline.width().max(1.0));
             self.window = Some(window);
         }
     }
 
-    /// Resets the zoom.
-    pub(crate) fn go_home(&mut self) {
+    pub(crate) fn reset_zoom(&mut self) {
         self.window = None;
     }
 }
 
-/// Everything seen so far and what is planned, to a round minute: the scale should stand still most of the time.
-fn whole(PaneContent { history, snapshot, steps, .. }: PaneContent<'_>) -> TimeWindow {
+/// Covers the recorded history and the scheduled commands, rounded up to whole minutes so that the scale
+/// rarely changes.
+fn default_window(PaneContent { history, snapshot, steps, .. }: PaneContent<'_>) -> TimeWindow {
     const MINUTES: [u64; 12] = [1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 240, 600];
-    /// Later plans don't make the present small.
-    const AHEAD: Duration = Duration::from_secs(600);
+    /// Commands further ahead are left out, so that they don't compress the present.
+    const MAX_LOOKAHEAD: Duration = Duration::from_secs(600);
 
-    let seen = history.explored.max(snapshot.now);
-    let planned = steps.iter().map(|step| Instant::START + step.at.0).filter(|at| *at <= seen + AHEAD).max();
-    let end = planned.map_or(seen, |planned| planned.max(seen));
+    let explored = history.explored.max(snapshot.now);
+    let planned = steps
+        .iter()
+        .map(|step| Instant::START + step.at.0)
+        .filter(|at| *at <= explored + MAX_LOOKAHEAD)
+        .max();
+    let end = planned.map_or(explored, |planned| planned.max(explored));
     let end = end + end.since(Instant::START) / 20;
-    let round = MINUTES.map(|minutes| Instant::START + Duration::from_secs(minutes * 60));
-    TimeWindow { from: Instant::START, to: round.into_iter().find(|round| *round >= end).unwrap_or(end) }
+    let round_ends = MINUTES.map(|minutes| Instant::START + Duration::from_secs(minutes * 60));
+    TimeWindow {
+        from: Instant::START,
+        to: round_ends.into_iter().find(|round_end| *round_end >= end).unwrap_or(end),
+    }
 }

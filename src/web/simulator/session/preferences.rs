@@ -1,43 +1,42 @@
-//! Remembers what is open, and the speed, in this browser.
+//! Stores the user's preferences in the browser: the open views, the speed and the traced stream.
 
 use leptos::prelude::*;
 
-use super::LabSession;
-use super::open_panels::Drawer;
+use super::SimulatorSession;
+use super::open_panels::DrawerTab;
 use crate::base::query;
 use crate::simulator::Speed;
 use crate::web::browser;
 
-const STORED_AS: &str = "ringside-lab";
-/// Stands for a speed that the reader has not chosen.
-const AUTOMATIC: &str = "auto";
-/// Longer texts are not stored.
-const LONGEST: usize = 2_000;
+const STORAGE_KEY: &str = "ringside-lab";
+/// Stored in place of the speed if the user hasn't chosen one.
+const AUTO_SPEED: &str = "auto";
+/// Longer values are neither stored nor restored.
+const MAX_STORED_BYTES: usize = 2_000;
 
-/// Restores what was remembered.
-pub(crate) fn recall(session: LabSession) {
-    let stored = browser::read_stored(STORED_AS).filter(|stored| stored.len() <= LONGEST);
-    for (name, value) in query::read(&stored.unwrap_or_default()) {
+pub(crate) fn restore(session: SimulatorSession) {
+    let stored = browser::read_stored(STORAGE_KEY).filter(|stored| stored.len() <= MAX_STORED_BYTES);
+    for (name, value) in query::decode(&stored.unwrap_or_default()) {
         if let Some(value) = value {
-            put(session, name, &value);
+            apply_preference(session, name, &value);
         }
     }
 }
 
-/// Stores the reader's changes from now on.
-pub(crate) fn keep(session: LabSession) {
+/// Installs an effect that stores the preferences whenever they change.
+pub(crate) fn persist_changes(session: SimulatorSession) {
     let text = Memo::new(move |_| {
         session.edits.track();
-        let (place, skips) = session
-            .with(|state| (state.lab.clock.speed.place(), state.lab.clock.skips_idle))
-            .unwrap_or((Speed::REAL.place(), true));
-        let speed = if skips { AUTOMATIC.to_owned() } else { place.to_string() };
+        let (speed_index, skips_idle) = session
+            .with(|state| (state.simulator.clock.speed.index(), state.simulator.clock.skips_idle))
+            .unwrap_or((Speed::REAL.index(), true));
+        let speed = if skips_idle { AUTO_SPEED.to_owned() } else { speed_index.to_string() };
         let (beliefs, height) = (session.beliefs.get().to_string(), session.drawer_height.get().to_string());
         session.tenant.with(|tenant| {
             session.labels.with(|labels| {
-                query::write([
+                query::encode([
                     ("beliefs", &*beliefs),
-                    ("drawer", session.drawer.get().map_or("", Drawer::key)),
+                    ("drawer", session.drawer.get().map_or("", DrawerTab::key)),
                     ("drawer-height", &*height),
                     ("speed", &*speed),
                     ("tenant", tenant),
@@ -46,34 +45,35 @@ pub(crate) fn keep(session: LabSession) {
             })
         })
     });
-    Effect::new(move |before: Option<String>| {
-        let now = text.get();
-        // What a link set is not the reader's choice.
-        if before.is_some_and(|before| before != now) && now.len() <= LONGEST {
-            browser::store(STORED_AS, &now);
+    Effect::new(move |previous: Option<String>| {
+        let current = text.get();
+        // Skip the first run: values that a link has set aren't the user's preferences.
+        if previous.is_some_and(|previous| previous != current) && current.len() <= MAX_STORED_BYTES {
+            browser::store(STORAGE_KEY, &current);
         }
-        now
+        current
     });
 }
 
-fn put(session: LabSession, name: &str, value: &str) {
+fn apply_preference(session: SimulatorSession, name: &str, value: &str) {
     match name {
         "beliefs" => session.beliefs.set(value == "true"),
-        "drawer" => session.drawer.set(Drawer::of(value)),
+        "drawer" => session.drawer.set(DrawerTab::from_key(value)),
         "drawer-height" => {
             if let Ok(height) = value.parse() {
                 session.drawer_height.set(height);
             }
         }
         "speed" => {
-            if let Ok(place) = value.parse() {
-                session.pace.set_value((Speed::at(place), false));
+            if let Ok(speed_index) = value.parse() {
+                session.initial_playback.set_value((Speed::from_index(speed_index), false));
             }
         }
-        // Once it was stored beside every speed. There, 1× was the beginning and not the reader's choice.
-        "skip" => {
-            session.pace.update_value(|(speed, skips)| *skips = value == "true" || *speed == Speed::REAL)
-        }
+        // A legacy key that was stored with every speed. In that format, 1× was the default, not the user's
+        // choice.
+        "skip" => session
+            .initial_playback
+            .update_value(|(speed, skips_idle)| *skips_idle = value == "true" || *speed == Speed::REAL),
         "tenant" => session.tenant.set(value.to_owned()),
         "labels" => session.labels.set(value.to_owned()),
         _ => {}

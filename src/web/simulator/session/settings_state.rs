@@ -1,138 +1,149 @@
-//! What the cluster panel and its parts share: the cluster as it runs and as it is wanted, and what the reader searches for.
+//! State shared by the cluster panel's components: the running cluster, the edited one, and the search
+//! filter.
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::LabSession;
+use super::SimulatorSession;
 use crate::base::time::Instant;
 use crate::sim::Scenario;
 use crate::simulator::actions::script;
 use crate::simulator::setup::settings;
-use crate::simulator::setup::settings::{ChangeEffect, Draft, Edit, Section, Setting, Values};
+use crate::simulator::setup::settings::{
+    ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,
+};
 
-/// The data of the panel: the running cluster, and the wanted one.
-pub(crate) struct State {
+/// The running cluster, and the cluster with the draft applied.
+pub(crate) struct ClusterSettings {
     pub(crate) running: Scenario,
-    pub(crate) wanted: Scenario,
-    pub(crate) before: Values,
-    pub(crate) values: Values,
-    /// Why what waits does not fit what runs.
-    pub(crate) misfit: Option<String>,
+    pub(crate) edited: Scenario,
+    pub(crate) running_values: SettingValues,
+    pub(crate) values: SettingValues,
+    /// Why the draft can't be applied to the running cluster.
+    pub(crate) draft_error: Option<String>,
 }
 
-impl PartialEq for State {
+impl PartialEq for ClusterSettings {
     fn eq(&self, other: &Self) -> bool {
-        (&self.running, &self.wanted, &self.misfit) == (&other.running, &other.wanted, &other.misfit)
+        (&self.running, &self.edited, &self.draft_error)
+            == (&other.running, &other.edited, &other.draft_error)
     }
 }
 
-impl State {
-    /// Whether a setting is not as by default; a run has no usual length.
-    pub(crate) fn differs(&self, path: &str, setting: &Setting) -> bool {
-        setting.section != Section::Run && !self.values.is_default(path)
+impl ClusterSettings {
+    /// Whether a setting differs from its default. The seed and the run's length never count as changed.
+    pub(crate) fn is_changed(&self, path: &str, setting: &Setting) -> bool {
+        setting.section != SettingSection::Run && !self.values.is_default(path)
     }
 }
 
-/// The panel's handle for its parts.
+/// The context that the panel provides to its components.
 #[derive(Clone, Copy)]
-pub(crate) struct Panel {
-    pub(crate) session: LabSession,
-    pub(crate) draft: RwSignal<Draft>,
-    state: Memo<Option<Arc<State>>>,
-    pub(crate) words: RwSignal<String>,
+pub(crate) struct PanelContext {
+    pub(crate) session: SimulatorSession,
+    pub(crate) draft: RwSignal<SettingsDraft>,
+    state: Memo<Option<Arc<ClusterSettings>>>,
+    pub(crate) query: RwSignal<String>,
     pub(crate) only_changed: RwSignal<bool>,
 }
 
-impl Panel {
-    pub(crate) fn new(session: LabSession) -> Self {
-        let draft = RwSignal::new(Draft::default());
-        // As time passes, commands change settings.
-        let moment = Memo::new(move |_| {
+impl PanelContext {
+    pub(crate) fn new(session: SimulatorSession) -> Self {
+        let draft = RwSignal::new(SettingsDraft::default());
+        // Commands change settings as time passes, so track how many have run.
+        let progress = Memo::new(move |_| {
             let edits = session.edits.get();
-            let done = session.read(|state| script::done(state.lab.current().steps(), next(state.now())));
-            (edits, done)
+            let executed = session.read(|state| {
+                script::executed_count(state.simulator.current().steps(), just_after(state.now()))
+            });
+            (edits, executed)
         });
         let running = Memo::new(move |_| {
             // Leptos only re-evaluates a memo that is read.
-            moment.with(|_| ());
+            progress.with(|_| ());
             session
-                .with(|state| settings::running(&state.lab.current().scenario(), next(state.now())))
+                .with(|state| {
+                    settings::effective_scenario(
+                        &state.simulator.current().scenario(),
+                        just_after(state.now()),
+                    )
+                })
                 .map(Arc::new)
         });
         let state = Memo::new(move |_| {
             let running = Scenario::clone(running.get()?.as_ref());
-            let (wanted, misfit) = match draft.with(|draft| draft.apply(&running)) {
-                Ok(wanted) => (wanted, None),
+            let (edited, draft_error) = match draft.with(|draft| draft.apply(&running)) {
+                Ok(edited) => (edited, None),
                 Err(error) => (running.clone(), Some(error.to_string())),
             };
-            let (before, values) = (Values::of(&running), Values::of(&wanted));
-            Some(Arc::new(State { running, wanted, before, values, misfit }))
+            let (running_values, values) =
+                (SettingValues::from_scenario(&running), SettingValues::from_scenario(&edited));
+            Some(Arc::new(ClusterSettings { running, edited, running_values, values, draft_error }))
         });
-        // Changes for another scenario are discarded.
+        // The draft is discarded when the scenario changes.
         let cluster = Memo::new(move |_| {
             session.edits.track();
             session.with(|state| {
-                let scenario = state.lab.current().scenario();
+                let scenario = state.simulator.current().scenario();
                 (scenario.name, scenario.options)
             })
         });
-        Effect::new(move |seen: Option<()>| {
+        Effect::new(move |previous_run: Option<()>| {
             cluster.with(|_| ());
-            if seen.is_some() {
-                draft.set(Draft::default());
+            if previous_run.is_some() {
+                draft.set(SettingsDraft::default());
             }
         });
-        Self { session, draft, state, words: RwSignal::default(), only_changed: RwSignal::new(false) }
+        Self { session, draft, state, query: RwSignal::default(), only_changed: RwSignal::new(false) }
     }
 
-    pub(crate) fn with<T: Default>(self, ask: impl FnOnce(&State) -> T) -> T {
-        self.state.with(|state| state.as_deref().map(ask)).unwrap_or_default()
+    pub(crate) fn with<T: Default>(self, read: impl FnOnce(&ClusterSettings) -> T) -> T {
+        self.state.with(|state| state.as_deref().map(read)).unwrap_or_default()
     }
 
-    pub(crate) fn with_untracked<T: Default>(self, ask: impl FnOnce(&State) -> T) -> T {
-        self.state.with_untracked(|state| state.as_deref().map(ask)).unwrap_or_default()
+    pub(crate) fn with_untracked<T: Default>(self, read: impl FnOnce(&ClusterSettings) -> T) -> T {
+        self.state.with_untracked(|state| state.as_deref().map(read)).unwrap_or_default()
     }
 
-    /// Changes a setting, at once if possible.
-    pub(crate) fn put(self, path: &str, text: &str) -> Result<(), String> {
-        self.take(Edit::Set { path: path.to_owned(), text: text.to_owned() })
+    /// Changes a setting, immediately if the running cluster supports that.
+    pub(crate) fn set(self, path: &str, text: &str) -> Result<(), String> {
+        self.apply_edit(SettingEdit::Set { path: path.to_owned(), text: text.to_owned() })
     }
 
-    pub(crate) fn take(self, edit: Edit) -> Result<(), String> {
+    pub(crate) fn apply_edit(self, edit: SettingEdit) -> Result<(), String> {
         let mut draft = self.draft.get_untracked();
-        let taken = self.state.with_untracked(|state| match state {
-            Some(state) => draft.take(&state.running, edit).map_err(|error| error.to_string()),
+        let effect = self.state.with_untracked(|state| match state {
+            Some(state) => draft.add(&state.running, edit).map_err(|error| error.to_string()),
             None => Ok(ChangeEffect::Nothing),
         })?;
         if self.draft.with_untracked(|old| *old != draft) {
             self.draft.set(draft);
         }
-        let ChangeEffect::AtOnce(command) = taken else { return Ok(()) };
-        match self.session.command(vec![command]) {
+        let ChangeEffect::AtOnce(command) = effect else { return Ok(()) };
+        match self.session.send_commands(vec![command]) {
             true => Ok(()),
             false => Err(self.session.problem.get_untracked().unwrap_or_default()),
         }
     }
 
-    /// Whether a setting matches the search.
-    pub(crate) fn shows(self, path: &str, setting: &Setting) -> bool {
-        self.words.with(|words| setting.has(words))
-            && (!self.only_changed.get() || self.with(|state| state.differs(path, setting)))
+    /// Whether a setting matches the search and the "only changed" filter.
+    pub(crate) fn is_visible(self, path: &str, setting: &Setting) -> bool {
+        self.query.with(|query| setting.matches_query(query))
+            && (!self.only_changed.get() || self.with(|state| state.is_changed(path, setting)))
     }
 
-    /// What the reader searches for.
-    pub(crate) fn words_now(self) -> String {
-        self.words.get()
+    pub(crate) fn current_query(self) -> String {
+        self.query.get()
     }
 
-    /// Whether the reader searches for anything.
+    /// Whether a search or the "only changed" filter is active.
     pub(crate) fn is_searching(self) -> bool {
-        self.only_changed.get() || self.words.with(|words| !words.trim().is_empty())
+        self.only_changed.get() || self.query.with(|query| !query.trim().is_empty())
     }
 }
 
-/// A nanosecond later, when the command has been executed.
-fn next(now: Instant) -> Instant {
+/// One nanosecond later, by which time a command given at `now` has been executed.
+fn just_after(now: Instant) -> Instant {
     Instant::from_nanos(now.nanos().saturating_add(1))
 }

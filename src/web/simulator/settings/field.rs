@@ -1,4 +1,4 @@
-//! A setting with its name, value, help, and a reset button.
+//! The form field for one setting: its name, value, help, and a reset button.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 
@@ -6,92 +6,96 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
-use crate::simulator::setup::settings::{Kind, Setting, is_live};
-use crate::web::simulator::session::settings_state::{Panel, State};
+use crate::simulator::setup::settings::{Setting, SettingKind, is_live};
+use crate::web::simulator::session::settings_state::{ClusterSettings, PanelContext};
 
-/// Number of fields so far. A setting may be on the page more than once.
-static FIELDS: AtomicU32 = AtomicU32::new(0);
+/// Gives each field a unique element ID, because a setting may appear more than once.
+static NEXT_FIELD_ID: AtomicU32 = AtomicU32::new(0);
 
 #[component]
-pub(crate) fn Field(
+pub(crate) fn SettingField(
     path: String,
     setting: &'static Setting,
-    /// Its name here, if it differs from the usual one.
+    /// Overrides the setting's own label.
     #[prop(optional)]
     label: Option<&'static str>,
 ) -> impl IntoView {
-    let panel = expect_context::<Panel>();
+    let panel = expect_context::<PanelContext>();
     let label = label.unwrap_or(setting.label);
-    let id = format!("lab-field-{}", FIELDS.fetch_add(1, Ordering::Relaxed));
+    let id = format!("lab-field-{}", NEXT_FIELD_ID.fetch_add(1, Ordering::Relaxed));
     let path = StoredValue::new(path);
-    let of = move |state: &State| path.with_value(|path| state.values.text(path));
-    let value = Memo::new(move |_| panel.with(of));
-    let runs_with = Memo::new(move |_| panel.with(|state| path.with_value(|path| state.before.text(path))));
-    let wrong = RwSignal::new(None::<String>);
-    let told = RwSignal::new(false);
-    let put = move |text: &str| {
-        let result = path.with_value(|path| panel.put(path, text));
-        let is_good = result.is_ok();
-        wrong.set(result.err());
-        is_good
+    let current_text = move |state: &ClusterSettings| path.with_value(|path| state.values.text(path));
+    let value = Memo::new(move |_| panel.with(current_text));
+    let running_value =
+        Memo::new(move |_| panel.with(|state| path.with_value(|path| state.running_values.text(path))));
+    let error = RwSignal::new(None::<String>);
+    let is_help_open = RwSignal::new(false);
+    let submit = move |text: &str| {
+        let result = path.with_value(|path| panel.set(path, text));
+        let is_valid = result.is_ok();
+        error.set(result.err());
+        is_valid
     };
     let is_changed = Memo::new(move |_| value.with(|value| value != setting.default));
-    let waits = Memo::new(move |_| value.with(|value| runs_with.with(|before| value != before)));
-    let shown = Memo::new(move |_| path.with_value(|path| panel.shows(path, setting)));
+    let is_pending = Memo::new(move |_| value.with(|value| running_value.with(|before| value != before)));
+    let is_visible = Memo::new(move |_| path.with_value(|path| panel.is_visible(path, setting)));
     let default = if setting.default.is_empty() { "nothing" } else { setting.default };
-    let live = path.with_value(|path| is_live(path));
+    let applies_live = path.with_value(|path| is_live(path));
     let (name_id, note_id) = (format!("{id}-name"), format!("{id}-note"));
-    let is_wide = matches!(setting.kind, Kind::Text | Kind::List | Kind::Choice(_) | Kind::Subset(_));
+    let is_wide = matches!(
+        setting.kind,
+        SettingKind::Text | SettingKind::List | SettingKind::Choice(_) | SettingKind::Subset(_)
+    );
     view! {
-        <div class="lab-field" class:wide=is_wide class:gone=move || !shown.get() class:changed=move || is_changed.get()
+        <div class="lab-field" class:wide=is_wide class:gone=move || !is_visible.get() class:changed=move || is_changed.get()
             data-testid=path.with_value(|path| format!("field-{path}"))>
             <button type="button" class="lab-what" title=setting.loki.unwrap_or("not in Loki's configuration")
-                aria-expanded=move || told.get().to_string() on:click=move |_| told.update(|told| *told = !*told)>
+                aria-expanded=move || is_help_open.get().to_string() on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)>
                 <span id=name_id.clone()>{label}</span>
-                {setting.loki.map(|loki| view! { <code>{breakable(ending(loki))}</code> })}
-                {live.then(|| view! { <span class="lab-live" title="Applied at once to a running cluster">"live"</span> })}
+                {setting.loki.map(|key| view! { <code>{breakable(last_two_segments(key))}</code> })}
+                {applies_live.then(|| view! { <span class="lab-live" title="Applied at once to a running cluster">"live"</span> })}
             </button>
-            <Control setting value put=Callback::new(move |text: String| put(&text)) name_id=name_id note_id=note_id.clone()
-                wrong=Signal::derive(move || wrong.with(Option::is_some)) />
+            <SettingInput setting value submit=Callback::new(move |text: String| submit(&text)) name_id=name_id note_id=note_id.clone()
+                is_invalid=Signal::derive(move || error.with(Option::is_some)) />
             <div class="lab-notes" id=note_id>
-                <p class="error" role="alert">{move || wrong.get()}</p>
+                <p class="error" role="alert">{move || error.get()}</p>
                 <Show when=move || is_changed.get()>
                     <p class="lab-back">
                         <span>"default "<code>{default}</code></span>
                         <button type="button" class="quiet" data-testid="to-default" aria-label=format!("{label}: reset to {default}")
-                            on:click=move |_| { put(setting.default); }>"Reset"</button>
+                            on:click=move |_| { submit(setting.default); }>"Reset"</button>
                     </p>
                 </Show>
-                <Show when=move || waits.get()>
-                    <p class="warn">{move || match runs_with.get() {
+                <Show when=move || is_pending.get()>
+                    <p class="warn">{move || match running_value.get() {
                         before if before.is_empty() => "Waits for a restart.".to_owned(),
                         before => format!("Waits for a restart; now {before}."),
                     }}</p>
                 </Show>
-                <Show when=move || told.get()>
+                <Show when=move || is_help_open.get()>
                     <p class="soft">{setting.help}</p>
-                    {setting.loki.map(|loki| view! { <p><code>{loki}</code></p> })}
+                    {setting.loki.map(|key| view! { <p><code>{key}</code></p> })}
                 </Show>
             </div>
         </div>
     }
 }
 
-/// The input element for a value.
+/// The input element that suits the setting's kind.
 #[component]
-fn Control(
+fn SettingInput(
     setting: &'static Setting,
     value: Memo<String>,
-    /// Whether the text is valid.
-    put: Callback<String, bool>,
+    /// Submits a new value, and returns whether it was valid.
+    submit: Callback<String, bool>,
     name_id: String,
     note_id: String,
-    wrong: Signal<bool>,
+    is_invalid: Signal<bool>,
 ) -> impl IntoView {
-    let invalid = move || wrong.get().to_string();
+    let invalid = move || is_invalid.get().to_string();
     let commit = move |input: &HtmlInputElement| {
-        // The normalised text: 60s becomes 1m0s.
-        if put.run(input.value()) {
+        // Show the normalised text: 60s becomes 1m0s.
+        if submit.run(input.value()) {
             input.set_value(&value.get_untracked());
         }
     };
@@ -101,9 +105,9 @@ fn Control(
         }
     };
     match setting.kind {
-        Kind::Bool => {
+        SettingKind::Bool => {
             let change = move |event: leptos::ev::Event| {
-                if !put.run(event_target_checked(&event).to_string())
+                if !submit.run(event_target_checked(&event).to_string())
                     && let Some(input) = input_of(&event)
                 {
                     input.set_checked(value.with_untracked(|value| value == "true"));
@@ -115,10 +119,10 @@ fn Control(
             }
             .into_any()
         }
-        Kind::Choice(choices) => {
+        SettingKind::Choice(choices) => {
             let change = move |event: leptos::ev::Event| {
                 let select = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
-                if !put.run(event_target_value(&event))
+                if !submit.run(event_target_value(&event))
                     && let Some(select) = select
                 {
                     select.set_value(&value.get_untracked());
@@ -133,19 +137,21 @@ fn Control(
             }
             .into_any()
         }
-        Kind::Subset(choices) => {
-            let has = move |choice: &str| value.with(|value| value.split(", ").any(|item| item == choice));
-            let turn = move |choice: &'static str, on: bool| {
-                let wanted = |item: &&&str| if **item == choice { on } else { untrack(|| has(item)) };
-                let items = Vec::from_iter(choices.iter().filter(wanted).copied());
-                put.run(items.join(", "));
+        SettingKind::Subset(choices) => {
+            let is_selected =
+                move |choice: &str| value.with(|value| value.split(", ").any(|item| item == choice));
+            let set_selected = move |choice: &'static str, on: bool| {
+                let is_included =
+                    |item: &&&str| if **item == choice { on } else { untrack(|| is_selected(item)) };
+                let items = Vec::from_iter(choices.iter().filter(is_included).copied());
+                submit.run(items.join(", "));
             };
             view! {
                 <div role="group" class="lab-subset" aria-labelledby=name_id aria-describedby=note_id>
                     {choices.iter().map(|choice| view! {
                         <label class="check">
-                            <input type="checkbox" prop:checked=move || has(choice)
-                                on:change=move |event| turn(choice, event_target_checked(&event)) />
+                            <input type="checkbox" prop:checked=move || is_selected(choice)
+                                on:change=move |event| set_selected(choice, event_target_checked(&event)) />
                             {*choice}
                         </label>
                     }).collect_view()}
@@ -155,13 +161,13 @@ fn Control(
         }
         kind => {
             let mode = match kind {
-                Kind::Count { .. } => "numeric",
-                Kind::Percent => "decimal",
+                SettingKind::Count { .. } => "numeric",
+                SettingKind::Percent => "decimal",
                 _ => "text",
             };
-            // Arrow keys work as in a number field, which would hide invalid input.
-            let keys = move |event: leptos::ev::KeyboardEvent| {
-                let Kind::Count { min, max } = kind else { return };
+            // Emulate a number field's arrow keys. A real number field would hide invalid input.
+            let on_key_down = move |event: leptos::ev::KeyboardEvent| {
+                let SettingKind::Count { min, max } = kind else { return };
                 let Some(input) = input_of(&event) else { return };
                 let Ok(count) = input.value().trim().parse::<u64>() else { return };
                 let count = match event.key().as_str() {
@@ -176,7 +182,7 @@ fn Control(
             view! {
                 <input type="text" inputmode=mode class="mono" autocomplete="off" spellcheck="false"
                     aria-labelledby=name_id aria-describedby=note_id aria-invalid=invalid
-                    prop:value=move || value.get() on:change=change on:keydown=keys
+                    prop:value=move || value.get() on:change=change on:keydown=on_key_down
                     on:focus=move |event| if let Some(input) = input_of(&event) { input.select() } />
             }
             .into_any()
@@ -188,13 +194,12 @@ fn input_of(event: &web_sys::Event) -> Option<HtmlInputElement> {
     event.target().and_then(|target| target.dyn_into().ok())
 }
 
-/// The last two parts of a path.
-fn ending(path: &'static str) -> &'static str {
-    let dot = path.rmatch_indices('.').nth(1).map_or(0, |(place, _)| place + 1);
-    path.get(dot..).unwrap_or(path)
+fn last_two_segments(path: &'static str) -> &'static str {
+    let start = path.rmatch_indices('.').nth(1).map_or(0, |(offset, _)| offset + 1);
+    path.get(start..).unwrap_or(path)
 }
 
-/// A path that may wrap after each part.
+/// Renders a path so that it can wrap after each `.` and `_`.
 fn breakable(path: &'static str) -> impl IntoView {
-    path.split_inclusive(['.', '_']).map(|word| view! { {word}<wbr /> }).collect_view()
+    path.split_inclusive(['.', '_']).map(|segment| view! { {segment}<wbr /> }).collect_view()
 }

@@ -1,25 +1,23 @@
 use leptos::prelude::*;
 
-use crate::web::simulator::session::settings_state::Panel;
+use crate::web::simulator::session::settings_state::PanelContext;
 
-/// A section whose content is rendered when first opened.
+/// A collapsible section. Its content is only rendered while it is open.
 #[component]
-pub(crate) fn Fold(
-    /// Its heading.
-    #[prop(into)]
-    title: Signal<String>,
-    /// Number of changed settings in it.
+pub(crate) fn Collapsible(
+    #[prop(into)] title: Signal<String>,
+    /// The number of changed settings in the section.
     #[prop(into)]
     changed: Signal<usize>,
-    /// A name for tests.
+    /// Part of the `data-testid`.
     key: &'static str,
     children: ChildrenFn,
 ) -> impl IntoView {
-    let panel = expect_context::<Panel>();
+    let panel = expect_context::<PanelContext>();
     let opened = RwSignal::new(false);
     let is_open = move || opened.get() || panel.is_searching();
     let children = StoredValue::new(children);
-    let mark = move || match changed.get() {
+    let changed_label = move || match changed.get() {
         0 => String::new(),
         1 => "1 changed".to_owned(),
         count => format!("{count} changed"),
@@ -31,7 +29,7 @@ pub(crate) fn Fold(
                     on:click=move |_| opened.update(|open| *open = !*open)>
                     <span class="lab-turn" aria-hidden="true">"\u{203a}"</span>
                     <span>{title}</span>
-                    <span class="lab-count">{mark}</span>
+                    <span class="lab-count">{changed_label}</span>
                 </button>
             </h3>
             <Show when=is_open>{children.with_value(|children| children())}</Show>

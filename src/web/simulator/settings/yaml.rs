@@ -1,39 +1,40 @@
-//! The settings as Loki configuration.
+//! Shows the cluster's settings as Loki configuration.
 
 use leptos::prelude::*;
 
-use super::fold::Fold;
+use super::fold::Collapsible;
 use crate::simulator::setup::yaml::to_loki_yaml;
 use crate::web::browser;
-use crate::web::simulator::session::LabSession;
-use crate::web::simulator::session::settings_state::Panel;
+use crate::web::simulator::session::SimulatorSession;
+use crate::web::simulator::session::settings_state::PanelContext;
 
-/// The configuration, to copy or save.
+/// A collapsible section with the configuration, to copy or save.
 #[component]
 pub(crate) fn LokiYaml() -> impl IntoView {
-    let panel = expect_context::<Panel>();
-    let all = RwSignal::new(false);
+    let panel = expect_context::<PanelContext>();
+    let include_defaults = RwSignal::new(false);
     view! {
         <div class:gone=move || panel.is_searching()>
-            <Fold title=Signal::stored("As Loki reads it (YAML)".to_owned()) changed=Signal::stored(0) key="Yaml">
-                <Text all />
-            </Fold>
+            <Collapsible title=Signal::stored("As Loki reads it (YAML)".to_owned()) changed=Signal::stored(0) key="Yaml">
+                <YamlText include_defaults />
+            </Collapsible>
         </div>
     }
 }
 
 #[component]
-fn Text(all: RwSignal<bool>) -> impl IntoView {
-    let panel = expect_context::<Panel>();
-    let session = expect_context::<LabSession>();
-    let text = Memo::new(move |_| panel.with(|state| to_loki_yaml(&state.wanted.options, all.get())));
+fn YamlText(include_defaults: RwSignal<bool>) -> impl IntoView {
+    let panel = expect_context::<PanelContext>();
+    let session = expect_context::<SimulatorSession>();
+    let text =
+        Memo::new(move |_| panel.with(|state| to_loki_yaml(&state.edited.options, include_defaults.get())));
     let copy = move |_| session.copy(text.get_untracked(), "Select the text and copy it.");
     let save =
         move |_| text.with_untracked(|text| browser::download("loki-rings.yaml", text, "application/yaml"));
     view! {
         <label class="check">
-            <input type="checkbox" prop:checked=move || all.get() data-testid="yaml-all"
-                on:change=move |event| all.set(event_target_checked(&event)) />
+            <input type="checkbox" prop:checked=move || include_defaults.get() data-testid="yaml-all"
+                on:change=move |event| include_defaults.set(event_target_checked(&event)) />
             "Include defaults"
         </label>
         <pre class="lab-yaml" tabindex="0" role="region" aria-label="Loki's configuration" data-testid="yaml">{text}</pre>

@@ -1,21 +1,21 @@
-//! A text that readers copy.
+//! A read-only text field with a Copy button.
 
 use leptos::prelude::*;
 
 use crate::web::browser;
 
-/// `rows` is how many lines of it are in sight.
+/// `rows` is the number of visible lines.
 #[component]
-pub(super) fn Copied(
+pub(super) fn CopyField(
     label: &'static str,
     id: &'static str,
     #[prop(into)] text: Signal<String>,
     rows: u32,
-    /// Whether the keyboard begins here.
+    /// Whether the Copy button gets the initial focus.
     #[prop(optional)]
     is_first: bool,
 ) -> impl IntoView {
-    let done = RwSignal::new(None::<bool>);
+    let copy_result = RwSignal::new(None::<bool>);
     let field = NodeRef::<leptos::html::Textarea>::new();
     let select = move || {
         if let Some(field) = field.get_untracked() {
@@ -24,19 +24,19 @@ pub(super) fn Copied(
     };
     Effect::new(move || {
         text.track();
-        done.set(None);
+        copy_result.set(None);
     });
     let copy = move |_| {
         let text = text.get_untracked();
         leptos::task::spawn_local(async move {
             let copied = browser::copy(text).await;
-            done.set(Some(copied));
+            copy_result.set(Some(copied));
             if !copied {
                 select();
             }
         });
     };
-    let said = move || match done.get() {
+    let status_text = move || match copy_result.get() {
         None => "",
         Some(true) => "Copied.",
         Some(false) => "The browser blocked copying. The text is selected: press Ctrl or \u{2318} + C.",
@@ -46,7 +46,7 @@ pub(super) fn Copied(
             <label for=id>{label}</label>
             <textarea id=id readonly spellcheck="false" rows=rows node_ref=field data-testid=id prop:value=move || text.get() on:focus=move |_| select()></textarea>
             <button type="button" autofocus=is_first data-testid=format!("{id}-copy") on:click=copy>"Copy"</button>
-            <p class="note" role="status">{said}</p>
+            <p class="note" role="status">{status_text}</p>
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! Opens links and files that restore a run. The panel beside it writes them.
+//! Opens links and files that restore a run. The `panel` module creates them.
 
 mod copy_field;
 mod editor;
@@ -10,72 +10,75 @@ use leptos::prelude::*;
 pub(super) use panel::SharePanel;
 use wasm_bindgen_futures::JsFuture;
 
-use super::session::LabSession;
+use super::session::SimulatorSession;
 use crate::doctor::input::kind;
-use crate::doctor::input::unsupported::Foreign;
+use crate::doctor::input::unsupported::UnsupportedInput;
 use crate::sim::experiment::catalog;
-use crate::simulator::actions::menu::Target;
+use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::setup::from_ring::ScenarioAt;
-use crate::simulator::share::{FingerprintCheck, LONGEST_FILE, Shared};
+use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink};
 use crate::simulator::story::{opens_at, stream_of};
 use crate::web::browser;
 use crate::web::handover::PendingScenario;
 use crate::web::page::{carries_files, listen};
 
-/// The scenario shown if the address has none: the cluster of the home page.
-const FIRST: &str = "six-ingesters";
-/// What links call the picture of beliefs.
+/// Opened if the URL names no scenario. This is the cluster of the home page.
+const DEFAULT_SCENARIO: &str = "six-ingesters";
+/// The name of the beliefs diagram in links.
 const BELIEFS: &str = "beliefs";
 
-/// How far the opening of a shared link has got.
+/// The progress of opening a shared link or file.
 #[derive(Debug, Clone, PartialEq)]
-enum Arrival {
-    /// The run is still on its way to the shared instant, or plays on from there.
-    Coming { shared: Box<Shared>, plays: bool },
-    /// It is there, and not what was shared: the fingerprints differ.
-    Other { shared: u64, here: u64 },
+enum RestoreStatus {
+    /// The run is still seeking to the shared instant, or playing on from there.
+    Seeking { permalink: Box<Permalink>, autoplay: bool },
+    /// The run has reached the instant, but its fingerprint differs from the shared one.
+    Mismatch { expected: u64, actual: u64 },
 }
 
-/// The state of the last opened link or file.
+/// The status of the last opened link or file.
 #[derive(Clone, Copy)]
-pub(super) struct Arrivals(RwSignal<Option<Arrival>>);
+pub(super) struct RestoreSignal(RwSignal<Option<RestoreStatus>>);
 
-/// Opens the scenario in the address, now and after every change. Without one, opens a healthy cluster, already running.
-pub(super) fn open_address(session: LabSession) {
-    let arrivals = Arrivals(RwSignal::new(None));
-    provide_context(arrivals);
-    let left = expect_context::<PendingScenario>().take();
-    let inherits = left.is_some_and(|ScenarioAt { scenario, at }| {
-        let shared = Shared { at, ..Shared::new(scenario) };
-        open_shared(session, arrivals, shared, false)
+/// Opens the scenario in the URL, at once and whenever the hash changes. Without one, opens a healthy cluster
+/// that is already running.
+pub(super) fn open_from_url(session: SimulatorSession) {
+    let restore = RestoreSignal(RwSignal::new(None));
+    provide_context(restore);
+    let pending = expect_context::<PendingScenario>().take();
+    let opened_pending = pending.is_some_and(|ScenarioAt { scenario, at }| {
+        let permalink = Permalink { at, ..Permalink::new(scenario) };
+        open_permalink(session, restore, permalink, false)
     });
-    if !inherits
-        && !open_link(session, arrivals)
-        && let Some(scenario) = catalog::find(FIRST)
+    if !opened_pending
+        && !open_link(session, restore)
+        && let Some(scenario) = catalog::find(DEFAULT_SCENARIO)
     {
-        session.tell(scenario);
+        session.open_and_play(scenario);
     }
     listen(ev::hashchange, move |_| {
         if browser::hash().trim_start_matches('/').starts_with("simulate?") {
-            open_link(session, arrivals);
+            open_link(session, restore);
         }
     });
     Effect::new(move || {
-        let Some(Arrival::Coming { shared, plays }) = arrivals.0.get() else { return };
-        let seen = session.read(|state| {
-            let is_there = state.now() == shared.at || plays && state.now() > shared.at;
-            let check = |fingerprint| FingerprintCheck::of(state.lab.current(), fingerprint);
-            (!state.lab.is_busy()).then(|| is_there.then(|| shared.fingerprint.map(check)))
+        let Some(RestoreStatus::Seeking { permalink, autoplay }) = restore.0.get() else { return };
+        let progress = session.read(|state| {
+            let has_arrived = state.now() == permalink.at || autoplay && state.now() > permalink.at;
+            let check = |fingerprint| FingerprintCheck::compare(state.simulator.current(), fingerprint);
+            (!state.simulator.is_busy()).then(|| has_arrived.then(|| permalink.fingerprint.map(check)))
         });
-        match seen.flatten() {
+        match progress.flatten() {
             None => {}
-            // The reader went elsewhere in the meantime.
-            Some(None) => arrivals.0.set(None),
-            Some(Some(proof)) => {
-                look_as(session, &shared);
-                // A link that is fine needs no words.
-                arrivals.0.set(match proof {
-                    Some(FingerprintCheck::Other { shared, here }) => Some(Arrival::Other { shared, here }),
+            // The user has moved to another time in the meantime.
+            Some(None) => restore.0.set(None),
+            Some(Some(fingerprint_check)) => {
+                restore_view(session, &permalink);
+                // Only a mismatch is reported.
+                restore.0.set(match fingerprint_check {
+                    Some(FingerprintCheck::Other { shared, here }) => {
+                        Some(RestoreStatus::Mismatch { expected: shared, actual: here })
+                    }
                     Some(FingerprintCheck::Same(_)) | None => None,
                 });
             }
@@ -83,16 +86,18 @@ pub(super) fn open_address(session: LabSession) {
     });
 }
 
-/// Opens the link in the address. Returns whether there was a valid one.
-fn open_link(session: LabSession, arrivals: Arrivals) -> bool {
+/// Opens the link in the URL. Returns whether there was a valid one.
+fn open_link(session: SimulatorSession, restore: RestoreSignal) -> bool {
     let hash = browser::hash();
     let link = hash.split_once('?').map_or("", |(_, query)| query);
-    match Shared::from_link(link) {
-        Ok(Some(shared)) if Shared::names_instant(link) => open_shared(session, arrivals, shared, false),
-        Ok(Some(shared)) => {
-            // A fingerprint belongs to an instant.
-            let shared = Shared { at: opens_at(&shared.scenario), fingerprint: None, ..shared };
-            open_shared(session, arrivals, shared, true)
+    match Permalink::from_link(link) {
+        Ok(Some(permalink)) if Permalink::has_instant(link) => {
+            open_permalink(session, restore, permalink, false)
+        }
+        Ok(Some(permalink)) => {
+            // A fingerprint is only valid for the instant at which it was taken.
+            let permalink = Permalink { at: opens_at(&permalink.scenario), fingerprint: None, ..permalink };
+            open_permalink(session, restore, permalink, true)
         }
         Ok(None) => false,
         Err(error) => {
@@ -102,77 +107,84 @@ fn open_link(session: LabSession, arrivals: Arrivals) -> bool {
     }
 }
 
-fn open_shared(session: LabSession, arrivals: Arrivals, shared: Shared, plays: bool) -> bool {
-    if !session.open(shared.scenario.clone()) {
+fn open_permalink(
+    session: SimulatorSession,
+    restore: RestoreSignal,
+    permalink: Permalink,
+    autoplay: bool,
+) -> bool {
+    if !session.open(permalink.scenario.clone()) {
         return false;
     }
-    session.beliefs.set([Some(&*shared.picture), shared.second.as_deref()].contains(&Some(BELIEFS)));
+    session.beliefs.set([Some(&*permalink.picture), permalink.second.as_deref()].contains(&Some(BELIEFS)));
     session.problem.set(None);
-    session.sharing.set(false);
-    // A shared moment shows the stream that its author saw. A scenario's story is told with the reader's own.
-    let usual = stream_of(&shared.scenario.name);
-    if let Some(stream) = shared.stream.clone().or_else(|| (!plays).then(|| usual.into())) {
+    session.is_share_open.set(false);
+    // A link to an instant shows the stream that its author saw. A scenario that plays from its opening keeps
+    // the user's stream.
+    let default_stream = stream_of(&permalink.scenario.name);
+    if let Some(stream) = permalink.stream.clone().or_else(|| (!autoplay).then(|| default_stream.into())) {
         session.labels.set(stream);
     }
-    let at = shared.at;
-    arrivals.0.set(Some(Arrival::Coming { shared: Box::new(shared), plays }));
-    session.begin_at(at, plays);
+    let at = permalink.at;
+    restore.0.set(Some(RestoreStatus::Seeking { permalink: Box::new(permalink), autoplay }));
+    session.begin_at(at, autoplay);
     true
 }
 
-/// Restores observer and selection, whose names may only exist at that instant.
-fn look_as(session: LabSession, shared: &Shared) {
+/// Restores the observer, the selection and the followed heartbeat, whose pods may only exist at the shared
+/// instant.
+fn restore_view(session: SimulatorSession, permalink: &Permalink) {
     let find = |name: &Option<String>| {
         let name = name.as_deref()?;
-        session.with(|state| state.pod(name)).flatten()
+        session.with(|state| state.pod_index(name)).flatten()
     };
-    session.selection.set(find(&shared.selected).map_or_else(Target::default, Target::Node));
-    session.observer.set(find(&shared.observer));
-    session.changed();
-    if let Some(name) = &shared.follow {
+    session.selection.set(find(&permalink.selected).map_or_else(MenuTarget::default, MenuTarget::Node));
+    session.observer.set(find(&permalink.observer));
+    session.mark_changed();
+    if let Some(name) = &permalink.follow {
         session.follow(Some(name));
     }
 }
 
-/// The current instant with everything shown.
-fn shown(session: LabSession) -> Option<Shared> {
+/// A permalink to the current instant and view.
+fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().node());
     let has_beliefs = session.beliefs.get_untracked();
     let labels = session.labels.get_untracked();
-    session.with(|state| Shared {
+    session.with(|state| Permalink {
         second: has_beliefs.then(|| BELIEFS.to_owned()),
-        observer: observer.and_then(|pod| state.name(pod)),
-        selected: node.and_then(|pod| state.name(pod)),
-        stream: Some(labels).filter(|labels| labels != stream_of(&state.lab.current().scenario().name)),
-        ..Shared::of(state.lab.current())
+        observer: observer.and_then(|pod| state.pod_name(pod)),
+        selected: node.and_then(|pod| state.pod_name(pod)),
+        stream: Some(labels).filter(|labels| labels != stream_of(&state.simulator.current().scenario().name)),
+        ..Permalink::from_branch(state.simulator.current())
     })
 }
 
 /// Reads a chosen or dropped file.
-fn open_file(session: LabSession, arrivals: Arrivals, file: web_sys::File) {
+fn open_file(session: SimulatorSession, restore: RestoreSignal, file: web_sys::File) {
     wasm_bindgen_futures::spawn_local(async move {
         let name = file.name();
-        if file.size() > LONGEST_FILE as f64 {
+        if file.size() > MAX_FILE_BYTES as f64 {
             session.problem.set(Some(format!("{name} is larger than 20 MB, so it is not a Ringside file.")));
             return;
         }
         let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
         // The reader may have left while the file was read.
-        if arrivals.0.is_disposed() {
+        if restore.0.is_disposed() {
             return;
         }
         let Some(text) = text else {
             session.problem.set(Some(format!("Could not read {name}. Has it been moved or deleted?")));
             return;
         };
-        match Shared::from_file(&text) {
-            Ok(shared) => {
-                open_shared(session, arrivals, shared, false);
+        match Permalink::from_file(&text) {
+            Ok(permalink) => {
+                open_permalink(session, restore, permalink, false);
             }
             Err(error) => {
-                let why =
-                    kind::elsewhere(&text, Err(Foreign::Simulation)).unwrap_or_else(|| error.to_string());
-                session.problem.set(Some(format!("Could not open {name}: {why}")));
+                let reason = kind::wrong_input_hint(&text, Err(UnsupportedInput::Simulation))
+                    .unwrap_or_else(|| error.to_string());
+                session.problem.set(Some(format!("Could not open {name}: {reason}")));
             }
         }
     });
@@ -180,34 +192,34 @@ fn open_file(session: LabSession, arrivals: Arrivals, file: web_sys::File) {
 
 #[component]
 pub(super) fn ShareButton() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     view! {
-        <button type="button" data-testid="share-button" on:click=move |_| session.sharing.set(true)>"Share\u{2026}"</button>
+        <button type="button" data-testid="share-button" on:click=move |_| session.is_share_open.set(true)>"Share\u{2026}"</button>
     }
 }
 
-/// Says that the run is not the shared one.
+/// Warns that the restored run differs from the shared one.
 #[component]
-pub(super) fn ArrivalLine() -> impl IntoView {
-    let arrivals = expect_context::<Arrivals>();
-    let text = move || match arrivals.0.get()? {
-        Arrival::Coming { .. } => None,
-        Arrival::Other { shared, here } => Some(format!(
+pub(super) fn MismatchWarning() -> impl IntoView {
+    let restore = expect_context::<RestoreSignal>();
+    let text = move || match restore.0.get()? {
+        RestoreStatus::Seeking { .. } => None,
+        RestoreStatus::Mismatch { expected, actual } => Some(format!(
             "You may not see what was shared: the link was changed, or this version of Ringside runs it differently from the \
-             one that made it (fingerprint {here:016x}, expected {shared:016x})."
+             one that made it (fingerprint {actual:016x}, expected {expected:016x})."
         )),
     };
     view! {
         {move || text().map(|text| view! {
             <div class="lab-arrival" role="status" data-testid="arrival">
                 <p class="bad">{text}</p>
-                <button type="button" class="quiet" on:click=move |_| arrivals.0.set(None)>"Dismiss"</button>
+                <button type="button" class="quiet" on:click=move |_| restore.0.set(None)>"Dismiss"</button>
             </div>
         })}
     }
 }
 
-fn accept_drops(session: LabSession, arrivals: Arrivals) {
+fn accept_drops(session: SimulatorSession, restore: RestoreSignal) {
     listen(ev::dragover, |event| {
         if carries_files(&event) {
             event.prevent_default();
@@ -218,7 +230,7 @@ fn accept_drops(session: LabSession, arrivals: Arrivals) {
             event.prevent_default();
             let files = event.data_transfer().and_then(|data| data.files());
             if let Some(file) = files.and_then(|files| files.get(0)) {
-                open_file(session, arrivals, file);
+                open_file(session, restore, file);
             }
         }
     });

@@ -1,157 +1,158 @@
-//! What *Share* opens: the present moment as a link, in a page of others, and as a file.
+//! The *Share* dialog, which offers the current instant as a link, as an embedded figure, and as a file.
 
 use leptos::ev;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use super::copy_field::Copied;
-use super::editor::{Draft, Editor};
-use super::{Arrivals, accept_drops, open_file, shown};
+use super::copy_field::CopyField;
+use super::editor::{EmbedDraft, EmbedEditor};
+use super::{RestoreSignal, accept_drops, current_permalink, open_file};
 use crate::base::query;
 use crate::base::text::plain_plural;
-use crate::simulator::share::Shared;
+use crate::simulator::share::Permalink;
 use crate::web::browser;
-use crate::web::simulator::playback::commands::file_name;
-use crate::web::simulator::session::LabSession;
+use crate::web::simulator::playback::commands::safe_file_name;
+use crate::web::simulator::session::SimulatorSession;
 
-/// What is shared.
 #[derive(Debug, Clone, PartialEq)]
-struct Moment {
-    shared: Shared,
-    /// A name of a real cluster in it.
+struct ShareContent {
+    permalink: Permalink,
+    /// One of the names in the run that come from a real cluster, if there are any.
     real_name: Option<String>,
 }
 
-impl Moment {
-    fn now(session: LabSession, renames: bool) -> Option<Self> {
-        let shared = shown(session)?;
-        let real_name = shared.given_names().next().map(str::to_owned);
-        let shared = if renames && real_name.is_some() { shared.renamed()? } else { shared };
-        Some(Self { shared, real_name })
+impl ShareContent {
+    fn capture(session: SimulatorSession, anonymize: bool) -> Option<Self> {
+        let permalink = current_permalink(session)?;
+        let real_name = permalink.custom_pod_names().next().map(str::to_owned);
+        let permalink = if anonymize && real_name.is_some() { permalink.anonymized()? } else { permalink };
+        Some(Self { permalink, real_name })
     }
 
-    fn about(&self) -> String {
-        let Shared { scenario, observer, at, .. } = &self.shared;
+    fn description(&self) -> String {
+        let Permalink { scenario, observer, at, .. } = &self.permalink;
         let title = if scenario.title.is_empty() { &scenario.name } else { &scenario.title };
         let view = observer.as_ref().map_or_else(String::new, |name| format!(", as {name} sees it"));
         let commands = plain_plural(scenario.steps.len(), "command");
-        format!("{title}, at {}{view}. Seed {}, {commands}.", at.on_watch(3), scenario.seed)
+        format!("{title}, at {}{view}. Seed {}, {commands}.", at.format_stopwatch(3), scenario.seed)
     }
 }
 
-/// The panel. Files dropped anywhere on the page are opened as well.
+/// Shows the share dialog while it is open. Also opens files dropped anywhere on the page.
 #[component]
 pub(crate) fn SharePanel() -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    accept_drops(session, expect_context::<Arrivals>());
-    // What was typed is there again when the panel is opened again.
-    let draft = Draft::default();
-    view! { <Show when=move || session.sharing.get()><Panel draft /></Show> }
+    let session = expect_context::<SimulatorSession>();
+    accept_drops(session, expect_context::<RestoreSignal>());
+    // Created outside the dialog, so that the input survives closing it.
+    let draft = EmbedDraft::default();
+    view! { <Show when=move || session.is_share_open.get()><ShareDialog draft /></Show> }
 }
 
 #[component]
-fn Panel(draft: Draft) -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let arrivals = expect_context::<Arrivals>();
-    let renames = RwSignal::new(false);
+fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let restore = expect_context::<RestoreSignal>();
+    let anonymize = RwSignal::new(false);
     let dialog = NodeRef::<leptos::html::Dialog>::new();
-    // Meanwhile the run stands still, so that everything here is about one moment.
-    let was_playing = session.with(|state| std::mem::take(&mut state.lab.clock.playing)) == Some(true);
+    // Pause while the dialog is open, so that everything in it refers to the same instant.
+    let was_playing = session.with(|state| std::mem::take(&mut state.simulator.clock.playing)) == Some(true);
     Effect::new(move || {
         if let Some(dialog) = dialog.get() {
             let _ = dialog.show_modal();
-            session.changed();
+            session.mark_changed();
         }
     });
-    let leave = move || {
+    let close_dialog = move || {
         if let Some(dialog) = dialog.get_untracked() {
             dialog.close();
         }
     };
-    let left = move |_| {
-        session.sharing.set(false);
+    let on_close = move |_| {
+        session.is_share_open.set(false);
         if was_playing {
-            session.change(|lab| lab.clock.playing = true);
+            session.change(|simulator| simulator.clock.playing = true);
         }
     };
-    // A click may also end here after a text was selected.
-    let press = move |event: ev::MouseEvent| {
-        let on = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlDialogElement>().ok());
-        // Everything inside has an element of its own, so this is beside the panel.
-        if on.is_some() {
-            leave();
+    // Uses `mousedown`, because dragging a text selection can end in a click on the backdrop.
+    let on_mouse_down = move |event: ev::MouseEvent| {
+        let dialog_target =
+            event.target().and_then(|target| target.dyn_into::<web_sys::HtmlDialogElement>().ok());
+        // The content has its own elements, so an event on the dialog itself is on the backdrop.
+        if dialog_target.is_some() {
+            close_dialog();
         }
     };
-    let moment = Memo::new(move |before: Option<&Option<Moment>>| {
+    let content = Memo::new(move |previous: Option<&Option<ShareContent>>| {
         session.labels.track();
         session.edits.track();
-        let renames = renames.get();
-        // On the way to another instant, nothing is to be shared.
-        match session.read(|state| state.lab.is_busy()) {
-            Some(true) => before.cloned().flatten(),
-            _ => Moment::now(session, renames),
+        let anonymize = anonymize.get();
+        // Keep the previous content during a seek.
+        match session.read(|state| state.simulator.is_busy()) {
+            Some(true) => previous.cloned().flatten(),
+            _ => ShareContent::capture(session, anonymize),
         }
     });
     let shared =
-        Memo::new(move |_| moment.with(|moment| moment.as_ref().map(|moment| moment.shared.clone())));
-    let with =
-        move |ask: fn(&Moment) -> String| moment.with(|moment| moment.as_ref().map_or_else(String::new, ask));
-    let real_name = Memo::new(move |_| moment.with(|moment| moment.as_ref()?.real_name.clone()));
-    let link = Memo::new(move |_| shared.with(|shared| shared.as_ref().map(Shared::to_link)));
+        Memo::new(move |_| content.with(|content| content.as_ref().map(|content| content.permalink.clone())));
+    let content_text = move |get_text: fn(&ShareContent) -> String| {
+        content.with(|content| content.as_ref().map_or_else(String::new, get_text))
+    };
+    let real_name = Memo::new(move |_| content.with(|content| content.as_ref()?.real_name.clone()));
+    let link = Memo::new(move |_| shared.with(|shared| shared.as_ref().map(Permalink::to_link)));
     let is_too_long = Memo::new(move |_| link.with(|link| matches!(link, Some(Err(_)))));
     let query = Signal::derive(move || link.get().and_then(Result::ok).unwrap_or_default());
-    let address = Signal::derive(move || format!("{}#/simulate?{}", browser::site(), query.get()));
-    let whatif = move || {
-        format!("{}whatif/custom.html?{}", browser::site(), query::write([("scenario", &*query.get())]))
+    let url = Signal::derive(move || format!("{}#/simulate?{}", browser::site_url(), query.get()));
+    let whatif_url = move || {
+        format!("{}whatif/custom.html?{}", browser::site_url(), query::encode([("scenario", &*query.get())]))
     };
     let save = move |_| {
         if let Some(shared) = shared.get_untracked() {
-            let name = format!("{}.ringside.json", file_name(&shared.scenario.name));
+            let name = format!("{}.ringside.json", safe_file_name(&shared.scenario.name));
             browser::download(&name, &shared.to_file(), "application/json");
         }
     };
-    let choose = move |event: ev::Event| {
+    let on_file_chosen = move |event: ev::Event| {
         let input = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlInputElement>().ok());
         let Some(input) = input else { return };
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            open_file(session, arrivals, file);
+            open_file(session, restore, file);
         }
         // Otherwise choosing the same file again would not be a change.
         input.set_value("");
     };
-    // The picture is that of the run on the screen, which has the real names.
-    let has_picture = Signal::derive(move || !renames.get() || real_name.with(Option::is_none));
+    // The image is drawn from the run on screen, which still has the real names.
+    let has_picture = Signal::derive(move || !anonymize.get() || real_name.with(Option::is_none));
     view! {
         <dialog class="share" node_ref=dialog aria-labelledby="share-title" data-testid="share"
-            on:close=left on:mousedown=press on:keydown=|event| event.stop_propagation()>
+            on:close=on_close on:mousedown=on_mouse_down on:keydown=|event| event.stop_propagation()>
             <div class="share-sheet">
                 <header class="row">
                     <div>
                         <h2 id="share-title">"Share this moment"</h2>
-                        <p class="note" data-testid="share-about">{move || with(Moment::about)}</p>
+                        <p class="note" data-testid="share-about">{move || content_text(ShareContent::description)}</p>
                     </div>
-                    <button type="button" data-testid="share-close" on:click=move |_| leave()>"Close"</button>
+                    <button type="button" data-testid="share-close" on:click=move |_| close_dialog()>"Close"</button>
                 </header>
                 {move || real_name.get().map(|name| view! {
                     <label class="check warn" data-testid="share-rename">
-                        <input type="checkbox" prop:checked=move || renames.get() on:change=move |event| renames.set(event_target_checked(&event)) />
+                        <input type="checkbox" prop:checked=move || anonymize.get() on:change=move |event| anonymize.set(event_target_checked(&event)) />
                         {format!("This carries names of your cluster, such as {name}. Replace them")}
                     </label>
                 })}
                 <Show when=move || !is_too_long.get() fallback=move || {
-                    let why = move || link.get().and_then(Result::err).map(|why| why.to_string());
-                    view! { <p class="warn" role="alert" data-testid="share-too-long">{why}</p> }
+                    let reason = move || link.get().and_then(Result::err).map(|reason| reason.to_string());
+                    view! { <p class="warn" role="alert" data-testid="share-too-long">{reason}</p> }
                 }>
-                    <Copied label="Link" id="share-link" text=address rows=1 is_first=true />
+                    <CopyField label="Link" id="share-link" text=url rows=1 is_first=true />
                 </Show>
-                <Editor draft shared has_picture />
+                <EmbedEditor draft shared has_picture />
                 <footer>
                     <div class="row">
                         <button type="button" data-testid="share-save" on:click=save>"Save for the simulator"</button>
                         <label class="button" for="share-file">"Open a saved file\u{2026}"</label>
-                        <input id="share-file" class="unseen" type="file" accept=".json,application/json" data-testid="share-open" on:change=choose />
+                        <input id="share-file" class="unseen" type="file" accept=".json,application/json" data-testid="share-open" on:change=on_file_chosen />
                         <Show when=move || !is_too_long.get()>
-                            <a href=whatif data-testid="share-whatif">"What if one of its settings were different?"</a>
+                            <a href=whatif_url data-testid="share-whatif">"What if one of its settings were different?"</a>
                         </Show>
                     </div>
                     <p class="note">"Nothing is uploaded: a link holds everything. You can also drop a saved file on the page."</p>

@@ -1,4 +1,4 @@
-//! Puts a figure and its program into one HTML file, from what the site serves anyway.
+//! Bundles a figure and the WASM module into one HTML file, from files that the site already serves.
 
 use std::io::Read as _;
 
@@ -6,43 +6,43 @@ use flate2::Compression;
 use flate2::read::GzEncoder;
 use gloo_net::http::{Request, Response};
 
-use crate::simulator::share::{Program, one_file, program_files};
+use crate::simulator::share::{FigureAssets, asset_file_names, standalone_html};
 use crate::web::browser;
 
-/// Why there is no file.
+/// Why the HTML file couldn't be built.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum FileError {
-    #[error("{file} can\u{2019}t be loaded from this site: {why}")]
-    Missing { file: String, why: String },
+pub(super) enum BundleError {
+    #[error("{file} can\u{2019}t be loaded from this site: {reason}")]
+    Missing { file: String, reason: String },
     #[error("the program can\u{2019}t be packed: {0}")]
     Packing(#[from] std::io::Error),
 }
 
-/// The text of the file. `attributes` are those of the figure.
-pub(super) async fn page(title: &str, attributes: &[(String, String)]) -> Result<String, FileError> {
-    let element = text("ringside.js").await?;
-    let [glue, program] = program_files(&element);
-    let glue = text(glue).await?;
-    let bytes = load(program).await?.binary().await.map_err(|error| missing(program, error))?;
+/// Builds the HTML file. `attributes` are those of the figure element.
+pub(super) async fn build_html(title: &str, attributes: &[(String, String)]) -> Result<String, BundleError> {
+    let element = load_text("ringside.js").await?;
+    let [glue, wasm_file] = asset_file_names(&element);
+    let glue = load_text(glue).await?;
+    let bytes = load(wasm_file).await?.binary().await.map_err(|error| missing(wasm_file, error))?;
     let mut packed = Vec::new();
     GzEncoder::new(&bytes[..], Compression::best()).read_to_end(&mut packed)?;
     let attributes = attributes.iter().map(|(name, value)| (&**name, &**value));
-    Ok(one_file(title, attributes, Program { element: &element, glue: &glue, packed: &packed }))
+    Ok(standalone_html(title, attributes, FigureAssets { element: &element, glue: &glue, packed: &packed }))
 }
 
-async fn text(file: &str) -> Result<String, FileError> {
+async fn load_text(file: &str) -> Result<String, BundleError> {
     load(file).await?.text().await.map_err(|error| missing(file, error))
 }
 
-async fn load(file: &str) -> Result<Response, FileError> {
-    let answer =
-        Request::get(&(browser::site() + file)).send().await.map_err(|error| missing(file, error))?;
-    match answer.ok() {
-        true => Ok(answer),
-        false => Err(missing(file, format!("it answers with status {}", answer.status()))),
+async fn load(file: &str) -> Result<Response, BundleError> {
+    let response =
+        Request::get(&(browser::site_url() + file)).send().await.map_err(|error| missing(file, error))?;
+    match response.ok() {
+        true => Ok(response),
+        false => Err(missing(file, format!("it answers with status {}", response.status()))),
     }
 }
 
-fn missing(file: &str, why: impl ToString) -> FileError {
-    FileError::Missing { file: file.to_owned(), why: why.to_string() }
+fn missing(file: &str, reason: impl ToString) -> BundleError {
+    BundleError::Missing { file: file.to_owned(), reason: reason.to_string() }
 }

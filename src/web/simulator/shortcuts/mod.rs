@@ -5,31 +5,31 @@ pub(super) mod palette;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
-use super::session::LabSession;
-use super::session::open_panels::{Drawer, Side};
+use super::session::SimulatorSession;
+use super::session::open_panels::{DrawerTab, SideTab};
 use crate::sim::Command;
-use crate::simulator::actions::menu::{Target, ring_page_for};
-use crate::simulator::actions::partition::apart;
-use crate::simulator::{Speed, Until};
+use crate::simulator::actions::menu::{MenuTarget, pod_serving_ring};
+use crate::simulator::actions::partition::partition_command;
+use crate::simulator::{Speed, StopCondition};
 
-/// An action for a key, a button or the palette.
+/// A user action, triggered by a key, a button or the command palette.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Action {
-    Toggle,
+pub(super) enum UiAction {
+    TogglePlay,
     Step,
     StepBack,
-    Next,
-    Back,
-    Ahead,
+    NextMilestone,
+    SeekBack,
+    SeekForward,
     ToStart,
     ToEnd,
     Faster,
     Slower,
     SkipIdle,
-    Beliefs,
+    ToggleBeliefs,
     Follow,
-    Side(Side),
-    Drawer(Drawer),
+    OpenSidePanel(SideTab),
+    OpenDrawer(DrawerTab),
     NextObserver,
     TruthObserver,
     Kill,
@@ -47,72 +47,87 @@ pub(super) enum Action {
     UntilSuspected,
     Heal,
     Share,
-    Palette,
-    Sheet,
+    OpenPalette,
+    ToggleHelp,
     Deselect,
 }
 
-/// A row of the table.
+/// A row of `SHORTCUTS`.
 pub(super) struct Shortcut {
     /// The value of [`KeyboardEvent::key`]; empty if there is no key.
     pub(super) key: &'static str,
-    pub(super) what: &'static str,
+    pub(super) description: &'static str,
     pub(super) group: &'static str,
-    pub(super) action: Action,
+    pub(super) action: UiAction,
 }
 
-const fn line(group: &'static str, key: &'static str, what: &'static str, action: Action) -> Shortcut {
-    Shortcut { key, what, group, action }
+const fn shortcut(
+    group: &'static str,
+    key: &'static str,
+    description: &'static str,
+    action: UiAction,
+) -> Shortcut {
+    Shortcut { key, description, group, action }
 }
 
-/// The table, in the order of the help sheet.
+/// In the order of the help sheet.
 pub(super) const SHORTCUTS: &[Shortcut] = &[
-    line("Time", " ", "Play or pause", Action::Toggle),
-    line("Time", ".", "One event forward", Action::Step),
-    line("Time", ",", "One event back", Action::StepBack),
-    line("Time", "n", "Next interesting event", Action::Next),
-    line("Time", "l", "10 s forward", Action::Ahead),
-    line("Time", "j", "10 s back", Action::Back),
-    line("Time", "Home", "To the start", Action::ToStart),
-    line("Time", "End", "To the end of the scenario", Action::ToEnd),
-    line("Time", "]", "Faster", Action::Faster),
-    line("Time", "[", "Slower", Action::Slower),
-    line("Time", "i", "Skip idle time on or off", Action::SkipIdle),
-    line("Run until", "", "a push fails", Action::UntilFailedPush),
-    line("Run until", "", "a query fails", Action::UntilFailedQuery),
-    line("Run until", "w", "pushes and queries work again", Action::UntilServed),
-    line("Run until", "", "all copies of the ring agree", Action::UntilAgreement),
-    line("Run until", "", "any node sees the selected instance as UNHEALTHY", Action::UntilUnhealthy),
-    line("Run until", "", "any node suspects the selected one", Action::UntilSuspected),
-    line("Pictures", "2", "Who believes what", Action::Beliefs),
-    line("Pictures", "", "Follow one heartbeat", Action::Follow),
-    line("Pictures", "", "Scenarios", Action::Side(Side::Scenario)),
-    line("Pictures", "", "Settings of the cluster, and its YAML", Action::Side(Side::Settings)),
-    line("Pictures", "", "Faults and commands", Action::Side(Side::Commands)),
-    line("Pictures", "", "All nodes as a table", Action::Drawer(Drawer::Nodes)),
-    line("Pictures", "", "Logs", Action::Drawer(Drawer::Log)),
-    line("Pictures", "", "Charts", Action::Drawer(Drawer::Charts)),
-    line("Pictures", "", "Loki's pages: /ring, /memberlist, /metrics, /ready", Action::Drawer(Drawer::Pages)),
-    line("Pictures", "o", "Switch to the next node's view", Action::NextObserver),
-    line("Pictures", "O", "See the cluster as it really is", Action::TruthObserver),
-    line("Selected node", "k", "Kill it (kill -9)", Action::Kill),
-    line("Selected node", "t", "Stop it (SIGTERM)", Action::Terminate),
-    line("Selected node", "s", "Start it", Action::Start),
-    line("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", Action::Pause),
-    line("Selected node", "f", "Forget its entry on the observer's ring page", Action::Forget),
-    line("Selected node", "Escape", "Clear the selection", Action::Deselect),
-    line(
+    shortcut("Time", " ", "Play or pause", UiAction::TogglePlay),
+    shortcut("Time", ".", "One event forward", UiAction::Step),
+    shortcut("Time", ",", "One event back", UiAction::StepBack),
+    shortcut("Time", "n", "Next interesting event", UiAction::NextMilestone),
+    shortcut("Time", "l", "10 s forward", UiAction::SeekForward),
+    shortcut("Time", "j", "10 s back", UiAction::SeekBack),
+    shortcut("Time", "Home", "To the start", UiAction::ToStart),
+    shortcut("Time", "End", "To the end of the scenario", UiAction::ToEnd),
+    shortcut("Time", "]", "Faster", UiAction::Faster),
+    shortcut("Time", "[", "Slower", UiAction::Slower),
+    shortcut("Time", "i", "Skip idle time on or off", UiAction::SkipIdle),
+    shortcut("Run until", "", "a push fails", UiAction::UntilFailedPush),
+    shortcut("Run until", "", "a query fails", UiAction::UntilFailedQuery),
+    shortcut("Run until", "w", "pushes and queries work again", UiAction::UntilServed),
+    shortcut("Run until", "", "all copies of the ring agree", UiAction::UntilAgreement),
+    shortcut("Run until", "", "any node sees the selected instance as UNHEALTHY", UiAction::UntilUnhealthy),
+    shortcut("Run until", "", "any node suspects the selected one", UiAction::UntilSuspected),
+    shortcut("Pictures", "2", "Who believes what", UiAction::ToggleBeliefs),
+    shortcut("Pictures", "", "Follow one heartbeat", UiAction::Follow),
+    shortcut("Pictures", "", "Scenarios", UiAction::OpenSidePanel(SideTab::Scenario)),
+    shortcut(
+        "Pictures",
+        "",
+        "Settings of the cluster, and its YAML",
+        UiAction::OpenSidePanel(SideTab::Settings),
+    ),
+    shortcut("Pictures", "", "Faults and commands", UiAction::OpenSidePanel(SideTab::Commands)),
+    shortcut("Pictures", "", "All nodes as a table", UiAction::OpenDrawer(DrawerTab::Nodes)),
+    shortcut("Pictures", "", "Logs", UiAction::OpenDrawer(DrawerTab::Log)),
+    shortcut("Pictures", "", "Charts", UiAction::OpenDrawer(DrawerTab::Charts)),
+    shortcut(
+        "Pictures",
+        "",
+        "Loki's pages: /ring, /memberlist, /metrics, /ready",
+        UiAction::OpenDrawer(DrawerTab::Pages),
+    ),
+    shortcut("Pictures", "o", "Switch to the next node's view", UiAction::NextObserver),
+    shortcut("Pictures", "O", "See the cluster as it really is", UiAction::TruthObserver),
+    shortcut("Selected node", "k", "Kill it (kill -9)", UiAction::Kill),
+    shortcut("Selected node", "t", "Stop it (SIGTERM)", UiAction::Terminate),
+    shortcut("Selected node", "s", "Start it", UiAction::Start),
+    shortcut("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::Pause),
+    shortcut("Selected node", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
+    shortcut("Selected node", "Escape", "Clear the selection", UiAction::Deselect),
+    shortcut(
         "Run",
         "",
         "Lose or cut a zone, the network, DNS or the ring store\u{2026}",
-        Action::Side(Side::Commands),
+        UiAction::OpenSidePanel(SideTab::Commands),
     ),
-    line("Run", "h", "Heal the network", Action::Heal),
-    line("Run", "b", "Start a branch here", Action::Fork),
-    line("Run", "u", "Undo", Action::Undo),
-    line("Run", "", "Share this moment", Action::Share),
-    line("Help", "?", "Show this help", Action::Sheet),
-    line("Help", "Control+k", "Find a command", Action::Palette),
+    shortcut("Run", "h", "Heal the network", UiAction::Heal),
+    shortcut("Run", "b", "Start a branch here", UiAction::Fork),
+    shortcut("Run", "u", "Undo", UiAction::Undo),
+    shortcut("Run", "", "Share this moment", UiAction::Share),
+    shortcut("Help", "?", "Show this help", UiAction::ToggleHelp),
+    shortcut("Help", "Control+k", "Find a command", UiAction::OpenPalette),
 ];
 
 /// How a key is written in the help sheet.
@@ -125,13 +140,13 @@ pub(super) fn key_name(key: &str) -> &str {
     }
 }
 
-/// The action for a key, unless the reader is typing.
-pub(super) fn action_of(event: &KeyboardEvent) -> Option<Action> {
+/// The action bound to a key event, if any.
+pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<UiAction> {
     let key = event.key();
     if event.ctrl_key() || event.meta_key() {
         return match key.as_str() {
-            "k" => Some(Action::Palette),
-            "z" => Some(Action::Undo),
+            "k" => Some(UiAction::OpenPalette),
+            "z" => Some(UiAction::Undo),
             _ => None,
         };
     }
@@ -141,146 +156,159 @@ pub(super) fn action_of(event: &KeyboardEvent) -> Option<Action> {
     SHORTCUTS.iter().find(|shortcut| shortcut.key == key).map(|shortcut| shortcut.action)
 }
 
-impl LabSession {
-    /// Runs an action.
-    pub(super) fn run(self, action: Action) {
+impl SimulatorSession {
+    pub(super) fn run(self, action: UiAction) {
         match action {
-            Action::Toggle => self.change(|lab| lab.toggle()),
-            Action::Step => self.change(|lab| lab.step()),
-            Action::StepBack => self.change(|lab| lab.step_back()),
-            Action::Next => self.change(|lab| lab.run_until(Until::NextMilestone)),
-            Action::Ahead => self.change(|lab| lab.seek_by(10)),
-            Action::Back => self.change(|lab| lab.seek_by(-10)),
-            Action::ToStart => self.change(|lab| lab.seek(crate::base::time::Instant::START)),
-            Action::ToEnd => self.change(|lab| lab.seek_end()),
-            Action::Faster => self.speed(|speed| speed.faster()),
-            Action::Slower => self.speed(|speed| speed.slower()),
-            Action::SkipIdle => self.change(|lab| lab.clock.skips_idle = !lab.clock.skips_idle),
-            Action::Beliefs => {
+            UiAction::TogglePlay => self.change(|simulator| simulator.toggle_playing()),
+            UiAction::Step => self.change(|simulator| simulator.step()),
+            UiAction::StepBack => self.change(|simulator| simulator.step_back()),
+            UiAction::NextMilestone => {
+                self.change(|simulator| simulator.run_until(StopCondition::NextMilestone))
+            }
+            UiAction::SeekForward => self.change(|simulator| simulator.seek_by(10)),
+            UiAction::SeekBack => self.change(|simulator| simulator.seek_by(-10)),
+            UiAction::ToStart => self.change(|simulator| simulator.seek(crate::base::time::Instant::START)),
+            UiAction::ToEnd => self.change(|simulator| simulator.seek_end()),
+            UiAction::Faster => self.change_speed(|speed| speed.faster()),
+            UiAction::Slower => self.change_speed(|speed| speed.slower()),
+            UiAction::SkipIdle => {
+                self.change(|simulator| simulator.clock.skips_idle = !simulator.clock.skips_idle)
+            }
+            UiAction::ToggleBeliefs => {
                 self.beliefs.update(|shown| *shown = !*shown);
-                self.changed();
+                self.mark_changed();
             }
-            Action::Follow if self.unfollow() => {}
-            Action::Follow => self.follow(None),
-            Action::Side(side) => self.side.set(Some(side)),
-            Action::Drawer(drawer) => self.drawer.set(Some(drawer)),
-            Action::NextObserver => self.next_observer(),
-            Action::TruthObserver => self.observe(None),
-            Action::Kill => self.on_node(|pod| Command::Kill { pod, dark: false }),
-            Action::Terminate => self.on_node(|pod| Command::Terminate { pod }),
-            Action::Start => self.on_node(|pod| Command::Start { pod, rename: None, address: None }),
-            Action::Pause => self.pause_or_resume(),
-            Action::Forget => self.forget(),
-            Action::Fork => self.change(|lab| lab.fork()),
-            Action::Undo => self.undo(),
-            Action::UntilFailedPush => self.change(|lab| lab.run_until(Until::FirstFailedPush)),
-            Action::UntilFailedQuery => self.change(|lab| lab.run_until(Until::FirstFailedQuery)),
-            Action::UntilServed => self.change(|lab| lab.run_until(Until::Served)),
-            Action::UntilAgreement => self.change(|lab| lab.run_until(Until::ViewsAgree)),
-            Action::UntilUnhealthy => self.until_node(|id| Until::Unhealthy { id }),
-            Action::UntilSuspected => self.until_node(|pod| Until::Suspected { pod }),
-            Action::Heal => {
-                self.command(vec![Command::Heal {}]);
+            UiAction::Follow if self.unfollow() => {}
+            UiAction::Follow => self.follow(None),
+            UiAction::OpenSidePanel(side) => self.side.set(Some(side)),
+            UiAction::OpenDrawer(drawer) => self.drawer.set(Some(drawer)),
+            UiAction::NextObserver => self.next_observer(),
+            UiAction::TruthObserver => self.set_observer(None),
+            UiAction::Kill => self.run_on_selected(|pod| Command::Kill { pod, dark: false }),
+            UiAction::Terminate => self.run_on_selected(|pod| Command::Terminate { pod }),
+            UiAction::Start => {
+                self.run_on_selected(|pod| Command::Start { pod, rename: None, address: None })
             }
-            Action::Share => self.sharing.set(true),
-            Action::Palette => self.palette.set(true),
-            Action::Sheet => self.sheet.update(|open| *open = !*open),
-            Action::Deselect if self.unfollow() => {}
-            Action::Deselect => {
-                self.sheet.set(false);
-                self.select(Target::default());
+            UiAction::Pause => self.pause_or_resume(),
+            UiAction::Forget => self.forget_selected(),
+            UiAction::Fork => self.change(|simulator| simulator.fork()),
+            UiAction::Undo => self.undo(),
+            UiAction::UntilFailedPush => {
+                self.change(|simulator| simulator.run_until(StopCondition::FirstFailedPush))
+            }
+            UiAction::UntilFailedQuery => {
+                self.change(|simulator| simulator.run_until(StopCondition::FirstFailedQuery))
+            }
+            UiAction::UntilServed => self.change(|simulator| simulator.run_until(StopCondition::Served)),
+            UiAction::UntilAgreement => {
+                self.change(|simulator| simulator.run_until(StopCondition::ViewsAgree))
+            }
+            UiAction::UntilUnhealthy => self.run_until_selected(|id| StopCondition::Unhealthy { id }),
+            UiAction::UntilSuspected => self.run_until_selected(|pod| StopCondition::Suspected { pod }),
+            UiAction::Heal => {
+                self.send_commands(vec![Command::Heal {}]);
+            }
+            UiAction::Share => self.is_share_open.set(true),
+            UiAction::OpenPalette => self.is_palette_open.set(true),
+            UiAction::ToggleHelp => self.is_help_open.update(|open| *open = !*open),
+            UiAction::Deselect if self.unfollow() => {}
+            UiAction::Deselect => {
+                self.is_help_open.set(false);
+                self.select(MenuTarget::default());
             }
         }
     }
 
-    /// Goes along the timeline if an arrow key asks for it: a second, or ten with Shift. Returns whether it did.
-    pub(super) fn go_along(self, event: &KeyboardEvent) -> bool {
+    /// Handles the left and right arrow keys by seeking one second, or ten with Shift. Returns whether the
+    /// event was handled.
+    pub(super) fn seek_with_arrow_key(self, event: &KeyboardEvent) -> bool {
         let seconds = if event.shift_key() { 10 } else { 1 };
-        let by = match event.key().as_str() {
+        let offset_secs = match event.key().as_str() {
             "ArrowRight" => seconds,
             "ArrowLeft" => -seconds,
             _ => return false,
         };
-        self.change(|lab| lab.seek_by(by));
+        self.change(|simulator| simulator.seek_by(offset_secs));
         true
     }
 
-    pub(super) fn speed(self, change: impl FnOnce(Speed) -> Speed) {
-        self.change(|lab| lab.choose_speed(change(lab.speed())));
-        let speed = self.with(|state| state.lab.speed().to_string()).unwrap_or_default();
-        self.say(speed);
+    pub(super) fn change_speed(self, change: impl FnOnce(Speed) -> Speed) {
+        self.change(|simulator| simulator.choose_speed(change(simulator.speed())));
+        let speed = self.with(|state| state.simulator.speed().to_string()).unwrap_or_default();
+        self.announce(speed);
     }
 
-    /// Parts pods from all others.
-    pub(super) fn part(self, pods: &[u32]) {
-        if let Some(command) = self.with(|state| apart(state.lab.simulation(), pods)) {
-            self.command(vec![command]);
+    /// Partitions the network between these pods and all others.
+    pub(super) fn isolate(self, pods: &[u32]) {
+        if let Some(command) = self.with(|state| partition_command(state.simulator.simulation(), pods)) {
+            self.send_commands(vec![command]);
         }
     }
 
     fn undo(self) {
-        let could = self.with(|state| state.lab.can_undo()) == Some(true);
-        self.change(|lab| lab.undo());
-        self.say(if could { "Undone." } else { "There is nothing to undo." });
+        let could_undo = self.with(|state| state.simulator.can_undo()) == Some(true);
+        self.change(|simulator| simulator.undo());
+        self.announce(if could_undo { "Undone." } else { "There is nothing to undo." });
     }
 
     fn selected_name(self) -> Option<String> {
         let node = self.selection.get_untracked().node();
-        let name = node.and_then(|node| self.with(|state| state.name(node))?);
+        let name = node.and_then(|node| self.with(|state| state.pod_name(node))?);
         if name.is_none() {
-            self.say("Select a node first.");
+            self.announce("Select a node first.");
         }
         name
     }
 
-    fn on_node(self, command: impl FnOnce(String) -> Command) {
+    fn run_on_selected(self, command: impl FnOnce(String) -> Command) {
         if let Some(name) = self.selected_name() {
-            self.command(vec![command(name)]);
+            self.send_commands(vec![command(name)]);
         }
     }
 
     fn pause_or_resume(self) {
         let node = self.selection.get_untracked().node().unwrap_or(u32::MAX) as usize;
         let is_paused =
-            self.with(|state| state.lab.simulation().pods.get(node).is_some_and(|pod| pod.paused));
+            self.with(|state| state.simulator.simulation().pods.get(node).is_some_and(|pod| pod.paused));
         match is_paused {
-            Some(true) => self.on_node(|pod| Command::Resume { pod }),
-            _ => self.on_node(|pod| Command::Pause { pod }),
+            Some(true) => self.run_on_selected(|pod| Command::Resume { pod }),
+            _ => self.run_on_selected(|pod| Command::Pause { pod }),
         }
     }
 
-    fn until_node(self, until: impl FnOnce(String) -> Until) {
+    fn run_until_selected(self, condition: impl FnOnce(String) -> StopCondition) {
         if let Some(name) = self.selected_name() {
-            self.change(|lab| lab.run_until(until(name)));
+            self.change(|simulator| simulator.run_until(condition(name)));
         }
     }
 
-    /// Uses the observer's ring page, or for the true state that of the first process with a ring.
-    fn forget(self) {
+    /// Forgets the selected pod's entry through the observer's `/ring`, or without an observer through that
+    /// of the first process with a ring.
+    fn forget_selected(self) {
         let Some(id) = self.selected_name() else { return };
         let observer = self.observer.get_untracked();
         let via = self.with(|state| {
-            let simulation = state.lab.simulation();
-            let chosen = observer.and_then(|pod| simulation.pods.get(pod as usize));
-            chosen.or_else(|| ring_page_for(&id, simulation)).map(|pod| pod.name.to_string())
+            let simulation = state.simulator.simulation();
+            let observer_pod = observer.and_then(|pod| simulation.pods.get(pod as usize));
+            observer_pod.or_else(|| pod_serving_ring(&id, simulation)).map(|pod| pod.name.to_string())
         });
         if let Some(Some(via)) = via {
-            self.command(vec![Command::Forget { via, ring: "ingester".into(), id }]);
+            self.send_commands(vec![Command::Forget { via, ring: "ingester".into(), id }]);
         }
     }
 
     /// Switches the observer; `None` is the true state.
-    pub(super) fn observe(self, observer: Option<u32>) {
+    pub(super) fn set_observer(self, observer: Option<u32>) {
         self.observer.set(observer);
-        self.changed();
-        let name = observer.and_then(|pod| self.with(|state| state.name(pod))?);
-        self.say(name.map_or("As it really is".into(), |name| format!("As {name} sees it")));
+        self.mark_changed();
+        let name = observer.and_then(|pod| self.with(|state| state.pod_name(pod))?);
+        self.announce(name.map_or("As it really is".into(), |name| format!("As {name} sees it")));
     }
 
     fn next_observer(self) {
-        let now = self.observer.get_untracked();
-        let count = self.with(|state| state.lab.simulation().pods.len() as u32).unwrap_or(0);
-        self.observe(match now {
+        let current = self.observer.get_untracked();
+        let count = self.with(|state| state.simulator.simulation().pods.len() as u32).unwrap_or(0);
+        self.set_observer(match current {
             None if count > 0 => Some(0),
             Some(pod) if pod + 1 < count => Some(pod + 1),
             _ => None,
@@ -288,17 +316,17 @@ impl LabSession {
     }
 
     /// Selects the next or previous node.
-    pub(super) fn step_node(self, by: i64) {
-        let now = self.selection.get_untracked().node();
-        let names = self.with(|state| {
+    pub(super) fn select_adjacent_node(self, step: i64) {
+        let current = self.selection.get_untracked().node();
+        let selection = self.with(|state| {
             let count = state.snapshot.nodes.len() as i64;
-            let from = now.map_or(if by > 0 { -1 } else { 0 }, i64::from);
-            let next = (count > 0).then(|| (from + by).rem_euclid(count) as u32)?;
-            Some((next, super::stage::text_alternative::node_words(&state.snapshot, next)))
+            let from = current.map_or(if step > 0 { -1 } else { 0 }, i64::from);
+            let next = (count > 0).then(|| (from + step).rem_euclid(count) as u32)?;
+            Some((next, super::stage::text_alternative::describe_node(&state.snapshot, next)))
         });
-        if let Some(Some((next, words))) = names {
-            self.select(Target::Node(next));
-            self.say(words);
+        if let Some(Some((next, description))) = selection {
+            self.select(MenuTarget::Node(next));
+            self.announce(description);
         }
     }
 }

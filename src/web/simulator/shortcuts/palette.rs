@@ -1,93 +1,92 @@
-//! The command palette and the help sheet, from the same table.
+//! The command palette and the help sheet, both built from `SHORTCUTS`.
 
 use leptos::html::Input;
 use leptos::prelude::*;
 
-use super::{Action, SHORTCUTS, Shortcut, key_name};
+use super::{SHORTCUTS, Shortcut, UiAction, key_name};
 use crate::base::time::Instant;
-use crate::web::simulator::session::LabSession;
-use crate::web::simulator::session::open_panels::Side;
+use crate::web::simulator::session::SimulatorSession;
+use crate::web::simulator::session::open_panels::SideTab;
 
-/// What is found for a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Found {
-    /// A row of the table.
+enum PaletteMatch {
+    /// An index into `SHORTCUTS`.
     Command(usize),
     /// The text is a time, such as `0:50`.
     Time(Instant),
 }
 
-/// What people also type when they mean a command, beside the words of its row.
-const ALSO: &[(Action, &str)] = &[
-    (Action::Heal, "repair mend"),
-    (Action::Kill, "sigkill crash"),
-    (Action::Follow, "gossip message"),
-    (Action::Side(Side::Commands), "partition split"),
-    (Action::Side(Side::Settings), "zone awareness replication factor tokens scale"),
+/// Extra search keywords for some actions, besides their descriptions.
+const EXTRA_KEYWORDS: &[(UiAction, &str)] = &[
+    (UiAction::Heal, "repair mend"),
+    (UiAction::Kill, "sigkill crash"),
+    (UiAction::Follow, "gossip message"),
+    (UiAction::OpenSidePanel(SideTab::Commands), "partition split"),
+    (UiAction::OpenSidePanel(SideTab::Settings), "zone awareness replication factor tokens scale"),
 ];
 
-/// Finds a command by its words.
+/// The dialog that finds a command by keywords.
 #[component]
-pub(crate) fn Palette() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(crate) fn CommandPalette() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let text = RwSignal::new(String::new());
-    let at = RwSignal::new(0_usize);
+    let highlighted = RwSignal::new(0_usize);
     let input = NodeRef::<Input>::new();
-    let found = Memo::new(move |_| text.with(|text| matching(text)));
+    let results = Memo::new(move |_| text.with(|text| find_matches(text)));
     Effect::new(move || {
-        if session.palette.get() {
+        if session.is_palette_open.get() {
             text.set(String::new());
-            at.set(0);
+            highlighted.set(0);
             if let Some(input) = input.get() {
                 let _ = input.focus();
             }
         }
     });
-    let run = move |place: usize| {
-        let chosen = found.with_untracked(|found| found.get(place).copied());
-        session.palette.set(false);
+    let run = move |row: usize| {
+        let chosen = results.with_untracked(|results| results.get(row).copied());
+        session.is_palette_open.set(false);
         match chosen {
-            Some(Found::Command(place)) => session.run(SHORTCUTS[place].action),
-            Some(Found::Time(at)) => session.go_to(at),
+            Some(PaletteMatch::Command(index)) => session.run(SHORTCUTS[index].action),
+            Some(PaletteMatch::Time(at)) => session.go_to(at),
             None => {}
         }
     };
-    let keys = move |event: leptos::ev::KeyboardEvent| {
-        let count = found.with_untracked(Vec::len).max(1);
+    let on_key_down = move |event: leptos::ev::KeyboardEvent| {
+        let count = results.with_untracked(Vec::len).max(1);
         match event.key().as_str() {
-            "ArrowDown" => at.update(|at| *at = (*at + 1) % count),
-            "ArrowUp" => at.update(|at| *at = (*at + count - 1) % count),
-            "Enter" => run(at.get_untracked()),
-            "Escape" => session.palette.set(false),
+            "ArrowDown" => highlighted.update(|row| *row = (*row + 1) % count),
+            "ArrowUp" => highlighted.update(|row| *row = (*row + count - 1) % count),
+            "Enter" => run(highlighted.get_untracked()),
+            "Escape" => session.is_palette_open.set(false),
             _ => return,
         }
         event.prevent_default();
         event.stop_propagation();
     };
     view! {
-        <Show when=move || session.palette.get()>
-            <div class="veil" on:click=move |_| session.palette.set(false)></div>
+        <Show when=move || session.is_palette_open.get()>
+            <div class="veil" on:click=move |_| session.is_palette_open.set(false)></div>
             <div class="lab-palette" role="dialog" aria-modal="true" aria-label="Find a command">
                 <input type="text" node_ref=input data-testid="palette" role="combobox" aria-expanded="true" aria-autocomplete="list"
                     aria-controls="lab-palette-list" aria-label="Command"
-                    aria-activedescendant=move || format!("lab-palette-{}", at.get())
+                    aria-activedescendant=move || format!("lab-palette-{}", highlighted.get())
                     placeholder="Type what you want to do"
                     prop:value=move || text.get()
-                    on:input=move |event| { text.set(event_target_value(&event)); at.set(0); }
-                    on:keydown=keys />
+                    on:input=move |event| { text.set(event_target_value(&event)); highlighted.set(0); }
+                    on:keydown=on_key_down />
                 <ul role="listbox" id="lab-palette-list" aria-label="Commands">
-                    {move || found.get().into_iter().zip(0..).map(|(found, row)| {
-                        let (group, what, key) = match found {
-                            Found::Command(place) => {
-                                let Shortcut { key, what, group, .. } = &SHORTCUTS[place];
-                                (*group, (*what).to_owned(), *key)
+                    {move || results.get().into_iter().zip(0..).map(|(result, row)| {
+                        let (group, description, key) = match result {
+                            PaletteMatch::Command(index) => {
+                                let Shortcut { key, description, group, .. } = &SHORTCUTS[index];
+                                (*group, (*description).to_owned(), *key)
                             }
-                            Found::Time(at) => ("Time", format!("Go to {}", at.on_watch(0)), ""),
+                            PaletteMatch::Time(at) => ("Time", format!("Go to {}", at.format_stopwatch(0)), ""),
                         };
                         view! {
-                            <li role="option" id=format!("lab-palette-{row}") aria-selected=move || (at.get() == row).to_string()
+                            <li role="option" id=format!("lab-palette-{row}") aria-selected=move || (highlighted.get() == row).to_string()
                                 on:click=move |_| run(row)>
-                                <span class="soft">{group}" "</span>{what}{(!key.is_empty()).then(|| view! { <kbd>{key_name(key)}</kbd> })}
+                                <span class="soft">{group}" "</span>{description}{(!key.is_empty()).then(|| view! { <kbd>{key_name(key)}</kbd> })}
                             </li>
                         }
                     }).collect_view()}
@@ -97,54 +96,58 @@ pub(crate) fn Palette() -> impl IntoView {
     }
 }
 
-/// The time that a text names, and the rows that have all its words.
-fn matching(text: &str) -> Vec<Found> {
+/// The time that `text` names, if any, and the shortcuts that match all its words.
+fn find_matches(text: &str) -> Vec<PaletteMatch> {
     let words = Vec::from_iter(text.split_whitespace().map(str::to_lowercase));
-    let fits = |shortcut: &Shortcut| {
-        let also = ALSO.iter().filter(|(action, _)| *action == shortcut.action).map(|(_, also)| *also);
-        let line = [shortcut.group, shortcut.what]
+    let is_match = |shortcut: &Shortcut| {
+        let keywords = EXTRA_KEYWORDS
+            .iter()
+            .filter(|(action, _)| *action == shortcut.action)
+            .map(|(_, keywords)| *keywords);
+        let haystack = [shortcut.group, shortcut.description]
             .into_iter()
-            .chain(also)
+            .chain(keywords)
             .collect::<Vec<_>>()
             .join(" ")
             .to_lowercase();
-        words.iter().all(|word| line.contains(word.as_str())) && shortcut.action != Action::Palette
+        words.iter().all(|word| haystack.contains(word.as_str())) && shortcut.action != UiAction::OpenPalette
     };
-    let commands = SHORTCUTS.iter().enumerate().filter(|(_, shortcut)| fits(shortcut));
-    let time = Instant::read(text).map(Found::Time);
-    time.into_iter().chain(commands.map(|(place, _)| Found::Command(place))).collect()
+    let commands = SHORTCUTS.iter().enumerate().filter(|(_, shortcut)| is_match(shortcut));
+    let time = Instant::parse(text).map(PaletteMatch::Time);
+    time.into_iter().chain(commands.map(|(index, _)| PaletteMatch::Command(index))).collect()
 }
 
 #[component]
-pub(crate) fn Sheet() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(crate) fn HelpSheet() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let close = NodeRef::<leptos::html::Button>::new();
     Effect::new(move || {
-        if session.sheet.get()
+        if session.is_help_open.get()
             && let Some(close) = close.get()
         {
             let _ = close.focus();
         }
     });
-    let keys = Vec::from_iter(SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()));
-    let groups = keys.chunk_by(|one, next| one.group == next.group);
-    let groups = StoredValue::new(Vec::from_iter(groups.map(|lines| (lines[0].group, lines.to_vec()))));
+    let bound_shortcuts = Vec::from_iter(SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()));
+    let groups = bound_shortcuts.chunk_by(|a, b| a.group == b.group);
+    let groups =
+        StoredValue::new(Vec::from_iter(groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec()))));
     view! {
-        <Show when=move || session.sheet.get()>
-            <div class="veil" on:click=move |_| session.sheet.set(false)></div>
+        <Show when=move || session.is_help_open.get()>
+            <div class="veil" on:click=move |_| session.is_help_open.set(false)></div>
             <div class="lab-sheet" role="dialog" aria-modal="true" aria-label="Shortcuts" data-testid="sheet"
-                on:keydown=move |event| if event.key() == "Escape" { session.sheet.set(false); event.stop_propagation(); }>
+                on:keydown=move |event| if event.key() == "Escape" { session.is_help_open.set(false); event.stop_propagation(); }>
                 <div class="row spread">
                     <h2>"Shortcuts"</h2>
-                    <button type="button" node_ref=close on:click=move |_| session.sheet.set(false)>"Close"</button>
+                    <button type="button" node_ref=close on:click=move |_| session.is_help_open.set(false)>"Close"</button>
                 </div>
                 <div class="lab-sheet-groups">
-                    {groups.get_value().into_iter().map(|(group, lines)| view! {
+                    {groups.get_value().into_iter().map(|(group, shortcuts)| view! {
                         <section>
                             <h3>{group}</h3>
                             <dl>
-                                {lines.into_iter().map(|line| view! {
-                                    <div><dt><kbd>{key_name(line.key)}</kbd></dt><dd>{line.what}</dd></div>
+                                {shortcuts.into_iter().map(|shortcut| view! {
+                                    <div><dt><kbd>{key_name(shortcut.key)}</kbd></dt><dd>{shortcut.description}</dd></div>
                                 }).collect_view()}
                             </dl>
                         </section>

@@ -1,17 +1,17 @@
-//! Following one heartbeat, and the button on the picture for it.
+//! Starts and stops following a heartbeat, and provides the button for that.
 
 use leptos::prelude::*;
 
 use crate::web::browser;
-use crate::web::simulator::session::LabSession;
+use crate::web::simulator::session::SimulatorSession;
 
-/// Follows the heartbeat of the selected ingester, or else of one that runs; and ends that.
+/// Toggles following the heartbeat of the selected ingester, or else of any running one.
 #[component]
 pub(crate) fn FollowButton() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     let is_following = Memo::new(move |_| {
         session.edits.track();
-        session.read(|state| state.lab.is_following()) == Some(true)
+        session.read(|state| state.simulator.is_following()) == Some(true)
     });
     view! {
         <button type="button" data-testid="follow" aria-pressed=move || is_following.get().to_string()
@@ -22,16 +22,19 @@ pub(crate) fn FollowButton() -> impl IntoView {
     }
 }
 
-impl LabSession {
-    /// Follows the next heartbeat of an ingester; without a name, of the selected one or one that runs.
+impl SimulatorSession {
+    /// Follows the next heartbeat of the named ingester. Without a name, uses the selected ingester or any
+    /// running one.
     pub(crate) fn follow(self, name: Option<&str>) {
         let selected = self.selection.get_untracked().node();
         let chosen = self.with(|state| match name {
-            Some(name) => state.pod(name).map(|_| name.into()),
-            None => state.lab.followable(selected),
+            Some(name) => state.pod_index(name).map(|_| name.into()),
+            None => state.simulator.followable_pod(selected),
         });
         match chosen.flatten() {
-            Some(name) => self.change(|lab| lab.follow_now(&name, !browser::wants_less_motion())),
+            Some(name) => {
+                self.change(|simulator| simulator.follow_now(&name, !browser::prefers_reduced_motion()))
+            }
             None => self.problem.set(Some(match name {
                 Some(name) => format!("There is no {name} whose heartbeat could be followed."),
                 None => "No ingester gossips about its ring now, so there is no heartbeat to follow.".into(),
@@ -39,11 +42,11 @@ impl LabSession {
         }
     }
 
-    /// Follows nothing any more; whether something was followed.
+    /// Stops following. Returns whether a heartbeat was being followed.
     pub(crate) fn unfollow(self) -> bool {
-        let was_following = self.with(|state| state.lab.is_following()) == Some(true);
+        let was_following = self.with(|state| state.simulator.is_following()) == Some(true);
         if was_following {
-            self.change(|lab| lab.follow(None));
+            self.change(|simulator| simulator.follow(None));
         }
         was_following
     }

@@ -1,4 +1,4 @@
-//! The picture of the present moment as a file: as SVG, and as PNG at twice its size.
+//! Exports the current diagram as SVG, or as PNG at twice its size.
 
 use leptos::prelude::GetUntracked;
 use wasm_bindgen::JsCast;
@@ -6,48 +6,55 @@ use web_sys::CanvasRenderingContext2d;
 
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
-use crate::draw::svg::{self, Colours};
+use crate::draw::svg::{self, SvgColours};
 use crate::draw::{Interaction, palette};
 use crate::loki::Labels;
-use crate::simulator::view::cluster_picture::ClusterPicture;
-use crate::simulator::view::ring_view::Traced;
-use crate::web::simulator::session::LabSession;
+use crate::simulator::view::cluster_picture::ClusterDiagram;
+use crate::simulator::view::ring_view::StreamSelection;
+use crate::web::simulator::session::SimulatorSession;
 use crate::web::{browser, canvas2d};
 
-/// As wide as the text of a handbook, where its letters keep their size.
+/// As wide as a typical documentation page, so that the labels aren't scaled there.
 const SIZE: Size = Size { width: 720.0, height: 560.0 };
-const RATIO: f64 = 2.0;
+const PNG_PIXEL_RATIO: f64 = 2.0;
 
-/// What the reader sees of the cluster, without the pointer's marks.
-fn scene(session: LabSession) -> Option<(Scene, String)> {
+/// The cluster diagram without hover effects, and the scenario's title.
+fn build_scene(session: SimulatorSession) -> Option<(Scene, String)> {
     let labels = Labels::parse(&session.labels.get_untracked()).unwrap_or_default();
     let tenant = session.tenant.get_untracked();
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().node());
     session.with(|state| {
-        let mut picture = ClusterPicture::new(Traced { tenant, labels });
-        picture.observe(state.lab.simulation(), observer, state.window());
+        let mut picture = ClusterDiagram::new(StreamSelection { tenant, labels });
+        picture.observe(state.simulator.simulation(), observer, state.message_window());
         let mut scene = Scene::default();
         picture.paint(&Interaction { node, ..Interaction::default() }, SIZE, &mut scene);
-        (scene, state.lab.current().scenario().title)
+        (scene, state.simulator.current().scenario().title)
     })
 }
 
-/// The picture in the colours of light or dark pages.
-pub(crate) fn svg(session: LabSession, is_dark: bool) -> Option<String> {
-    let (scene, title) = scene(session)?;
-    Some(svg::write(&scene, SIZE, &title, Colours::Table(&palette::of_theme(is_dark))))
+/// Renders the diagram in the light or dark theme.
+pub(crate) fn render_svg(session: SimulatorSession, is_dark: bool) -> Option<String> {
+    let (scene, title) = build_scene(session)?;
+    Some(svg::render_svg(&scene, SIZE, &title, SvgColours::Table(&palette::theme_colours(is_dark))))
 }
 
-/// Saves `NAME.png`.
-pub(crate) fn save_png(session: LabSession, name: &str, is_dark: bool) {
-    let Some((mut scene, _)) = scene(session) else { return };
-    scene.pixel_ratio = RATIO;
-    let Some(canvas) = browser::new_canvas(SIZE.width, SIZE.height, RATIO) else { return };
+/// Saves the diagram as `{name}.png`.
+pub(crate) fn save_png(session: SimulatorSession, name: &str, is_dark: bool) {
+    let Some((mut scene, _)) = build_scene(session) else { return };
+    scene.pixel_ratio = PNG_PIXEL_RATIO;
+    let Some(canvas) = browser::new_canvas(SIZE.width, SIZE.height, PNG_PIXEL_RATIO) else { return };
     let context = canvas.get_context("2d").ok().flatten();
     let Some(context) = context.and_then(|context| context.dyn_into::<CanvasRenderingContext2d>().ok())
     else {
         return;
     };
-    canvas2d::draw(&context, &scene, &palette::of_theme(is_dark), &mut Vec::new(), SIZE.width, SIZE.height);
+    canvas2d::draw(
+        &context,
+        &scene,
+        &palette::theme_colours(is_dark),
+        &mut Vec::new(),
+        SIZE.width,
+        SIZE.height,
+    );
     browser::save_canvas(&canvas, format!("{name}.png"), |_| {});
 }

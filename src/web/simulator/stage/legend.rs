@@ -1,25 +1,25 @@
-//! The legends of the pictures: a row for each symbol.
+//! The diagrams' legends, with a row for each symbol.
 
 use leptos::prelude::*;
 
 use crate::draw::state_style;
-use crate::dskit::ring::ShownState;
-use crate::web::simulator::session::pane::PictureKind;
+use crate::dskit::ring::DisplayedState;
+use crate::web::simulator::session::pane::PaneKind;
 
-/// A part of a symbol, in a square of 24.
-struct Stroke {
+/// One SVG path of a symbol, in a 24 × 24 view box.
+struct SymbolPath {
     path: &'static str,
     fill: &'static str,
     stroke: &'static str,
     dashes: &'static str,
 }
 
-const fn fill(path: &'static str, fill: &'static str) -> Stroke {
-    Stroke { path, fill, stroke: "none", dashes: "none" }
+const fn fill(path: &'static str, fill: &'static str) -> SymbolPath {
+    SymbolPath { path, fill, stroke: "none", dashes: "none" }
 }
 
-const fn line(path: &'static str, stroke: &'static str, dashes: &'static str) -> Stroke {
-    Stroke { path, fill: "none", stroke, dashes }
+const fn line(path: &'static str, stroke: &'static str, dashes: &'static str) -> SymbolPath {
+    SymbolPath { path, fill: "none", stroke, dashes }
 }
 
 const OWNER: &str = "var(--owner-1)";
@@ -30,13 +30,13 @@ const SOLID: &str = "none";
 const DISC: &str = "M6 12a6 6 0 1 0 12 0a6 6 0 1 0-12 0";
 const RIM: &str = "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0";
 const DOT: &str = "M9 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0";
-const ACROSS: &str = "M2 12H22";
+const HORIZONTAL_LINE: &str = "M2 12H22";
 const BAND: &str = "M2 8H22V16H2Z";
 const CROSS: &str = "M9 9L15 15M15 9L9 15";
 
-type Row = (&'static [Stroke], &'static str);
+type LegendRow = (&'static [SymbolPath], &'static str);
 
-const RING: [Row; 11] = [
+const RING_LEGEND: [LegendRow; 11] = [
     (&[fill(DISC, OWNER)], "Ingester that is running"),
     (&[line(DISC, OWNER, SOLID), line(CROSS, BAD, SOLID)], "Ingester that is down"),
     (
@@ -48,47 +48,47 @@ const RING: [Row; 11] = [
     (&[fill(BAND, OWNER)], "Part of the hash space that it owns"),
     (&[fill(BAND, GREY), fill("M8 4H16V16H8Z", OWNER)], "Part that a new ingester has just taken"),
     (&[line("M2 12H13", GREY, SOLID), fill("M12 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0", GREY)], "Message"),
-    (&[line(ACROSS, INK, SOLID)], "Copy of the log stream"),
-    (&[line(ACROSS, BAD, "4 3")], "Copy that is refused or lost"),
-    (&[line(ACROSS, BAD, "2 3"), line(CROSS, BAD, SOLID)], "Link that is cut"),
+    (&[line(HORIZONTAL_LINE, INK, SOLID)], "Copy of the log stream"),
+    (&[line(HORIZONTAL_LINE, BAD, "4 3")], "Copy that is refused or lost"),
+    (&[line(HORIZONTAL_LINE, BAD, "2 3"), line(CROSS, BAD, SOLID)], "Link that is cut"),
 ];
 
-const TIME: [Row; 6] = [
+const TIMELINE_LEGEND: [LegendRow; 6] = [
     (&[fill(BAND, OWNER)], "ACTIVE"),
     (&[fill(BAND, BAD)], "UNHEALTHY"),
-    (&[line(ACROSS, BAD, SOLID), line("M4 8L12 16M12 8L4 16", BAD, SOLID)], "Down"),
+    (&[line(HORIZONTAL_LINE, BAD, SOLID), line("M4 8L12 16M12 8L4 16", BAD, SOLID)], "Down"),
     (&[fill("M12 6L18 18H6Z", BAD)], "What was done to the cluster"),
     (&[fill(DOT, "var(--ink-soft)")], "What happened then"),
     (&[line(DOT, INK, SOLID)], "Still to come"),
 ];
 
-fn row((strokes, words): &Row) -> impl IntoView + use<> {
-    let strokes = strokes.iter().map(|Stroke { path, fill, stroke, dashes }| {
+fn render_row((paths, label): &LegendRow) -> impl IntoView + use<> {
+    let paths = paths.iter().map(|SymbolPath { path, fill, stroke, dashes }| {
         view! { <path d=*path fill=*fill stroke=*stroke stroke-dasharray=*dashes stroke-width="2.5" /> }
     });
     view! {
-        <li><svg viewBox="0 0 24 24" width="24" height="24" aria-hidden="true">{strokes.collect_view()}</svg>{*words}</li>
+        <li><svg viewBox="0 0 24 24" width="24" height="24" aria-hidden="true">{paths.collect_view()}</svg>{*label}</li>
     }
 }
 
-/// The legend of a picture, closed at first.
+/// The legend of a diagram, initially collapsed.
 #[component]
-pub(crate) fn Key(kind: PictureKind) -> impl IntoView {
+pub(crate) fn Legend(kind: PaneKind) -> impl IntoView {
     let rows = match kind {
-        PictureKind::Cluster | PictureKind::Timeline => view! {
-            <section><h3>"Ring"</h3><ul>{RING.iter().map(row).collect_view()}</ul></section>
-            <section><h3>"Timeline"</h3><ul>{TIME.iter().map(row).collect_view()}</ul></section>
+        PaneKind::Cluster | PaneKind::Timeline => view! {
+            <section><h3>"Ring"</h3><ul>{RING_LEGEND.iter().map(render_row).collect_view()}</ul></section>
+            <section><h3>"Timeline"</h3><ul>{TIMELINE_LEGEND.iter().map(render_row).collect_view()}</ul></section>
         }
         .into_any(),
-        PictureKind::Beliefs => {
-            let mark = |state: ShownState| {
-                view! { <li><span class=state_style::tone(state) aria-hidden="true">{state_style::sign(state)}</span>{state.name()}</li> }
+        PaneKind::Beliefs => {
+            let state_row = |state: DisplayedState| {
+                view! { <li><span class=state_style::state_css_class(state) aria-hidden="true">{state_style::state_symbol(state)}</span>{state.name()}</li> }
             };
             view! {
                 <section>
                     <p>"Each row is one node's view, each column the node that it sees. Upper left: the ring; \
                         lower right: memberlist."</p>
-                    <ul>{ShownState::ALL.map(mark).collect_view()}</ul>
+                    <ul>{DisplayedState::ALL.map(state_row).collect_view()}</ul>
                     <p>"Blank: unknown. Darker: older heartbeat. Hatched: not running. Outlined: wrong."</p>
                 </section>
             }

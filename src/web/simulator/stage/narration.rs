@@ -1,51 +1,56 @@
-//! What goes on, below the picture; while a line is drawn through that, what the line would do; at the end, what was shown.
+//! The caption below the diagram. It describes the current state, the effect of a cut while the user is
+//! drawing it, or the conclusion at the end of a scenario.
 
 use leptos::prelude::*;
 
 use crate::base::time::Instant;
-use crate::simulator::narration::ending::{Ending, ending};
-use crate::simulator::narration::{damage, invitation, narrate};
-use crate::simulator::view::cluster_picture::ClusterPicture;
-use crate::web::simulator::session::pane::cluster;
-use crate::web::simulator::session::{LabSession, LabState};
+use crate::simulator::narration::ending::{ScenarioEnding, ending};
+use crate::simulator::narration::{idle_hint, narrate, remaining_damage};
+use crate::simulator::view::cluster_picture::ClusterDiagram;
+use crate::web::simulator::session::pane::cluster_pane;
+use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::text::unbroken;
 
 #[component]
 pub(crate) fn Narration() -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let words = Memo::new(move |_| {
-        let stands = !session.playing.get();
-        session.hint.get().or_else(|| session.read(|state| told(state, stands)).flatten())
+    let session = expect_context::<SimulatorSession>();
+    let caption = Memo::new(move |_| {
+        let is_paused = !session.playing.get();
+        session.hint.get().or_else(|| session.read(|state| caption_text(state, is_paused)).flatten())
     });
-    let is_over = Memo::new(move |_| session.read(|state| state.lab.current().is_over()) == Some(true));
-    let end = Memo::new(move |_| {
+    let is_over = Memo::new(move |_| session.read(|state| state.simulator.current().is_over()) == Some(true));
+    let conclusion = Memo::new(move |_| {
         session.edits.track();
-        is_over.get().then(|| session.with(|state| ending(state.lab.current()))).flatten().flatten()
+        is_over.get().then(|| session.with(|state| ending(state.simulator.current()))).flatten().flatten()
     });
-    // Once it was read, the sentence about the present comes back.
-    let read = RwSignal::new(None::<Ending>);
-    let shown =
-        Memo::new(move |_| end.get().filter(|end| session.hint.get().is_none() && read.get() != Some(*end)));
-    let damage = Memo::new(move |_| {
-        session.read(|state| Some(damage(state.lab.current(), picture(state)?))).flatten().unwrap_or_default()
+    // Once the conclusion is dismissed, the caption about the current state comes back.
+    let dismissed = RwSignal::new(None::<ScenarioEnding>);
+    let visible_conclusion = Memo::new(move |_| {
+        conclusion.get().filter(|end| session.hint.get().is_none() && dismissed.get() != Some(*end))
+    });
+    let damage_text = Memo::new(move |_| {
+        session
+            .read(|state| Some(remaining_damage(state.simulator.current(), cluster_picture(state)?)))
+            .flatten()
+            .unwrap_or_default()
     });
     view! {
         <div class="lab-told">
-            {move || match shown.get() {
+            {move || match visible_conclusion.get() {
                 Some(end) => view! {
                     <p data-testid="ending">
                         {unbroken(end.shown)}" "
                         {end.lesson.map(|lesson| view! { <a href=format!("learn/{lesson}.html")>"The lesson about it"</a> })}
-                        <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| read.set(Some(end))>"\u{d7}"</button>
+                        <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| dismissed.set(Some(end))>"\u{d7}"</button>
                     </p>
-                    // What was shown is over; what is broken still is.
-                    <p class="soft" data-testid="damage">{move || unbroken(&damage.get())}</p>
+                    // The scenario is over, but its faults may remain.
+                    <p class="soft" data-testid="damage">{move || unbroken(&damage_text.get())}</p>
                 }.into_any(),
-                // What happened leads; what follows from it comes after.
+                // The first sentence says what happened and is bold; the consequences follow.
                 None => view! {
-                    <p data-testid="caption">{move || words.get().map(|words| match words.split_once(". ") {
+                    <p data-testid="caption">{move || caption.get().map(|text| match text.split_once(". ") {
                         Some((first, rest)) => view! { <strong>{unbroken(&format!("{first}."))}</strong>" "{unbroken(rest)} }.into_any(),
-                        None => unbroken(&words).into_any(),
+                        None => unbroken(&text).into_any(),
                     })}</p>
                 }.into_any(),
             }}
@@ -53,19 +58,19 @@ pub(crate) fn Narration() -> impl IntoView {
     }
 }
 
-/// The picture of the cluster that is shown.
-fn picture(state: &LabState) -> Option<&ClusterPicture> {
-    Some(cluster(&state.panes, false)?.picture())
+fn cluster_picture(state: &SimulatorState) -> Option<&ClusterDiagram> {
+    Some(cluster_pane(&state.panes, false)?.picture())
 }
 
-/// The narration of the cluster that is shown; `None` until there is a picture of it.
-fn told(state: &mut LabState, stands: bool) -> Option<String> {
-    let picture = picture(state)?;
-    let ingesters = picture.view().ingesters.len();
-    if ingesters == 0 {
+/// The caption for the cluster on screen; `None` until it has been drawn.
+fn caption_text(state: &mut SimulatorState, is_paused: bool) -> Option<String> {
+    let picture = cluster_picture(state)?;
+    let ingester_count = picture.view().ingesters.len();
+    if ingester_count == 0 {
         return None;
     }
-    let words = narrate(state.lab.current(), picture, invitation(ingesters, state.lab.can_undo()));
-    let begins = stands && state.now() == Instant::START;
-    Some(if begins { format!("{words} Press Play, or Space.") } else { words })
+    let text =
+        narrate(state.simulator.current(), picture, idle_hint(ingester_count, state.simulator.can_undo()));
+    let is_at_start = is_paused && state.now() == Instant::START;
+    Some(if is_at_start { format!("{text} Press Play, or Space.") } else { text })
 }

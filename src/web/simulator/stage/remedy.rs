@@ -1,30 +1,32 @@
-//! The button beside the damage that takes it back.
+//! The button that appears next to a fault in the diagram and applies its remedy.
 
 use leptos::prelude::*;
 
 use crate::draw::geometry::Point;
 use crate::simulator::actions::remedy::Remedy;
-use crate::web::simulator::session::LabSession;
+use crate::web::simulator::session::SimulatorSession;
 
 #[component]
 pub(crate) fn RemedyButton() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     let offered = Memo::new(move |_| {
         session.read(|state| state.panes.iter().find_map(|pane| pane.remedy.clone())).flatten()
     });
-    // While only its place changes, the button stays the same and keeps the keyboard.
+    // A separate memo, so that a button that only moves isn't recreated and keeps the keyboard focus.
     let remedy =
         Memo::new(move |_| offered.with(|offered| offered.as_ref().map(|(remedy, _)| remedy.clone())));
-    let place = move |part: fn(&Point) -> f64| {
-        offered.with(|offered| offered.as_ref().map_or(String::new(), |(_, at)| format!("{:.0}px", part(at))))
+    let css_px = move |coordinate: fn(&Point) -> f64| {
+        offered.with(|offered| {
+            offered.as_ref().map_or(String::new(), |(_, at)| format!("{:.0}px", coordinate(at)))
+        })
     };
     move || {
         remedy.get().map(|remedy| {
-            let words = remedy.words.clone();
-            let help = move |_| session.help(Remedy::clone(&remedy));
+            let label = remedy.words.clone();
+            let apply = move |_| session.apply_remedy(Remedy::clone(&remedy));
             view! {
-                <button type="button" class="lab-remedy" data-testid="remedy" on:click=help
-                    style:left=move || place(|at| at.x) style:top=move || place(|at| at.y)>{words}</button>
+                <button type="button" class="lab-remedy" data-testid="remedy" on:click=apply
+                    style:left=move || css_px(|at| at.x) style:top=move || css_px(|at| at.y)>{label}</button>
             }
         })
     }

@@ -1,32 +1,35 @@
-//! The head of each of two runs that are compared: what it has that the other hasn't, and what its users meet.
+//! The header above each of two compared runs: how the run differs, and whether its requests work.
 
 use leptos::prelude::*;
 
-use super::verdict_bar::tone;
+use super::verdict_bar::badge_class;
 use crate::simulator::playback::compare::titles;
-use crate::web::simulator::session::LabSession;
-use crate::web::simulator::session::pane::cluster;
+use crate::web::simulator::session::SimulatorSession;
+use crate::web::simulator::session::pane::cluster_pane;
 
-/// The title of a run; without a comparison there is none. What users of the selected run meet stands above it already.
+/// Shown only during a comparison. Only the compared run gets status badges, because the verdict bar already
+/// has those of the current run.
 #[component]
-pub(crate) fn RunTitle(is_other: bool) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let title = Memo::new(move |_| {
         session.edits.track();
-        let titles = session.with(|state| Some(titles(state.lab.current(), state.lab.compared()?)));
-        titles.flatten().map(|titles| titles[usize::from(is_other)].clone())
+        let titles =
+            session.with(|state| Some(titles(state.simulator.current(), state.simulator.compared()?)));
+        titles.flatten().map(|titles| titles[usize::from(is_compared)].clone())
     });
     let outlook = Memo::new(move |_| {
-        let outlook = session.read(|state| cluster(&state.panes, true).filter(|_| is_other)?.outlook());
+        let outlook =
+            session.read(|state| cluster_pane(&state.panes, true).filter(|_| is_compared)?.outlook());
         outlook.flatten().map_or_else(Vec::new, Vec::from)
     });
     view! {
         <Show when=move || title.with(Option::is_some)>
-            <header class="lab-run" data-testid=if is_other { "title-other" } else { "title" }>
+            <header class="lab-run" data-testid=if is_compared { "title-other" } else { "title" }>
                 <h2>{move || title.get()}</h2>
                 <p class="lab-chips">
-                    {move || outlook.get().into_iter().enumerate().map(|(place, (service, words))| view! {
-                        <span class=format!("lab-verdict {}", tone(place, service)) data-testid=format!("other-verdict-{place}")>{words}</span>
+                    {move || outlook.get().into_iter().enumerate().map(|(index, (service, label))| view! {
+                        <span class=format!("lab-verdict {}", badge_class(index, service)) data-testid=format!("other-verdict-{index}")>{label}</span>
                     }).collect_view()}
                 </p>
             </header>

@@ -1,4 +1,5 @@
-//! The three verdicts on the picture, for the selected observer. Each explains itself in a panel below it.
+//! The three status badges on the diagram (pushes, queries, readiness) for the selected observer. Each opens
+//! a panel with its explanation.
 
 use std::sync::Arc;
 
@@ -7,157 +8,165 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::dskit::ring::Ring;
-use crate::loki::service::Service;
+use crate::loki::service::Availability;
 use crate::loki::{Labels, with_service_name};
 use crate::sim::Simulation;
-use crate::simulator::actions::menu::Target;
-use crate::simulator::health::reachability::unattended;
-use crate::simulator::view::islands::parts;
-use crate::simulator::view::ring_view::answering;
-use crate::simulator::{AllPushes, Answer, Verdicts, look_at_ring, verdicts};
-use crate::web::simulator::session::pane::{Pane, cluster};
-use crate::web::simulator::session::{LabSession, LabState};
-use crate::web::simulator::shortcuts::Action;
-use crate::web::simulator::widgets::panel::is_left;
+use crate::simulator::actions::menu::MenuTarget;
+use crate::simulator::health::reachability::missing_entry_points;
+use crate::simulator::view::islands::find_islands;
+use crate::simulator::view::ring_view::responding_instances;
+use crate::simulator::{PushOutcomeCache, RequestVerdict, Verdicts, observe_ring, verdicts};
+use crate::web::simulator::session::pane::{Pane, cluster_pane};
+use crate::web::simulator::session::{SimulatorSession, SimulatorState};
+use crate::web::simulator::shortcuts::UiAction;
+use crate::web::simulator::widgets::panel::is_focus_leaving;
 use crate::web::text::unbroken;
 
 /// A verdict, and the first pod that causes trouble.
 #[derive(Debug, Clone, PartialEq)]
-struct Verdict {
-    answer: Answer,
+struct BadgeVerdict {
+    request: RequestVerdict,
     culprit: Option<(u32, Arc<str>)>,
 }
 
-/// What helps, as far as a button can.
+/// The action that a verdict's explanation offers.
 #[derive(Debug, Clone, PartialEq)]
-enum Help {
+enum SuggestedAction {
     RunUntilServed,
-    /// Shows a pod, by its number and name.
-    Show(u32, Arc<str>),
+    /// Selects a pod, given by its index and name.
+    ShowPod(u32, Arc<str>),
 }
 
-impl Verdict {
-    fn new(answer: Answer, ring: Option<&Ring>, simulation: &Simulation) -> Self {
-        let mut pods = answer.culprits.iter().filter_map(|instance| simulation.pod(ring?.id(*instance)));
+impl BadgeVerdict {
+    fn new(request: RequestVerdict, ring: Option<&Ring>, simulation: &Simulation) -> Self {
+        let mut pods = request.culprits.iter().filter_map(|instance| simulation.pod(ring?.id(*instance)));
         let culprit = pods.next().map(|pod| (pod.index, Arc::clone(&pod.name)));
-        Self { answer, culprit }
+        Self { request, culprit }
     }
 
-    fn help(&self, place: usize) -> Option<Help> {
-        match (self.answer.service, &self.culprit) {
-            (Service::Works, _) => None,
-            (Service::Fails, _) if place < 2 => Some(Help::RunUntilServed),
-            (_, culprit) => culprit.clone().map(|(pod, name)| Help::Show(pod, name)),
+    fn suggested_action(&self, index: usize) -> Option<SuggestedAction> {
+        match (self.request.service, &self.culprit) {
+            (Availability::Works, _) => None,
+            (Availability::Fails, _) if index < 2 => Some(SuggestedAction::RunUntilServed),
+            (_, culprit) => culprit.clone().map(|(pod, name)| SuggestedAction::ShowPod(pod, name)),
         }
     }
 }
 
 #[component]
 pub(crate) fn VerdictBar() -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let answers = Memo::new(move |_| {
+    let session = expect_context::<SimulatorSession>();
+    let badges = Memo::new(move |_| {
         let (tenant, labels) = (session.tenant.get(), session.labels.get());
         session
             .read(|state| {
                 let labels = Labels::parse(&labels).map_err(|error| error.to_string())?;
-                let LabState { lab, ring, wall, part_rings, panes, .. } = state;
+                let SimulatorState { simulator: lab, ring, observer_clock: wall, part_rings, panes, .. } =
+                    state;
                 let simulation = lab.simulation();
                 let observer = session.observer.get_untracked();
                 let labels = with_service_name(&labels);
                 let sides = match observer {
                     Some(_) => vec![observer],
-                    None => parts(simulation).into_iter().map(|part| part.observer).collect(),
+                    None => find_islands(simulation).into_iter().map(|part| part.observer).collect(),
                 };
                 let refused = lab.current().record().refusals(lab.now());
-                let cut_off = cluster(panes, false)
+                let cut_off = cluster_pane(panes, false)
                     .and_then(|pane| pane.picture().services().find_map(|side| side.cut_off.first()));
-                let cut_off = cut_off.map(|one| (one.fails(), one.words(simulation)));
-                let unattended = unattended(simulation);
+                let cut_off = cut_off.map(|process| (process.fails(), process.describe(simulation)));
+                let no_entry_point = missing_entry_points(simulation);
                 part_rings.resize_with(sides.len(), Default::default);
-                let seen_by = |(side, (own, all)): (Option<u32>, &mut (Option<Ring>, AllPushes))| {
-                    let (ring, wall) = if side == observer {
-                        (ring.as_ref(), *wall)
-                    } else {
-                        let wall = look_at_ring(simulation, side, own);
-                        (own.as_ref(), wall)
-                    };
-                    let answering = ring.map(|ring| answering(simulation, side, ring)).unwrap_or_default();
-                    let answers = |instance: u32| answering[instance as usize];
-                    let Verdicts { mut write, mut read, ready, .. } =
-                        verdicts(ring, wall, &tenant, &labels, answers, all);
-                    for (place, (answer, what)) in
-                        [(&mut write, "pushes"), (&mut read, "queries")].into_iter().enumerate()
-                    {
-                        match &cut_off {
-                            _ if unattended[place] => answer.unattended(what),
-                            Some((fails, why)) if fails[place] => answer.cut_off(what, why),
-                            _ if refused[place] => answer.refuse_some(what),
-                            _ => {}
+                let verdicts_for_side =
+                    |(side, (side_ring, cache)): (Option<u32>, &mut (Option<Ring>, PushOutcomeCache))| {
+                        let (ring, wall) = if side == observer {
+                            (ring.as_ref(), *wall)
+                        } else {
+                            let wall = observe_ring(simulation, side, side_ring);
+                            (side_ring.as_ref(), wall)
+                        };
+                        let responding =
+                            ring.map(|ring| responding_instances(simulation, side, ring)).unwrap_or_default();
+                        let responds = |instance: u32| responding[instance as usize];
+                        let Verdicts { mut write, mut read, ready, .. } =
+                            verdicts(ring, wall, &tenant, &labels, responds, cache);
+                        for (index, (verdict, requests)) in
+                            [(&mut write, "pushes"), (&mut read, "queries")].into_iter().enumerate()
+                        {
+                            match &cut_off {
+                                _ if no_entry_point[index] => verdict.mark_no_entry_point(requests),
+                                Some((fails, reason)) if fails[index] => {
+                                    verdict.mark_cut_off(requests, reason)
+                                }
+                                _ if refused[index] => verdict.mark_recent_failures(requests),
+                                _ => {}
+                            }
                         }
-                    }
-                    [write, read, ready].map(|answer| Verdict::new(answer, ring, simulation))
-                };
-                // Of a cluster that has fallen apart, the part where users fare worst.
-                let seen = sides.into_iter().zip(part_rings).map(seen_by);
+                        [write, read, ready].map(|verdict| BadgeVerdict::new(verdict, ring, simulation))
+                    };
+                // In a split cluster, show the side where requests fare worst.
+                let per_side = sides.into_iter().zip(part_rings).map(verdicts_for_side);
                 Ok::<_, String>(
-                    seen.min_by_key(|[write, read, _]| (write.answer.service, read.answer.service)),
+                    per_side.min_by_key(|[write, read, _]| (write.request.service, read.request.service)),
                 )
             })
             .and_then(Result::transpose)
     });
-    let wrong =
-        move || answers.with(|answers| answers.as_ref().and_then(|answers| answers.as_ref().err().cloned()));
-    // What has only just been started has not failed.
+    let error_message =
+        move || badges.with(|result| result.as_ref().and_then(|result| result.as_ref().err().cloned()));
+    // A cluster that is still starting isn't shown as failing.
     let starting = Memo::new(move |_| {
-        let words = session.read(|state| {
-            let (now, record) = (state.now(), state.lab.current().record());
+        let label = session.read(|state| {
+            let (now, record) = (state.now(), state.simulator.current().record());
             match record.history.lanes.iter().all(|lane| lane.is_starting(now)) {
                 true => Some("not started yet"),
                 false => {
-                    (state.panes.iter().any(Pane::is_parted) && record.is_starting(now)).then_some("starting")
+                    (state.panes.iter().any(Pane::is_split) && record.is_starting(now)).then_some("starting")
                 }
             }
         });
-        words.flatten()
+        label.flatten()
     });
-    let chip = move |place: usize| {
+    let badge = move |index: usize| {
         let verdict = Memo::new(move |_| {
-            answers.with(|answers| match answers {
-                Some(Ok(answers)) => Some(answers[place].clone()),
+            badges.with(|result| match result {
+                Some(Ok(all)) => Some(all[index].clone()),
                 _ => None,
             })
         });
-        view! { <Chip place verdict /> }
+        view! { <StatusBadge index verdict /> }
     };
     view! {
         <section class="lab-verdicts" aria-label="Verdicts">
             <div class="lab-chips">
                 <Show when=move || starting.get().is_none() fallback=move || view! { <span class="lab-verdict" data-testid="starting">{move || starting.get()}</span> }>
-                    {chip(0)} {chip(1)} {chip(2)}
+                    {badge(0)} {badge(1)} {badge(2)}
                 </Show>
             </div>
-            <p class="error" role="alert">{wrong}</p>
+            <p class="error" role="alert">{error_message}</p>
         </section>
     }
 }
 
-/// A verdict in a few words; a click explains it.
+/// A status badge; a click opens its explanation. `index` is 0 for pushes, 1 for queries and 2 for readiness.
 #[component]
-fn Chip(place: usize, verdict: Memo<Option<Verdict>>) -> impl IntoView {
+fn StatusBadge(index: usize, verdict: Memo<Option<BadgeVerdict>>) -> impl IntoView {
     let open = RwSignal::new(false);
-    let whole = NodeRef::<Div>::new();
-    let word = Memo::new(move |_| {
-        verdict.with(|verdict| verdict.as_ref().map(|verdict| verdict.answer.word.clone()))
+    let container = NodeRef::<Div>::new();
+    let label = Memo::new(move |_| {
+        verdict.with(|verdict| verdict.as_ref().map(|verdict| verdict.request.word.clone()))
     });
     let class = move || {
-        let tone = verdict
-            .with(|verdict| verdict.as_ref().map_or("", |verdict| tone(place, verdict.answer.service)));
+        let tone = verdict.with(|verdict| {
+            verdict.as_ref().map_or("", |verdict| badge_class(index, verdict.request.service))
+        });
         format!("lab-verdict {tone}")
     };
-    // Whether a pod could start only matters when it couldn't.
+    // The readiness badge only appears if a starting pod wouldn't become ready.
     let is_shown = move || {
         verdict.with(|verdict| {
-            verdict.as_ref().is_some_and(|verdict| place < 2 || verdict.answer.service != Service::Works)
+            verdict
+                .as_ref()
+                .is_some_and(|verdict| index < 2 || verdict.request.service != Availability::Works)
         })
     };
     let toggle = move |event: leptos::ev::MouseEvent| {
@@ -177,40 +186,44 @@ fn Chip(place: usize, verdict: Memo<Option<Verdict>>) -> impl IntoView {
     };
     view! {
         <Show when=is_shown>
-            <div class="lab-chip" node_ref=whole on:keydown=escape
-                on:focusout=move |event| if is_left(whole, &event) { open.set(false) }>
-                <button type="button" class=class data-testid=format!("verdict-{place}")
-                    aria-expanded=move || open.get().to_string() on:click=toggle>{move || word.get()}</button>
+            <div class="lab-chip" node_ref=container on:keydown=escape
+                on:focusout=move |event| if is_focus_leaving(container, &event) { open.set(false) }>
+                <button type="button" class=class data-testid=format!("verdict-{index}")
+                    aria-expanded=move || open.get().to_string() on:click=toggle>{move || label.get()}</button>
                 <Show when=move || open.get()>
-                    <Explained place verdict open />
+                    <VerdictExplanation index verdict open />
                 </Show>
             </div>
         </Show>
     }
 }
 
-/// A verdict in one sentence, what helps, and how it is counted.
+/// The verdict in one sentence, a suggested action, and the calculation behind it.
 #[component]
-fn Explained(place: usize, verdict: Memo<Option<Verdict>>, open: RwSignal<bool>) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+fn VerdictExplanation(
+    index: usize,
+    verdict: Memo<Option<BadgeVerdict>>,
+    open: RwSignal<bool>,
+) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let sentence =
-        Memo::new(move |_| verdict.with(|verdict| Some(verdict.as_ref()?.answer.sentence.clone())));
+        Memo::new(move |_| verdict.with(|verdict| Some(verdict.as_ref()?.request.sentence.clone())));
     let arithmetic = Memo::new(move |_| {
         verdict.with(|verdict| {
-            verdict.as_ref().map_or_else(Vec::new, |verdict| verdict.answer.arithmetic.clone())
+            verdict.as_ref().map_or_else(Vec::new, |verdict| verdict.request.arithmetic.clone())
         })
     });
-    let help = Memo::new(move |_| verdict.with(|verdict| verdict.as_ref()?.help(place)));
+    let action = Memo::new(move |_| verdict.with(|verdict| verdict.as_ref()?.suggested_action(index)));
     let button = move || {
-        help.get().map(|help| match help {
-            Help::RunUntilServed => view! {
+        action.get().map(|action| match action {
+            SuggestedAction::RunUntilServed => view! {
                 <button type="button" data-testid="when-over"
-                    on:click=move |_| { open.set(false); session.run(Action::UntilServed) }>"Run until it works again"</button>
+                    on:click=move |_| { open.set(false); session.run(UiAction::UntilServed) }>"Run until it works again"</button>
             }
             .into_any(),
-            Help::Show(pod, name) => view! {
+            SuggestedAction::ShowPod(pod, name) => view! {
                 <button type="button" data-testid="show-culprit"
-                    on:click=move |_| { open.set(false); session.select(Target::Node(pod)) }>{format!("Show {name}")}</button>
+                    on:click=move |_| { open.set(false); session.select(MenuTarget::Node(pod)) }>{format!("Show {name}")}</button>
             }
             .into_any(),
         })
@@ -222,29 +235,30 @@ fn Explained(place: usize, verdict: Memo<Option<Verdict>>, open: RwSignal<bool>)
             <details>
                 <summary>"How it is counted"</summary>
                 <ul>{move || arithmetic.get().into_iter().map(|line| view! { <li>{unbroken(&line)}</li> }).collect_view()}</ul>
-                {(place == 0).then(|| view! { <StreamField /> })}
+                {(index == 0).then(|| view! { <StreamField /> })}
             </details>
         </div>
     }
 }
 
-/// The stream whose copies are counted, and drawn.
+/// Edits the traced stream, whose replicas are counted and drawn.
 #[component]
 fn StreamField() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+    let session = expect_context::<SimulatorSession>();
     view! {
         <label>"Another stream "
             <input type="text" class="mono" data-testid="stream" prop:value=move || session.labels.get()
-                on:change=move |event| { session.labels.set(event_target_value(&event)); session.changed(); } />
+                on:change=move |event| { session.labels.set(event_target_value(&event)); session.mark_changed(); } />
         </label>
     }
 }
 
-/// What works needs no colour, and a pod that has to wait does no harm yet.
-pub(crate) const fn tone(place: usize, service: Service) -> &'static str {
+/// The CSS class of a badge. Failing readiness (index 2) is only a warning, because it doesn't affect
+/// requests yet.
+pub(crate) const fn badge_class(index: usize, service: Availability) -> &'static str {
     match service {
-        Service::Works => "",
-        Service::Fails if place < 2 => "bad",
-        Service::NoSpare | Service::Fails => "warn",
+        Availability::Works => "",
+        Availability::Fails if index < 2 => "bad",
+        Availability::NoSpare | Availability::Fails => "warn",
     }
 }

@@ -4,59 +4,59 @@ use leptos::prelude::*;
 
 use crate::base::time::Instant;
 use crate::simulator::Branch;
-use crate::web::simulator::session::LabSession;
+use crate::web::simulator::session::SimulatorSession;
 
-/// What the selection shows.
+/// The state that the run selectors show.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-struct Runs {
+struct RunChoices {
     names: Vec<String>,
     current: usize,
     compared: Option<usize>,
 }
 
-/// The selection of runs. Hidden while there is only one.
+/// The run selectors. Hidden while there is only one run.
 #[component]
-pub(crate) fn Branches() -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(crate) fn BranchSelector() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let runs = Memo::new(move |_| {
         session.edits.track();
-        let runs = session.read(|state| Runs {
-            names: state.lab.branches().iter().map(described).collect(),
-            current: state.lab.current_index(),
-            compared: state.lab.compared_index(),
+        let runs = session.read(|state| RunChoices {
+            names: state.simulator.branches().iter().map(branch_label).collect(),
+            current: state.simulator.current_index(),
+            compared: state.simulator.compared_index(),
         });
         runs.unwrap_or_default()
     });
-    let place = |event: leptos::ev::Event| event_target_value(&event).parse::<usize>().ok();
+    let selected_index = |event: leptos::ev::Event| event_target_value(&event).parse::<usize>().ok();
     let select = move |event: leptos::ev::Event| {
-        if let Some(chosen) = place(event) {
-            session.change(|lab| lab.select(chosen));
+        if let Some(chosen) = selected_index(event) {
+            session.change(|simulator| simulator.select(chosen));
         }
     };
     let compare = move |event: leptos::ev::Event| {
-        let chosen = place(event);
-        session.change(|lab| lab.compare(chosen));
+        let chosen = selected_index(event);
+        session.change(|simulator| simulator.compare(chosen));
     };
     let discard = move |_| {
-        session.change(|lab| {
-            if let Some(place) = lab.compared_index() {
-                lab.discard(place);
+        session.change(|simulator| {
+            if let Some(index) = simulator.compared_index() {
+                simulator.discard(index);
             }
         });
     };
-    let options = move |leave_out: Option<usize>, chosen: Option<usize>| {
+    let options = move |excluded: Option<usize>, chosen: Option<usize>| {
         let names = runs.with(|runs| runs.names.clone());
-        let option = |(place, name): (usize, String)| {
-            view! { <option value=place.to_string() selected=chosen == Some(place)>{name}</option> }
+        let option = |(index, name): (usize, String)| {
+            view! { <option value=index.to_string() selected=chosen == Some(index)>{name}</option> }
         };
         names
             .into_iter()
             .enumerate()
-            .filter(move |(place, _)| leave_out != Some(*place))
+            .filter(move |(index, _)| excluded != Some(*index))
             .map(option)
             .collect_view()
     };
-    let value = |place: Option<usize>| place.map_or(String::new(), |place| place.to_string());
+    let value = |index: Option<usize>| index.map_or(String::new(), |index| index.to_string());
     view! {
         <Show when=move || runs.with(|runs| runs.names.len() > 1)>
             <div class="lab-branches">
@@ -81,10 +81,10 @@ pub(crate) fn Branches() -> impl IntoView {
 }
 
 /// The name of a run, and where it was branched from.
-fn described(branch: &Branch) -> String {
+fn branch_label(branch: &Branch) -> String {
     match &branch.left {
-        Some((other, at)) if *at > Instant::START => {
-            format!("{}, branched from {other} at {}", branch.name, at.on_watch(3))
+        Some((parent, at)) if *at > Instant::START => {
+            format!("{}, branched from {parent} at {}", branch.name, at.format_stopwatch(3))
         }
         _ => branch.name.to_string(),
     }

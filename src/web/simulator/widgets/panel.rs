@@ -5,13 +5,18 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-/// A section that can be opened, and remembers it.
+/// A collapsible section. `opened` holds the titles of the open sections, so their state survives
+/// re-rendering.
 #[component]
-pub(crate) fn Part(opened: RwSignal<BTreeSet<String>>, title: String, children: ChildrenFn) -> impl IntoView {
+pub(crate) fn DetailsSection(
+    opened: RwSignal<BTreeSet<String>>,
+    title: String,
+    children: ChildrenFn,
+) -> impl IntoView {
     let key = StoredValue::new(title.clone());
     let is_open = Memo::new(move |_| opened.with(|opened| key.with_value(|key| opened.contains(key))));
     let toggle = move |event: leptos::ev::MouseEvent| {
-        // Prevents the element from opening itself, as the state does that.
+        // The signal controls `open`, so the element must not toggle itself.
         event.prevent_default();
         opened.update(|opened| {
             let key = key.get_value();
@@ -28,8 +33,8 @@ pub(crate) fn Part(opened: RwSignal<BTreeSet<String>>, title: String, children: 
     }
 }
 
-/// Whether the focus leaves an element with everything in it.
-pub(crate) fn is_left(whole: NodeRef<Div>, event: &FocusEvent) -> bool {
-    let to = event.related_target().and_then(|to| to.dyn_into::<web_sys::Node>().ok());
-    !whole.get_untracked().is_some_and(|whole| whole.contains(to.as_ref()))
+/// Whether the focus moves out of `container` and all its descendants.
+pub(crate) fn is_focus_leaving(container: NodeRef<Div>, event: &FocusEvent) -> bool {
+    let new_focus = event.related_target().and_then(|new_focus| new_focus.dyn_into::<web_sys::Node>().ok());
+    !container.get_untracked().is_some_and(|element| element.contains(new_focus.as_ref()))
 }

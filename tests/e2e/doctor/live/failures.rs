@@ -1,126 +1,130 @@
-//! Every way in which asking can fail is told apart and explained, and the page recovers from each.
+//! Tests that each way in which a request can fail is distinguished and explained, and that the web UI
+//! recovers from each.
 
 use std::net::{Ipv4Addr, TcpListener};
 
-use super::pod::{Answer, Pod, Readers};
+use super::pod::{CorsPolicy, MockPod, RingResponse};
 use super::ring;
-use crate::doctor::reader::Reader;
+use crate::doctor::reader::ClusterPage;
 use crate::server::Site;
 
-fn good() -> String {
+fn healthy_ring() -> String {
     ring(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)])
 }
 
 #[test]
 fn every_failure_has_its_own_reason_and_the_page_recovers() {
     let site = Site::start();
-    let pod = Pod::start(&good(), &site.address);
-    let at = Reader::empty(&site);
-    at.watch(&pod.address);
-    at.says("cant-tell");
-    let cut = good()[..900].to_owned();
-    for (answer, key) in [
-        (Answer::Status(401), "login"),
-        (Answer::Status(403), "login"),
-        (Answer::Status(404), "not-found"),
-        (Answer::Status(405), "status"),
-        (Answer::Status(500), "server-error"),
-        (Answer::Status(503), "server-error"),
-        (Answer::Html, "html"),
-        (Answer::Json(cut), "truncated"),
-        (Answer::Json("{\"shards\":[{\"id\":3}]}".into()), "no-ring"),
-        (Answer::Json("hello".into()), "no-ring"),
-        (Answer::BreaksOff(good()), "broke-off"),
-        (Answer::TooLarge, "too-large"),
+    let pod = MockPod::start(&healthy_ring(), &site.address);
+    let page = ClusterPage::open_empty(&site);
+    page.watch(&pod.address);
+    page.wait_for_verdict("cant-tell");
+    let truncated = healthy_ring()[..900].to_owned();
+    for (response, key) in [
+        (RingResponse::Status(401), "login"),
+        (RingResponse::Status(403), "login"),
+        (RingResponse::Status(404), "not-found"),
+        (RingResponse::Status(405), "status"),
+        (RingResponse::Status(500), "server-error"),
+        (RingResponse::Status(503), "server-error"),
+        (RingResponse::Html, "html"),
+        (RingResponse::Json(truncated), "truncated"),
+        (RingResponse::Json("{\"shards\":[{\"id\":3}]}".into()), "no-ring"),
+        (RingResponse::Json("hello".into()), "no-ring"),
+        (RingResponse::Truncated(healthy_ring()), "broke-off"),
+        (RingResponse::TooLarge, "too-large"),
     ] {
-        pod.answers(answer);
-        at.click("[data-testid=source-refresh]");
-        at.source_is(key);
-        at.says_something("[data-testid=failure] p");
-        assert_eq!(at.attributes("[data-testid=failure]", "data-failure"), [key]);
+        pod.set_response(response);
+        page.click("[data-testid=source-refresh]");
+        page.wait_for_source_status(key);
+        page.wait_for_any_text("[data-testid=failure] p");
+        assert_eq!(page.attributes("[data-testid=failure]", "data-failure"), [key]);
         // The last good ring stays.
-        assert_eq!(at.states().len(), 3, "{key}");
-        pod.shows(&good());
-        at.ask_again();
-        at.source_is("fine");
-        at.wait_until("the panel goes", |at| at.texts("[data-testid=failure]").is_empty());
+        assert_eq!(page.states().len(), 3, "{key}");
+        pod.set_ring(&healthy_ring());
+        page.retry_source();
+        page.wait_for_source_status("fine");
+        page.wait_until("the panel goes", |page| page.texts("[data-testid=failure]").is_empty());
     }
-    at.assert_console_tells_of_requests_only();
+    page.assert_only_network_errors();
 }
 
 #[test]
 fn a_missing_header_and_a_missing_server_have_different_reasons() {
     let site = Site::start();
-    let pod = Pod::start(&good(), &site.address);
-    let at = Reader::empty(&site);
-    for readers in [Readers::Nobody, Readers::Origin("https://elsewhere.example".into())] {
-        pod.is_read_by(readers);
-        at.watch(&pod.address);
-        at.source_is("cors");
-        let snippets = at.attributes("[data-testid=snippet]", "data-snippet");
+    let pod = MockPod::start(&healthy_ring(), &site.address);
+    let page = ClusterPage::open_empty(&site);
+    for cors_policy in [CorsPolicy::Disabled, CorsPolicy::Origin("https://elsewhere.example".into())] {
+        pod.set_cors(cors_policy);
+        page.watch(&pod.address);
+        page.wait_for_source_status("cors");
+        let snippets = page.attributes("[data-testid=snippet]", "data-snippet");
         assert_eq!(snippets.len(), 7, "{snippets:?}");
-        pod.is_read_by(Readers::Origin(site.address.trim_end_matches('/').into()));
-        at.ask_again();
-        at.source_is("fine");
-        at.click("[data-testid=source-remove]");
+        pod.set_cors(CorsPolicy::Origin(site.address.trim_end_matches('/').into()));
+        page.retry_source();
+        page.wait_for_source_status("fine");
+        page.click("[data-testid=source-remove]");
     }
     let closed_port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap();
-    at.watch(&closed_port.to_string());
-    at.source_is("unreachable");
-    assert!(at.texts("[data-testid=snippet]").is_empty(), "no header helps there");
-    at.assert_console_tells_of_requests_only();
+    page.watch(&closed_port.to_string());
+    page.wait_for_source_status("unreachable");
+    assert!(page.texts("[data-testid=snippet]").is_empty(), "no header helps there");
+    page.assert_only_network_errors();
 }
 
 #[test]
 fn a_refused_preflight_has_its_own_reason_and_a_password_is_sent_where_allowed() {
     let site = Site::start();
     let origin = site.address.trim_end_matches('/');
-    let pod = Pod::start(&good(), origin);
-    let at = Reader::empty(&site);
-    at.fill("#live-tenant", "team-a");
-    at.fill("#live-user", "loki");
-    at.fill("#live-secret", "secret");
-    at.watch(&pod.address);
-    at.source_is("preflight");
-    pod.is_read_by(Readers::Nobody);
-    at.click("[data-testid=failure-again]");
-    at.source_is("cors");
-    // "loki:secret" in base 64.
-    pod.wants_password("Basic bG9raTpzZWNyZXQ=");
-    pod.is_read_by(Readers::OriginWithHeaders(origin.into()));
-    pod.asked();
-    at.ask_again();
-    at.source_is("fine");
-    at.says("cant-tell");
-    let asked = pod.asked();
-    assert!(asked.iter().all(|asked| asked == "GET /ring" || asked == "OPTIONS /ring"), "{asked:?}");
-    let kept =
-        at.eval("return location.href + JSON.stringify(localStorage) + JSON.stringify(sessionStorage)", &[]);
-    let kept = kept.as_str().unwrap();
+    let pod = MockPod::start(&healthy_ring(), origin);
+    let page = ClusterPage::open_empty(&site);
+    page.fill("#live-tenant", "team-a");
+    page.fill("#live-user", "loki");
+    page.fill("#live-secret", "secret");
+    page.watch(&pod.address);
+    page.wait_for_source_status("preflight");
+    pod.set_cors(CorsPolicy::Disabled);
+    page.click("[data-testid=failure-again]");
+    page.wait_for_source_status("cors");
+    // "loki:secret" in Base64.
+    pod.require_password("Basic bG9raTpzZWNyZXQ=");
+    pod.set_cors(CorsPolicy::OriginWithHeaders(origin.into()));
+    pod.take_requests();
+    page.retry_source();
+    page.wait_for_source_status("fine");
+    page.wait_for_verdict("cant-tell");
+    let requests = pod.take_requests();
     assert!(
-        !kept.contains("secret") && !kept.contains("bG9raTpzZWNyZXQ") && !kept.contains("team-a"),
-        "{kept}"
+        requests.iter().all(|request| request == "GET /ring" || request == "OPTIONS /ring"),
+        "{requests:?}"
     );
-    at.assert_console_tells_of_requests_only();
+    let stored = page
+        .eval("return location.href + JSON.stringify(localStorage) + JSON.stringify(sessionStorage)", &[]);
+    let stored = stored.as_str().unwrap();
+    assert!(
+        !stored.contains("secret") && !stored.contains("bG9raTpzZWNyZXQ") && !stored.contains("team-a"),
+        "{stored}"
+    );
+    page.assert_only_network_errors();
 }
 
 #[test]
-fn a_missing_answer_times_out_and_repeated_failures_wait_longer() {
+fn missing_response_times_out_and_repeated_failures_back_off() {
     let site = Site::start();
-    let pod = Pod::start(&good(), &site.address);
-    let at = Reader::empty(&site);
-    pod.answers(Answer::Never);
-    at.watch(&pod.address);
-    at.source_is("slow");
-    pod.answers(Answer::Status(500));
-    at.click("[data-testid=failure-again]");
-    at.source_is("server-error");
-    pod.asked();
+    let pod = MockPod::start(&healthy_ring(), &site.address);
+    let page = ClusterPage::open_empty(&site);
+    pod.set_response(RingResponse::Never);
+    page.watch(&pod.address);
+    page.wait_for_source_status("slow");
+    pod.set_response(RingResponse::Status(500));
+    page.click("[data-testid=failure-again]");
+    page.wait_for_source_status("server-error");
+    pod.take_requests();
     std::thread::sleep(std::time::Duration::from_secs(8));
-    let asked = pod.asked().len();
-    assert!((1..=4).contains(&asked), "{asked} requests in 8 s, at an interval of 1 s");
-    pod.shows(&good());
-    at.ask_again();
-    at.source_is("fine");
-    at.assert_console_tells_of_requests_only();
+    let request_count = pod.take_requests().len();
+    assert!((1..=4).contains(&request_count), "{request_count} requests in 8 s, at an interval of 1 s");
+    pod.set_ring(&healthy_ring());
+    page.retry_source();
+    page.wait_for_source_status("fine");
+    page.assert_only_network_errors();
 }

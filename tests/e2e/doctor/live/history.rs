@@ -1,99 +1,100 @@
-//! Back in time, between two instants, into a file and out of it, and on to the laboratory.
+//! Tests a polled ring's history: going back in time, comparing two instants, saving and loading a recording,
+//! and continuing in the simulator.
 
-use super::pod::Pod;
+use super::pod::MockPod;
 use super::ring_at;
-use crate::doctor::reader::Reader;
+use crate::doctor::reader::ClusterPage;
 use crate::page::Screen;
 use crate::server::Site;
 
 const START: i64 = 1_790_000_000;
 
-/// Watches three states of a ring: all well, one LEAVING, that one gone.
-fn watched(site: &Site) -> (Pod, Reader) {
-    let pages = [
+/// Polls a ring through three states: all ACTIVE, one LEAVING, and that one gone.
+fn watch_a_shutdown(site: &Site) -> (MockPod, ClusterPage) {
+    let rings = [
         ring_at(START, &[("loki-0", "ACTIVE", 1), ("loki-1", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
         ring_at(START, &[("loki-0", "ACTIVE", 1), ("loki-1", "LEAVING", 1), ("loki-2", "ACTIVE", 1)]),
         ring_at(START, &[("loki-0", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
     ];
-    let pod = Pod::start(&pages[0], &site.address);
-    pod.goes_on();
-    let at = Reader::empty(site);
-    at.watch(&pod.address);
-    at.says("cant-tell");
-    pod.shows(&pages[1]);
-    at.says("wait");
-    pod.shows(&pages[2]);
-    at.wait_until("two are left", |at| at.states().len() == 2);
-    (pod, at)
+    let pod = MockPod::start(&rings[0], &site.address);
+    pod.start_clock();
+    let page = ClusterPage::open_empty(site);
+    page.watch(&pod.address);
+    page.wait_for_verdict("cant-tell");
+    pod.set_ring(&rings[1]);
+    page.wait_for_verdict("wait");
+    pod.set_ring(&rings[2]);
+    page.wait_until("two are left", |page| page.states().len() == 2);
+    (pod, page)
 }
 
 #[test]
-fn the_past_can_be_gone_to_by_keyboard_and_is_called_past() {
+fn history_is_navigable_by_keyboard_and_marked_as_past() {
     let site = Site::start();
-    let (_pod, at) = watched(&site);
-    at.click("[data-testid=source-pause]");
-    at.click("#live-time");
-    at.press("Home");
-    at.sees("#stage-notice", "PAST");
-    at.wait_until("all 3 were there", |at| at.states() == ["ACTIVE"; 3]);
-    at.click("#mark-instant-summary, #two-instants summary");
-    at.click("#mark-instant");
-    at.wait_until("the LEAVING one is seen", |at| {
-        at.click("#live-forward");
-        at.text("#verdict-headline").contains("LEAVING")
+    let (_pod, page) = watch_a_shutdown(&site);
+    page.click("[data-testid=source-pause]");
+    page.click("#live-time");
+    page.press("Home");
+    page.wait_for_text("#stage-notice", "PAST");
+    page.wait_until("all 3 were there", |page| page.states() == ["ACTIVE"; 3]);
+    page.click("#mark-instant-summary, #two-instants summary");
+    page.click("#mark-instant");
+    page.wait_until("the LEAVING one is seen", |page| {
+        page.click("#live-forward");
+        page.text("#verdict-headline").contains("LEAVING")
     });
-    at.wait_until("the difference", |at| at.count("#two-instants-table tbody tr") == 1);
-    at.click("#live-now");
-    at.wait_until("two are left", |at| at.states().len() == 2);
-    at.wait_until("the difference is that one left", |at| {
-        at.texts("#two-instants-table tbody th").iter().any(|name| name == "loki-1")
+    page.wait_until("the difference", |page| page.count("#two-instants-table tbody tr") == 1);
+    page.click("#live-now");
+    page.wait_until("two are left", |page| page.states().len() == 2);
+    page.wait_until("the difference is that one left", |page| {
+        page.texts("#two-instants-table tbody th").iter().any(|name| name == "loki-1")
     });
-    at.wait_until("the timeline has its lanes", |at| {
-        at.attributes("[data-testid=canvas-timeline]", "aria-label")[0].contains("3 instances")
+    page.wait_until("the timeline has its lanes", |page| {
+        page.attributes("[data-testid=canvas-timeline]", "aria-label")[0].contains("3 instances")
     });
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn a_recording_is_saved_and_opened_again() {
     let site = Site::start();
-    let (_pod, at) = watched(&site);
-    let changes = at.changes();
-    // Catches what the page saves.
-    at.eval(
+    let (_pod, page) = watch_a_shutdown(&site);
+    let changes = page.changes();
+    // Intercept the file that the web UI saves.
+    page.eval(
         "window.__saved = [];
          const make = URL.createObjectURL;
          URL.createObjectURL = blob => { blob.text().then(text => window.__saved.push(text)); return make(blob); };",
         &[],
     );
-    at.click("#save-recording");
-    at.wait_until("a file is saved", |at| at.eval("return window.__saved.length", &[]) == 1);
-    let saved = at.eval("return window.__saved[0]", &[]).as_str().unwrap().to_owned();
+    page.click("#save-recording");
+    page.wait_until("a file is saved", |page| page.eval("return window.__saved.length", &[]) == 1);
+    let saved = page.eval("return window.__saved[0]", &[]).as_str().unwrap().to_owned();
     assert!(saved.starts_with("{\"ringside_recording\":1,"), "{}", &saved[..80]);
 
-    let other = Reader::visit(&site, "#/cluster", Screen::DESK);
-    other.drop_file("#main", "recording.json", &saved);
-    other.source_is("recorded");
-    other.sees("#stage-notice", "RECORDED");
-    assert_eq!(other.changes(), changes);
-    other.drop_file("#main", "recording.json", &saved.replacen("\"roster\":0", "\"roster\":9", 1));
-    other.sees("[data-testid=input-problem]", "roster 9");
-    other.assert_console_is_clean();
+    let second_page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
+    second_page.drop_file("#main", "recording.json", &saved);
+    second_page.wait_for_source_status("recorded");
+    second_page.wait_for_text("#stage-notice", "RECORDED");
+    assert_eq!(second_page.changes(), changes);
+    second_page.drop_file("#main", "recording.json", &saved.replacen("\"roster\":0", "\"roster\":9", 1));
+    second_page.wait_for_text("[data-testid=input-problem]", "roster 9");
+    second_page.assert_console_is_clean();
 }
 
 #[test]
 fn a_watched_ring_continues_in_the_simulator_with_the_same_names() {
     let site = Site::start();
-    let (_pod, at) = watched(&site);
-    at.click("#what-if");
-    at.click("[data-testid=open-log]");
-    at.click("[data-testid=show-nodes]");
-    at.wait_until("the laboratory has the cluster", |at| {
-        let rows = at.texts("[data-testid=nodes] tbody th");
+    let (_pod, page) = watch_a_shutdown(&site);
+    page.click("#what-if");
+    page.click("[data-testid=open-log]");
+    page.click("[data-testid=show-nodes]");
+    page.wait_until("the laboratory has the cluster", |page| {
+        let rows = page.texts("[data-testid=nodes] tbody th");
         rows == ["loki-0", "loki-2"]
     });
-    at.wait_until("both are ACTIVE", |at| {
-        at.texts("[data-testid=nodes] tbody tr").iter().all(|row| row.contains("ACTIVE"))
+    page.wait_until("both are ACTIVE", |page| {
+        page.texts("[data-testid=nodes] tbody tr").iter().all(|row| row.contains("ACTIVE"))
     });
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }

@@ -1,4 +1,5 @@
-//! My cluster against servers on loopback: watching, comparing, going back, and every way to fail.
+//! Tests My cluster against mock servers on loopback: polling, comparing, going back in time, and every way
+//! to fail.
 
 mod failures;
 mod faults;
@@ -13,19 +14,19 @@ mod watching;
 
 use serde_json::json;
 
-/// A ring page with these instances: ID, state, seconds since the heartbeat.
+/// A ring page with these instances: ID, state, and heartbeat age in seconds.
 fn ring(instances: &[(&str, &str, i64)]) -> String {
     ring_at(1_790_000_000, instances)
 }
 
 fn ring_at(now: i64, instances: &[(&str, &str, i64)]) -> String {
     let shards = instances.iter().map(|(id, state, age)| {
-        // The same whichever other instances there are.
-        let place = id.bytes().fold(0_u32, |sum, byte| (sum * 31 + u32::from(byte)) % 200);
-        let own = place * 21_000_017 % 66_000_000;
-        let tokens = Vec::from_iter((0..64).map(|token: u32| token * 66_000_000 + own));
+        // An instance's address and tokens depend only on its ID, not on the other instances.
+        let hash = id.bytes().fold(0_u32, |sum, byte| (sum * 31 + u32::from(byte)) % 200);
+        let token_offset = hash * 21_000_017 % 66_000_000;
+        let tokens = Vec::from_iter((0..64).map(|token: u32| token * 66_000_000 + token_offset));
         json!({
-            "id": id, "state": state, "address": format!("10.0.0.{place}:9095"), "zone": "",
+            "id": id, "state": state, "address": format!("10.0.0.{hash}:9095"), "zone": "",
             "timestamp": now - age, "registered_timestamp": 1_780_000_000, "tokens": tokens,
         })
     });

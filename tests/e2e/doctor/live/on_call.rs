@@ -1,47 +1,47 @@
-//! What an engineer on call sees first: the verdict with its names, one command, and what not to do. Everything else is folded.
+//! Tests what an on-call engineer sees first: the verdict with its names, one command, and a warning.
+//! Everything else is collapsed.
 
 use serde_json::{Value, json};
 
 use super::ring_at;
-use crate::doctor::reader::{Reader, read};
+use crate::doctor::reader::{ClusterPage, from_json};
 use crate::page::Screen;
 use crate::server::Site;
 
-/// When all this happens: at 14:13:20 UTC.
+/// 14:13:20 UTC.
 const NOW: i64 = 1_790_000_000;
 const FAST_JOIN: &str = include_str!("../../../../public/samples/doctor/fast-join.log");
 
-/// An instance as a page has it: ID, state, seconds since its heartbeat.
+/// A row of a ring page: ID, state, and heartbeat age in seconds.
 type Row = (&'static str, &'static str, i64);
 
-const WELL: [Row; 3] = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 1)];
+const HEALTHY_RING: [Row; 3] = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 1)];
 
-/// What people have at hand at such a moment, and what they must see.
-struct Night {
+/// The files that a user has during an incident, and what the web UI must show.
+struct IncidentCase {
     name: &'static str,
     files: Vec<(&'static str, String)>,
     verdict: &'static str,
-    /// Names in the headline.
+    /// Text that the headline must contain.
     headline: &'static [&'static str],
-    /// Part of the first command; empty if nothing has to be done.
+    /// A substring of the first command. Empty if no action is needed.
     command: &'static str,
-    /// Whether there is a warning.
-    warns: bool,
+    has_warning: bool,
 }
 
-/// What asking all pods prints: for each its ring, or why there is none.
-fn asked(pods: [Result<String, &str>; 3]) -> (&'static str, String) {
-    let shown = pods.into_iter().enumerate().map(|(number, answer)| {
-        let answer = answer.unwrap_or_else(|why| {
-            format!("Error from server (ServiceUnavailable): error trying to reach service: {why}")
+/// The file that the suggested kubectl loop produces: each pod's ring, or its error.
+fn kubectl_output(pods: [Result<String, &str>; 3]) -> (&'static str, String) {
+    let sections = pods.into_iter().enumerate().map(|(number, response)| {
+        let body = response.unwrap_or_else(|error| {
+            format!("Error from server (ServiceUnavailable): error trying to reach service: {error}")
         });
-        format!("==> pod/loki-{number} <==\n{answer}\n\n")
+        format!("==> pod/loki-{number} <==\n{body}\n\n")
     });
-    ("rings.txt", shown.collect())
+    ("rings.txt", sections.collect())
 }
 
-/// Ten lines of a distributor that doesn't reach two ingesters.
-fn refused(ring: &str) -> String {
+/// Ten log lines of a distributor that can't reach two ingesters.
+fn refusal_log(ring: &str) -> String {
     let ring: Value = serde_json::from_str(ring).unwrap();
     let line = |second: usize| {
         let address = ring["shards"][1 + second % 2]["address"].as_str().unwrap();
@@ -55,114 +55,131 @@ fn refused(ring: &str) -> String {
     (0..10).map(line).collect()
 }
 
-fn nights() -> [Night; 5] {
-    let shows = |rows: &[Row]| Ok(ring_at(NOW, rows));
-    let two_dead = [WELL[0], ("loki-1", "UNHEALTHY", 80), ("loki-2", "UNHEALTHY", 75)];
-    let one_late = [WELL[0], WELL[1], ("loki-2", "UNHEALTHY", 75)];
-    let ahead = [WELL[0], WELL[1], ("loki-2", "ACTIVE", -89)];
-    let others_late = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), WELL[2]];
+fn incidents() -> [IncidentCase; 5] {
+    let ring_of = |rows: &[Row]| Ok(ring_at(NOW, rows));
+    let two_dead = [HEALTHY_RING[0], ("loki-1", "UNHEALTHY", 80), ("loki-2", "UNHEALTHY", 75)];
+    let one_late = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "UNHEALTHY", 75)];
+    let ahead = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "ACTIVE", -89)];
+    let others_late = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), HEALTHY_RING[2]];
     [
-        Night {
+        IncidentCase {
             name: "two of three ingesters are dead",
             files: vec![
-                asked([
-                    shows(&two_dead),
+                kubectl_output([
+                    ring_of(&two_dead),
                     Err("dial tcp 10.0.0.2:3100: connect: connection refused"),
                     Err("dial tcp 10.0.0.3:3100: connect: connection refused"),
                 ]),
-                ("loki.log", refused(&ring_at(NOW, &two_dead))),
+                ("loki.log", refusal_log(&ring_at(NOW, &two_dead))),
             ],
             verdict: "act",
             headline: &["loki-1", "loki-2"],
             command: "kubectl -n loki describe pod loki-",
-            warns: true,
+            has_warning: true,
         },
-        Night {
+        IncidentCase {
             name: "a failed first join did no harm",
             files: vec![
-                asked([shows(&WELL), shows(&WELL), shows(&WELL)]),
+                kubectl_output([ring_of(&HEALTHY_RING), ring_of(&HEALTHY_RING), ring_of(&HEALTHY_RING)]),
                 ("loki-0.log", FAST_JOIN.to_owned()),
             ],
             verdict: "healthy",
             headline: &["ACTIVE"],
             command: "",
-            warns: false,
+            has_warning: false,
         },
-        Night {
+        IncidentCase {
             name: "a pod is frozen",
-            files: vec![asked([shows(&one_late), shows(&one_late), Err("context deadline exceeded")])],
+            files: vec![kubectl_output([
+                ring_of(&one_late),
+                ring_of(&one_late),
+                Err("context deadline exceeded"),
+            ])],
             verdict: "no-spare",
             headline: &["loki-2"],
             command: "loki-2",
-            warns: true,
+            has_warning: true,
         },
-        Night {
+        IncidentCase {
             name: "the cluster is split",
-            files: vec![asked([shows(&WELL[..2]), shows(&WELL[..2]), shows(&WELL[2..])])],
+            files: vec![kubectl_output([
+                ring_of(&HEALTHY_RING[..2]),
+                ring_of(&HEALTHY_RING[..2]),
+                ring_of(&HEALTHY_RING[2..]),
+            ])],
             verdict: "act",
             headline: &["loki-0", "loki-2"],
             command: "kubectl",
-            warns: false,
+            has_warning: false,
         },
-        Night {
+        IncidentCase {
             name: "a clock is wrong",
-            files: vec![asked([shows(&ahead), shows(&ahead), Ok(ring_at(NOW + 90, &others_late))])],
+            files: vec![kubectl_output([
+                ring_of(&ahead),
+                ring_of(&ahead),
+                Ok(ring_at(NOW + 90, &others_late)),
+            ])],
             verdict: "act",
             headline: &["loki-2"],
             command: "get pod loki-2",
-            warns: true,
+            has_warning: true,
         },
     ]
 }
 
-/// The page after all files of a night were dropped on it.
+/// Opens My cluster and drops all files of an incident on it.
 #[track_caller]
-fn open(site: &Site, night: &Night, screen: Screen) -> Reader {
-    let at = Reader::visit(site, "#/cluster", screen);
-    let files = Vec::from_iter(night.files.iter().map(|(name, text)| (*name, text.as_str())));
-    at.drop_all("#main", &files);
-    at.wait_until("all is read", |at| {
-        let is_read = "return !!document.querySelector('#verdict-word') && !document.querySelector('#doctor-progress, #doctor-reading')";
-        at.eval(is_read, &[]) == true
+fn open(site: &Site, incident: &IncidentCase, screen: Screen) -> ClusterPage {
+    let page = ClusterPage::visit(site, "#/cluster", screen);
+    let files = Vec::from_iter(incident.files.iter().map(|(name, text)| (*name, text.as_str())));
+    page.drop_all("#main", &files);
+    page.wait_until("all is read", |page| {
+        let is_done_script = "return !!document.querySelector('#verdict-word') && !document.querySelector('#doctor-progress, #doctor-reading')";
+        page.eval(is_done_script, &[]) == true
     });
-    at.painted();
-    at
+    page.wait_for_paint();
+    page
 }
 
 #[test]
-fn the_verdict_comes_first_then_one_command_then_a_warning_and_all_else_is_folded() {
+fn verdict_command_and_warning_come_first_and_the_rest_is_collapsed() {
     let site = Site::start();
-    for night in nights() {
-        for screen in [Screen::DESK, Screen::PHONE.dark()] {
-            let at = open(&site, &night, screen);
-            let what = format!("{}, {screen:?}", night.name);
-            assert_eq!(at.attributes("#verdict-word", "data-verdict"), [night.verdict], "{what}");
-            let headline = at.texts("#verdict-headline").concat();
-            assert!(night.headline.iter().all(|part| headline.contains(part)), "{what}: {headline}");
-            // Each text, and how far down the screen it ends: 1 is the bottom.
+    for incident in incidents() {
+        for screen in [Screen::DESKTOP, Screen::PHONE.dark()] {
+            let page = open(&site, &incident, screen);
+            let context = format!("{}, {screen:?}", incident.name);
+            assert_eq!(page.attributes("#verdict-word", "data-verdict"), [incident.verdict], "{context}");
+            let headline = page.texts("#verdict-headline").concat();
+            assert!(incident.headline.iter().all(|part| headline.contains(part)), "{context}: {headline}");
+            // Each element's text, and where it ends as a fraction of the screen's height.
             let script =
                 "return ['#verdict-headline', '#verdict-first pre', '#verdict-avoid'].flatMap(part => {
                 const it = document.querySelector(part);
                 return it ? [[it.textContent, it.getBoundingClientRect().bottom / innerHeight]] : [];
             })";
-            let told: Vec<(String, f64)> = read(at.eval(script, &[]));
-            let command = Some(night.command).filter(|command| !command.is_empty());
+            let elements: Vec<(String, f64)> = from_json(page.eval(script, &[]));
+            let command = Some(incident.command).filter(|command| !command.is_empty());
             // Any warning will do.
-            let warning = night.warns.then_some("");
-            let wanted = Vec::from_iter([Some(night.headline[0]), command, warning].into_iter().flatten());
-            assert_eq!(told.len(), wanted.len(), "{what}: {told:#?}");
-            for ((text, _), part) in told.iter().zip(wanted) {
-                assert!(text.contains(part), "{what}: no {part:?} in {text:?}");
+            let warning = incident.has_warning.then_some("");
+            let expected =
+                Vec::from_iter([Some(incident.headline[0]), command, warning].into_iter().flatten());
+            assert_eq!(elements.len(), expected.len(), "{context}: {elements:#?}");
+            for ((text, _), part) in elements.iter().zip(expected) {
+                assert!(text.contains(part), "{context}: no {part:?} in {text:?}");
             }
-            assert!(told.is_sorted_by(|one, next| one.1 < next.1), "{what}: {told:#?}");
-            assert!(told.iter().all(|(_, end)| *end <= 1.0), "{what} needs scrolling: {told:#?}");
+            assert!(elements.is_sorted_by(|a, b| a.1 < b.1), "{context}: {elements:#?}");
+            assert!(elements.iter().all(|(_, end)| *end <= 1.0), "{context} needs scrolling: {elements:#?}");
 
             let script = "return [...document.querySelectorAll('#application details[open] > summary')]
                 .filter(it => it.checkVisibility()).map(it => it.textContent)";
-            assert_eq!(read::<Vec<String>>(at.eval(script, &[])), [""; 0], "{what}: nothing is open");
+            assert_eq!(
+                from_json::<Vec<String>>(page.eval(script, &[])),
+                [""; 0],
+                "{context}: nothing is open"
+            );
             let script = "return document.querySelector('#given').checkVisibility()";
-            assert_eq!(at.eval(script, &[]), json!(true), "{what}: the next output can be pasted");
-            at.assert_console_is_clean();
+            assert_eq!(page.eval(script, &[]), json!(true), "{context}: the next output can be pasted");
+            page.assert_console_is_clean();
         }
     }
 }
@@ -170,51 +187,51 @@ fn the_verdict_comes_first_then_one_command_then_a_warning_and_all_else_is_folde
 #[test]
 fn a_list_of_running_pods_hides_no_ring_and_a_crashing_pod_is_reported() {
     let site = Site::start();
-    let shows = || Ok(ring_at(NOW, &WELL));
-    let (name, rings) = asked([shows(), shows(), shows()]);
-    let at = Reader::visit(&site, "#/cluster", Screen::DESK);
-    at.drop_all("#main", &[(name, &rings)]);
-    at.says("healthy");
-    let listed = |last: &str| {
+    let healthy = || Ok(ring_at(NOW, &HEALTHY_RING));
+    let (name, rings) = kubectl_output([healthy(), healthy(), healthy()]);
+    let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
+    page.drop_all("#main", &[(name, &rings)]);
+    page.wait_for_verdict("healthy");
+    let pod_list = |last_status: &str| {
         let row =
             |number: usize, state: &str| format!("loki-{number}  {state}  0  2d  10.1.0.{number}  node-a\n");
         format!(
             "NAME  READY  STATUS  RESTARTS  AGE  IP  NODE\n{}{}{}",
-            row(0, RUNS),
-            row(1, RUNS),
-            row(2, last)
+            row(0, RUNNING),
+            row(1, RUNNING),
+            row(2, last_status)
         )
     };
-    at.drop_all("#main", &[("pods.txt", &listed(RUNS))]);
-    at.painted();
-    at.says("healthy");
-    at.drop_all("#main", &[("pods.txt", &listed("0/1  CrashLoopBackOff"))]);
-    at.says("no-spare");
-    at.sees("#verdict-headline", "loki-2");
-    assert_eq!(at.texts("[data-testid=source]").len(), 3, "they are the same pods");
-    at.assert_console_is_clean();
+    page.drop_all("#main", &[("pods.txt", &pod_list(RUNNING))]);
+    page.wait_for_paint();
+    page.wait_for_verdict("healthy");
+    page.drop_all("#main", &[("pods.txt", &pod_list("0/1  CrashLoopBackOff"))]);
+    page.wait_for_verdict("no-spare");
+    page.wait_for_text("#verdict-headline", "loki-2");
+    assert_eq!(page.texts("[data-testid=source]").len(), 3, "they are the same pods");
+    page.assert_console_is_clean();
 }
 
-/// How Kubernetes lists a pod that is well.
-const RUNS: &str = "1/1  Running";
+/// The READY and STATUS columns of a healthy pod.
+const RUNNING: &str = "1/1  Running";
 
 #[test]
-fn folds_open_with_the_keyboard() {
+fn collapsed_sections_open_with_the_keyboard() {
     let site = Site::start();
-    let at = open(&site, &nights()[0], Screen::DESK);
-    at.eval("document.querySelector('#why > summary').focus()", &[]);
-    at.press("Enter");
+    let page = open(&site, &incidents()[0], Screen::DESKTOP);
+    page.eval("document.querySelector('#why > summary').focus()", &[]);
+    page.press("Enter");
     let is_open = "return document.querySelector('#why').open && document.querySelector('#verdict-why').checkVisibility()";
-    at.wait_until("the reasons are seen", |at| at.eval(is_open, &[]) == true);
-    at.press("Tab");
+    page.wait_until("the reasons are seen", |page| page.eval(is_open, &[]) == true);
+    page.press("Tab");
     assert_eq!(
-        at.eval("return document.activeElement.textContent", &[]),
+        page.eval("return document.activeElement.textContent", &[]),
         "Show me",
         "the scenario that shows it"
     );
-    at.press("Tab");
-    assert_eq!(at.eval("return document.activeElement.tagName", &[]), "SUMMARY", "the next title");
-    at.assert_console_is_clean();
+    page.press("Tab");
+    assert_eq!(page.eval("return document.activeElement.tagName", &[]), "SUMMARY", "the next title");
+    page.assert_console_is_clean();
 }
 
 #[test]
@@ -228,8 +245,8 @@ fn how_many_words_each_night_shows() {
         }
         return words";
     let site = Site::start();
-    for night in nights() {
-        let at = open(&site, &night, Screen::DESK);
-        println!("{:4} {}", at.eval(script, &[]), night.name);
+    for incident in incidents() {
+        let page = open(&site, &incident, Screen::DESKTOP);
+        println!("{:4} {}", page.eval(script, &[]), incident.name);
     }
 }

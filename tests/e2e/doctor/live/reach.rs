@@ -1,5 +1,5 @@
-//! The ways from a browser to a real cluster: through nginx with the very text that the page prints, through the
-//! relay, and by the bookmarklet on the cluster's own origin.
+//! Tests the ways in which a browser can reach a real cluster: through nginx with the exact config that the
+//! web UI prints, through the relay, and with the bookmarklet on the cluster's own origin.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::{Child, Command, Stdio};
@@ -7,27 +7,28 @@ use std::process::{Child, Command, Stdio};
 use ringside::cluster::access::cors::nginx;
 use ringside::cluster::access::origin::Origin;
 
-use super::pod::{Pod, Readers};
+use super::pod::{CorsPolicy, MockPod};
 use super::ring;
-use crate::doctor::reader::{Reader, read};
+use crate::doctor::reader::{ClusterPage, from_json};
 use crate::page::{Page, Screen};
 use crate::proxy::Proxy;
 use crate::server::Site;
 
-fn cluster(site: &Site) -> Pod {
-    let pod = Pod::start(&ring(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)]), &site.address);
-    pod.is_read_by(Readers::Nobody);
+fn pod_without_cors(site: &Site) -> MockPod {
+    let pod =
+        MockPod::start(&ring(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)]), &site.address);
+    pod.set_cors(CorsPolicy::Disabled);
     pod
 }
 
 #[test]
-fn the_text_for_nginx_that_the_page_prints_lets_the_page_read() {
+fn printed_nginx_config_allows_access() {
     let site = Site::start();
-    let pod = cluster(&site);
-    let at = Reader::empty(&site);
-    at.watch(&pod.address);
-    at.source_is("cors");
-    let printed = at.texts("[data-snippet=nginx] pre");
+    let pod = pod_without_cors(&site);
+    let page = ClusterPage::open_empty(&site);
+    page.watch(&pod.address);
+    page.wait_for_source_status("cors");
+    let printed = page.texts("[data-snippet=nginx] pre");
     let expected = nginx(
         &Origin::parse(site.address.trim_end_matches('/')).unwrap(),
         &Origin::parse(&pod.address).unwrap(),
@@ -35,31 +36,31 @@ fn the_text_for_nginx_that_the_page_prints_lets_the_page_read() {
     );
     assert_eq!(printed, [expected.text.as_str()]);
     let proxy = Proxy::nginx("page", &printed[0]);
-    at.click("[data-testid=source-remove]");
-    at.watch(&format!("{}/ring", proxy.address));
-    at.source_is("fine");
-    at.says("cant-tell");
-    at.assert_console_tells_of_requests_only();
+    page.click("[data-testid=source-remove]");
+    page.watch(&format!("{}/ring", proxy.address));
+    page.wait_for_source_status("fine");
+    page.wait_for_verdict("cant-tell");
+    page.assert_only_network_errors();
 }
 
 #[test]
-fn connecting_starts_with_an_address_and_a_way_for_the_browser() {
+fn connect_shows_instructions_and_focuses_the_address_field() {
     let site = Site::start();
-    let pod = cluster(&site);
-    let at = Reader::visit(&site, "#/cluster", Screen::DESK);
-    at.click("#connect");
-    at.sees("#how-to-connect pre", site.address.trim_end_matches('/'));
-    at.wait_until("the field has the keyboard", |at| at.focused() == "given");
-    pod.is_read_by(Readers::Origin(site.address.trim_end_matches('/').to_owned()));
-    at.type_into("#given", &pod.address);
-    at.press("Enter");
-    at.source_is("fine");
-    at.says("cant-tell");
-    assert_eq!(at.count("#how-to-connect"), 0);
-    at.assert_console_is_clean();
+    let pod = pod_without_cors(&site);
+    let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
+    page.click("#connect");
+    page.wait_for_text("#how-to-connect pre", site.address.trim_end_matches('/'));
+    page.wait_until("the field has the keyboard", |page| page.focused() == "given");
+    pod.set_cors(CorsPolicy::Origin(site.address.trim_end_matches('/').to_owned()));
+    page.type_into("#given", &pod.address);
+    page.press("Enter");
+    page.wait_for_source_status("fine");
+    page.wait_for_verdict("cant-tell");
+    assert_eq!(page.count("#how-to-connect"), 0);
+    page.assert_console_is_clean();
 }
 
-/// `ringside relay`, until dropped.
+/// A running `ringside relay` and its address. The process is killed on drop.
 struct Relay(Child, String);
 
 impl Relay {
@@ -71,7 +72,7 @@ impl Relay {
             .expect("the relay starts");
         let mut line = String::new();
         BufReader::new(process.stdout.take().unwrap()).read_line(&mut line).unwrap();
-        let address = line.split_whitespace().find(|word| word.starts_with("http://127.0.0.1:"));
+        let address = line.split_whitespace().find(|part| part.starts_with("http://127.0.0.1:"));
         let address = address.unwrap_or_else(|| panic!("no address in {line:?}")).to_owned();
         Self(process, address)
     }
@@ -85,55 +86,55 @@ impl Drop for Relay {
 }
 
 #[test]
-fn the_relay_lets_the_page_read_with_and_without_headers() {
+fn relay_allows_access_with_and_without_headers() {
     let site = Site::start();
-    let pod = cluster(&site);
+    let pod = pod_without_cors(&site);
     let relay = Relay::start(&pod.address, site.address.trim_end_matches('/'));
-    let at = Reader::empty(&site);
-    at.watch(&relay.1);
-    at.source_is("fine");
-    at.says("cant-tell");
-    at.click("[data-testid=source-remove]");
-    at.fill("#live-tenant", "team-a");
-    at.watch(&relay.1);
-    at.source_is("fine");
-    let asked = pod.asked();
-    assert!(asked.iter().all(|asked| asked == "GET /ring"), "{asked:?}");
-    at.assert_console_is_clean();
+    let page = ClusterPage::open_empty(&site);
+    page.watch(&relay.1);
+    page.wait_for_source_status("fine");
+    page.wait_for_verdict("cant-tell");
+    page.click("[data-testid=source-remove]");
+    page.fill("#live-tenant", "team-a");
+    page.watch(&relay.1);
+    page.wait_for_source_status("fine");
+    let requests = pod.take_requests();
+    assert!(requests.iter().all(|request| request == "GET /ring"), "{requests:?}");
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn the_bookmarklet_copies_a_pod_on_its_own_origin_and_the_page_takes_it() {
     let site = Site::start();
-    let pod = cluster(&site);
-    pod.has_pages_beside(r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.0","Port":7946}]}"#, "");
-    let at = Reader::empty(&site);
+    let pod = pod_without_cors(&site);
+    pod.set_other_pages(r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.0","Port":7946}]}"#, "");
+    let page = ClusterPage::open_empty(&site);
     let bookmarklet: String =
-        read(at.eval("return document.querySelector('#bookmarklet').getAttribute('href')", &[]));
+        from_json(page.eval("return document.querySelector('#bookmarklet').getAttribute('href')", &[]));
     assert!(bookmarklet.starts_with("javascript:"), "{bookmarklet}");
 
-    let cluster = Page::open(&format!("{}/ring", pod.address), Screen::DESK);
-    pod.asked();
-    // The clipboard of a headless browser is not to be read; what is written into it is.
+    let cluster_tab = Page::open(&format!("{}/ring", pod.address), Screen::DESKTOP);
+    pod.take_requests();
+    // A headless browser's clipboard can't be read, so intercept what is written to it.
     let script = format!(
         "window.alert = text => window.__told = text;
          Object.defineProperty(navigator, 'clipboard', {{ value: {{ writeText: async text => {{ window.__copied = text; }} }} }});
          {}",
         bookmarklet.strip_prefix("javascript:").unwrap()
     );
-    cluster.eval(&script, &[]);
-    cluster.wait_until("it says so", |page| {
-        page.eval("return window.__told ?? ''", &[]).as_str().unwrap().contains("Copied")
+    cluster_tab.eval(&script, &[]);
+    cluster_tab.wait_until("it says so", |tab| {
+        tab.eval("return window.__told ?? ''", &[]).as_str().unwrap().contains("Copied")
     });
-    let copied: String = read(cluster.eval("return window.__copied", &[]));
-    let mut asked = pod.asked();
-    asked.retain(|asked| asked != "GET /favicon.ico");
-    assert_eq!(asked, ["GET /ring", "GET /memberlist"]);
+    let copied: String = from_json(cluster_tab.eval("return window.__copied", &[]));
+    let mut requests = pod.take_requests();
+    requests.retain(|request| request != "GET /favicon.ico");
+    assert_eq!(requests, ["GET /ring", "GET /memberlist"]);
 
-    at.eval("document.querySelector('#given').value = arguments[0]", &[copied.into()]);
-    at.click("#take");
-    at.source_is("given");
-    at.says("cant-tell");
-    at.wait_until("its members", |at| at.texts("[data-testid=source]")[0].contains("1 member"));
-    at.assert_console_is_clean();
+    page.eval("document.querySelector('#given').value = arguments[0]", &[copied.into()]);
+    page.click("#take");
+    page.wait_for_source_status("given");
+    page.wait_for_verdict("cant-tell");
+    page.wait_until("its members", |page| page.texts("[data-testid=source]")[0].contains("1 member"));
+    page.assert_console_is_clean();
 }

@@ -1,36 +1,37 @@
-//! What the page looks like in each of its conditions: that it fits, and pictures in `target/screenshots/`.
+//! Checks that My cluster fits every screen in each of its states, and saves screenshots in
+//! `target/screenshots/`.
 
 use serde_json::json;
 
-use super::pod::{Answer, Pod, Readers, page};
+use super::pod::{CorsPolicy, MockPod, RingResponse, captured_body};
 use super::ring;
-use crate::doctor::reader::Reader;
-use crate::page::{Scheme, Screen};
+use crate::doctor::reader::ClusterPage;
+use crate::page::{ColorScheme, Screen};
 use crate::server::Site;
 use crate::site::screens::{SCREENS, assert_fits};
 
-/// Fits every screen; keeps a picture of each.
+/// Asserts that the page fits each screen, and saves a screenshot of each.
 #[track_caller]
-fn looks(at: &Reader, name: &str, screens: &[Screen]) {
+fn check_layout(page: &ClusterPage, name: &str, screens: &[Screen]) {
     for screen in screens {
-        at.show_on(*screen);
-        at.eval(
+        page.set_screen(*screen);
+        page.eval(
             "if ((document.documentElement.dataset.theme === 'dark') !== arguments[0]) document.querySelector('#theme-switch').click()",
-            &[json!(matches!(screen.scheme, Scheme::Dark))],
+            &[json!(matches!(screen.scheme, ColorScheme::Dark))],
         );
-        at.eval("scrollTo(0, 0)", &[]);
-        at.painted();
-        assert_fits(at, &format!("live-{name}"), *screen);
+        page.eval("scrollTo(0, 0)", &[]);
+        page.wait_for_paint();
+        assert_fits(page, &format!("live-{name}"), *screen);
     }
 }
 
-fn many(count: usize, bad: &[usize]) -> String {
+fn large_ring(count: usize, unhealthy: &[usize]) -> String {
     let ids = Vec::from_iter(
-        (0..count).map(|place| format!("ingester-zone-{}-{place}", ["a", "b", "c"][place % 3])),
+        (0..count).map(|index| format!("ingester-zone-{}-{index}", ["a", "b", "c"][index % 3])),
     );
-    let instance = |(place, id): (usize, &'static str)| match bad.contains(&place) {
+    let instance = |(index, id): (usize, &'static str)| match unhealthy.contains(&index) {
         true => (id, "UNHEALTHY", 90),
-        false => (id, "ACTIVE", (place % 5) as i64),
+        false => (id, "ACTIVE", (index % 5) as i64),
     };
     let ids = ids.into_iter().map(|id| &*id.leak());
     ring(&Vec::from_iter(ids.enumerate().map(instance)))
@@ -39,58 +40,61 @@ fn many(count: usize, bad: &[usize]) -> String {
 #[test]
 fn a_cluster_with_a_dead_ingester_fits_every_screen() {
     let site = Site::start();
-    let pod = Pod::start(&page("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"), &site.address);
-    let at = Reader::empty(&site);
-    at.watch(&pod.address);
-    at.says("no-spare");
-    looks(&at, "one-dead", &SCREENS);
-    pod.is_read_by(Readers::Nobody);
-    at.click("[data-testid=source-refresh]");
-    at.source_is("cors");
-    looks(&at, "failing-cors", &SCREENS);
-    at.assert_console_tells_of_requests_only();
+    let pod = MockPod::start(
+        &captured_body("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"),
+        &site.address,
+    );
+    let page = ClusterPage::open_empty(&site);
+    page.watch(&pod.address);
+    page.wait_for_verdict("no-spare");
+    check_layout(&page, "one-dead", &SCREENS);
+    pod.set_cors(CorsPolicy::Disabled);
+    page.click("[data-testid=source-refresh]");
+    page.wait_for_source_status("cors");
+    check_layout(&page, "failing-cors", &SCREENS);
+    page.assert_only_network_errors();
 }
 
 #[test]
 #[ignore = "`make screenshots` takes them for people to look at"]
 fn every_condition_fits_every_screen() {
     let site = Site::start();
-    let pod = Pod::start(&page("06_healthy/loki-1.ring.json.http"), &site.address);
-    let at = Reader::empty(&site);
-    at.watch(&pod.address);
-    at.says("cant-tell");
-    looks(&at, "healthy", &SCREENS);
-    pod.shows(&page("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"));
-    at.says("no-spare");
-    looks(&at, "one-dead", &SCREENS);
-    pod.shows(&many(300, &[7, 8]));
-    at.says("act");
-    looks(&at, "300", &SCREENS);
-    for (answer, key) in [
-        (Answer::Status(401), "login"),
-        (Answer::Status(404), "not-found"),
-        (Answer::Status(503), "server-error"),
-        (Answer::Html, "html"),
-        (Answer::Json(many(3, &[])[..500].to_owned()), "truncated"),
-        (Answer::Json("{}".into()), "no-ring"),
-        (Answer::TooLarge, "too-large"),
-        (Answer::Never, "slow"),
+    let pod = MockPod::start(&captured_body("06_healthy/loki-1.ring.json.http"), &site.address);
+    let page = ClusterPage::open_empty(&site);
+    page.watch(&pod.address);
+    page.wait_for_verdict("cant-tell");
+    check_layout(&page, "healthy", &SCREENS);
+    pod.set_ring(&captured_body("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"));
+    page.wait_for_verdict("no-spare");
+    check_layout(&page, "one-dead", &SCREENS);
+    pod.set_ring(&large_ring(300, &[7, 8]));
+    page.wait_for_verdict("act");
+    check_layout(&page, "300", &SCREENS);
+    for (response, key) in [
+        (RingResponse::Status(401), "login"),
+        (RingResponse::Status(404), "not-found"),
+        (RingResponse::Status(503), "server-error"),
+        (RingResponse::Html, "html"),
+        (RingResponse::Json(large_ring(3, &[])[..500].to_owned()), "truncated"),
+        (RingResponse::Json("{}".into()), "no-ring"),
+        (RingResponse::TooLarge, "too-large"),
+        (RingResponse::Never, "slow"),
     ] {
-        pod.answers(answer);
-        at.click("[data-testid=source-refresh]");
-        at.source_is(key);
-        looks(&at, &format!("failing-{key}"), &[Screen::DESK, Screen::PHONE.dark()]);
+        pod.set_response(response);
+        page.click("[data-testid=source-refresh]");
+        page.wait_for_source_status(key);
+        check_layout(&page, &format!("failing-{key}"), &[Screen::DESKTOP, Screen::PHONE.dark()]);
     }
-    pod.shows(&many(3, &[]));
-    at.ask_again();
-    at.source_is("fine");
-    at.click("[data-testid=source-remove]");
+    pod.set_ring(&large_ring(3, &[]));
+    page.retry_source();
+    page.wait_for_source_status("fine");
+    page.click("[data-testid=source-remove]");
 
-    let one = Pod::start(&many(30, &[]), &site.address);
-    let other = Pod::start(&many(28, &[4]), &site.address);
-    at.watch_pod("ingester-zone-a-0", &one.address, false);
-    at.watch_pod("ingester-zone-b-1", &other.address, false);
-    at.wait_until("they disagree", |at| !at.texts("[data-testid=disagreement]").is_empty());
-    looks(&at, "two-pods", &SCREENS);
-    at.assert_console_tells_of_requests_only();
+    let first_pod = MockPod::start(&large_ring(30, &[]), &site.address);
+    let second_pod = MockPod::start(&large_ring(28, &[4]), &site.address);
+    page.watch_pod("ingester-zone-a-0", &first_pod.address, false);
+    page.watch_pod("ingester-zone-b-1", &second_pod.address, false);
+    page.wait_until("they disagree", |page| !page.texts("[data-testid=disagreement]").is_empty());
+    check_layout(&page, "two-pods", &SCREENS);
+    page.assert_only_network_errors();
 }

@@ -1,4 +1,4 @@
-//! My cluster with logs and configurations: from a paste to a verdict, and from there to a ticket or to the laboratory.
+//! Tests My cluster with logs and configs: from a paste to a verdict, and on to a ticket or to the simulator.
 
 mod configs;
 mod large;
@@ -6,5 +6,5 @@ mod reports;
 mod screenshots;
 
 const FAST_JOIN: &str = include_str!("../../../../public/samples/doctor/fast-join.log");
-const DEAD_LIST: &str = include_str!("../../../../public/samples/doctor/dead-join-list.log");
-const MISTAKES: &str = include_str!("../../../../public/samples/doctor/mistakes.yaml");
+const DEAD_JOIN_LIST: &str = include_str!("../../../../public/samples/doctor/dead-join-list.log");
+const FAULTY_CONFIG: &str = include_str!("../../../../public/samples/doctor/mistakes.yaml");

@@ -1,12 +1,12 @@
-//! From a log to a verdict, and what can be done with it.
+//! Tests the way from a log to a verdict, and what the user can do with the report.
 
 use std::fs;
 use std::path::Path;
 
 use serde_json::{Value, json};
 
-use super::{DEAD_LIST, FAST_JOIN};
-use crate::doctor::reader::{Reader, read};
+use super::{DEAD_JOIN_LIST, FAST_JOIN};
+use crate::doctor::reader::{ClusterPage, from_json};
 use crate::page::Screen;
 use crate::server::Site;
 
@@ -15,62 +15,62 @@ fn captured_log(path: &str) -> Vec<u8> {
 }
 
 #[test]
-fn a_fast_join_log_is_judged_within_three_actions() {
+fn fast_join_log_is_diagnosed_within_three_actions() {
     let site = Site::start();
-    // The first is to open the page, the second the door, the third to paste.
-    let at = Reader::visit(&site, "", Screen::DESK);
-    at.click("#open-cluster");
-    at.paste(FAST_JOIN);
-    at.says("cant-tell");
-    at.finds("log");
-    at.says_something("#verdict-why");
-    at.sees("#doctor-totals", "42");
-    assert_eq!(at.texts("#doctor-on-page"), [""; 0], "a worker reads");
-    assert_eq!(at.count("[data-testid=moment]"), 4);
-    at.assert_console_is_clean();
+    // The three actions: open the site, open My cluster, and paste.
+    let page = ClusterPage::visit(&site, "", Screen::DESKTOP);
+    page.click("#open-cluster");
+    page.paste(FAST_JOIN);
+    page.wait_for_verdict("cant-tell");
+    page.wait_for_finding("log");
+    page.wait_for_any_text("#verdict-why");
+    page.wait_for_text("#doctor-totals", "42");
+    assert_eq!(page.texts("#doctor-on-page"), [""; 0], "a worker reads");
+    assert_eq!(page.count("[data-testid=moment]"), 4);
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn a_dropped_gzip_of_another_pod_is_read_together_with_the_first() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    at.paste(FAST_JOIN);
-    at.says("cant-tell");
+    let page = ClusterPage::open_empty(&site);
+    page.paste(FAST_JOIN);
+    page.wait_for_verdict("cant-tell");
     let dead = captured_log("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz");
-    at.drop_bytes(&[("loki-1.log.gz", &dead)]);
-    at.says("act");
-    assert_eq!(at.kinds(), ["log", "log"]);
-    at.sees("#doctor-totals", "from 2 pods");
-    at.click("[data-testid=input]:nth-child(2) [data-testid=input-remove]");
-    at.says("cant-tell");
-    at.click("#start-over");
-    at.wait_until("nothing is given", |at| at.texts("#verdict").is_empty());
-    at.assert_console_is_clean();
+    page.drop_bytes(&[("loki-1.log.gz", &dead)]);
+    page.wait_for_verdict("act");
+    assert_eq!(page.input_kinds(), ["log", "log"]);
+    page.wait_for_text("#doctor-totals", "from 2 pods");
+    page.click("[data-testid=input]:nth-child(2) [data-testid=input-remove]");
+    page.wait_for_verdict("cant-tell");
+    page.click("#start-over");
+    page.wait_until("nothing is given", |page| page.texts("#verdict").is_empty());
+    page.assert_console_is_clean();
 }
 
 #[test]
-fn the_same_log_again_is_no_second_pod() {
+fn same_log_pasted_twice_is_not_a_second_pod() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    // Without times, nothing in them shows that they are the same.
+    let page = ClusterPage::open_empty(&site);
+    // Without timestamps, nothing in the lines shows that the logs are the same.
     let line = "level=error msg=\"joining memberlist cluster failed\" err=x\n";
-    let give = |text: &str| {
-        at.put("#given", text);
-        at.click("#take");
+    let submit = |text: &str| {
+        page.set_value("#given", text);
+        page.click("#take");
     };
-    give(line);
-    at.says("act");
-    give(line.trim_end());
-    at.says_something("#given-error");
+    submit(line);
+    page.wait_for_verdict("act");
+    submit(line.trim_end());
+    page.wait_for_any_text("#given-error");
     // The same log a moment later has more lines.
-    give(&format!("{line}{line}"));
-    at.sees("#doctor-totals", "from 1 pod");
-    at.sees("#doctor-totals", "2");
-    assert_eq!(at.texts("[data-testid=input] bdi"), ["your paste"]);
-    // Another pod may log the same.
-    at.drop_bytes(&[("loki-1.log", line.as_bytes()), ("loki-2.log", line.as_bytes())]);
-    at.wait_until("all three", |at| at.kinds() == ["log"; 3]);
-    at.assert_console_is_clean();
+    submit(&format!("{line}{line}"));
+    page.wait_for_text("#doctor-totals", "from 1 pod");
+    page.wait_for_text("#doctor-totals", "2");
+    assert_eq!(page.texts("[data-testid=input] bdi"), ["your paste"]);
+    // Another pod may log the same line.
+    page.drop_bytes(&[("loki-1.log", line.as_bytes()), ("loki-2.log", line.as_bytes())]);
+    page.wait_until("all three", |page| page.input_kinds() == ["log"; 3]);
+    page.assert_console_is_clean();
 }
 
 #[test]
@@ -82,99 +82,101 @@ fn a_long_error_is_quoted_below_a_headline_that_stays_short() {
          msg=\"write operation failed\" details=\"{error}\" org_id=team-a"
     );
     let site = Site::start();
-    let at = Reader::empty(&site);
-    at.paste(&line);
-    at.says("act");
-    let headline = at.text("#verdict-headline");
+    let page = ClusterPage::open_empty(&site);
+    page.paste(&line);
+    page.wait_for_verdict("act");
+    let headline = page.text("#verdict-headline");
     assert!(headline.len() < 80 && !headline.contains("team-a"), "{headline}");
-    assert!(at.text("#verdict-quote").contains("team-a"), "{}", at.text("#verdict-quote"));
-    at.assert_console_is_clean();
+    assert!(page.text("#verdict-quote").contains("team-a"), "{}", page.text("#verdict-quote"));
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn an_example_is_labelled_and_replaced_by_the_readers_own_log() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    at.click("#example-dead-join-list");
-    at.says("act");
-    assert_eq!(at.count("#source, [data-testid=input] .tag"), 2);
-    at.paste(FAST_JOIN);
-    at.says("cant-tell");
-    assert_eq!(at.count("#source"), 0);
-    assert_eq!(at.kinds(), ["log"]);
-    at.assert_console_is_clean();
+    let page = ClusterPage::open_empty(&site);
+    page.click("#example-dead-join-list");
+    page.wait_for_verdict("act");
+    assert_eq!(page.count("#source, [data-testid=input] .tag"), 2);
+    page.paste(FAST_JOIN);
+    page.wait_for_verdict("cant-tell");
+    assert_eq!(page.count("#source"), 0);
+    assert_eq!(page.input_kinds(), ["log"]);
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn show_me_opens_that_scenario_and_back_returns_to_the_report() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    at.paste(DEAD_LIST);
-    at.says("act");
-    at.click("[data-testid=show-me]");
-    at.wait_until("the laboratory", |at| at.hash().contains("simulate?scenario=wrong-join-list"));
-    at.wait_until("its canvas", |at| !at.texts(".lab-canvas").is_empty());
-    at.eval("history.back()", &[]);
-    at.says("act");
-    at.finds("log");
-    at.assert_console_is_clean();
+    let page = ClusterPage::open_empty(&site);
+    page.paste(DEAD_JOIN_LIST);
+    page.wait_for_verdict("act");
+    page.click("[data-testid=show-me]");
+    page.wait_until("the laboratory", |page| page.hash().contains("simulate?scenario=wrong-join-list"));
+    page.wait_until("its canvas", |page| !page.texts(".lab-canvas").is_empty());
+    page.eval("history.back()", &[]);
+    page.wait_for_verdict("act");
+    page.wait_for_finding("log");
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn the_report_can_be_copied_for_a_ticket() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    at.paste(DEAD_LIST);
-    at.says("act");
-    // The clipboard of a headless browser is not to be read; what is written into it is.
-    at.eval(
+    let page = ClusterPage::open_empty(&site);
+    page.paste(DEAD_JOIN_LIST);
+    page.wait_for_verdict("act");
+    // A headless browser's clipboard can't be read, so intercept what is written to it.
+    page.eval(
         "Object.defineProperty(navigator, 'clipboard', { value: { writeText: async text => { window.__copied = text; } } })",
         &[],
     );
-    at.click("#copy-report");
-    at.wait_until("it says so", |at| at.texts("#said") == ["Copied"]);
-    let copied: String = read(at.eval("return window.__copied", &[]));
-    assert!(copied.starts_with(&format!("# {}: ", at.text("#verdict-word"))), "{copied}");
+    page.click("#copy-report");
+    page.wait_until("it says so", |page| page.texts("#said") == ["Copied"]);
+    let copied: String = from_json(page.eval("return window.__copied", &[]));
+    assert!(copied.starts_with(&format!("# {}: ", page.text("#verdict-word"))), "{copied}");
     assert!(copied.contains("your paste `:33"), "{copied}");
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn everything_can_be_done_with_the_keyboard() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    let focused = |at: &Reader| -> String {
-        read(at.eval("return document.activeElement.id || document.activeElement.textContent.trim()", &[]))
+    let page = ClusterPage::open_empty(&site);
+    let focused = |page: &ClusterPage| -> String {
+        from_json(
+            page.eval("return document.activeElement.id || document.activeElement.textContent.trim()", &[]),
+        )
     };
-    at.wait_until("the field has the keyboard", |at| focused(at) == "given");
-    at.type_into("#given", "level=error msg=\"joining memberlist cluster failed\" err=x");
-    at.press("Tab");
-    assert_eq!(focused(&at), "take");
-    at.press("Enter");
-    at.says("act");
-    let go_to = |key: &str, wanted: &str| {
+    page.wait_until("the field has the keyboard", |page| focused(page) == "given");
+    page.type_into("#given", "level=error msg=\"joining memberlist cluster failed\" err=x");
+    page.press("Tab");
+    assert_eq!(focused(&page), "take");
+    page.press("Enter");
+    page.wait_for_verdict("act");
+    let go_to = |key: &str, target: &str| {
         let mut stops = Vec::new();
-        while !focused(&at).starts_with(wanted) {
-            assert!(stops.len() < 40, "{key} never came to {wanted}: {stops:?}");
-            at.press(key);
-            stops.push(focused(&at));
+        while !focused(&page).starts_with(target) {
+            assert!(stops.len() < 40, "{key} never came to {target}: {stops:?}");
+            page.press(key);
+            stops.push(focused(&page));
         }
     };
-    go_to("Tab", &at.texts("#part-log > summary")[0]);
-    at.press("Enter");
-    for wanted in ["Show me", "copy-report", "save-report"] {
-        go_to("Tab", wanted);
+    go_to("Tab", &page.texts("#part-log > summary")[0]);
+    page.press("Enter");
+    for target in ["Show me", "copy-report", "save-report"] {
+        go_to("Tab", target);
     }
     go_to("Shift+Tab", "Show me");
-    at.press("Enter");
-    at.wait_until("the laboratory", |at| at.hash().contains("simulate?scenario="));
-    at.assert_console_is_clean();
+    page.press("Enter");
+    page.wait_until("the laboratory", |page| page.hash().contains("simulate?scenario="));
+    page.assert_console_is_clean();
 }
 
 #[test]
-fn text_from_a_log_is_shown_as_text_and_the_page_stays_in_shape() {
+fn log_text_is_escaped_and_does_not_break_the_layout() {
     let site = Site::start();
-    let at = Reader::empty(&site);
+    let page = ClusterPage::open_empty(&site);
     let long = "x".repeat(10_000);
     let lines = [
         "level=error msg=\"<script>window.hacked = 1</script>\" err=\"<img src=x onerror='window.hacked=1'>\"",
@@ -182,49 +184,49 @@ fn text_from_a_log_is_shown_as_text_and_the_page_stays_in_shape() {
         &format!("level=error msg=\"{long}\" err=\"joining {long}\""),
         &format!("level=info ts=2026-11-22T10:00:00Z msg=\"Starting Loki\" version=\"{long}\""),
     ];
-    at.drop_bytes(&[
+    page.drop_bytes(&[
         ("<b>bold</b>\u{202e}.log", lines.join("\n").as_bytes()),
         (&long[..180], b"level=error msg=\"\""),
     ]);
-    at.wait_until("a verdict", |at| at.texts("#verdict-word").len() == 1);
-    at.wait_until("the lines", |at| at.texts("[data-testid=unknown]").len() >= 2);
-    let shown = at.texts("[data-testid=unknown]").join("\n");
-    assert!(shown.contains("<script>window.hacked = 1</script>"), "{shown}");
-    assert_eq!(at.eval("return window.hacked ?? null", &[]), Value::Null);
+    page.wait_until("a verdict", |page| page.texts("#verdict-word").len() == 1);
+    page.wait_until("the lines", |page| page.texts("[data-testid=unknown]").len() >= 2);
+    let displayed = page.texts("[data-testid=unknown]").join("\n");
+    assert!(displayed.contains("<script>window.hacked = 1</script>"), "{displayed}");
+    assert_eq!(page.eval("return window.hacked ?? null", &[]), Value::Null);
     for screen in crate::site::screens::SCREENS {
-        at.show_on(screen);
-        let wide = at.eval("return document.documentElement.scrollWidth - innerWidth", &[]);
-        assert!(wide.as_f64().unwrap() <= 0.0, "{screen:?} is {wide} px too narrow");
+        page.set_screen(screen);
+        let overflow = page.eval("return document.documentElement.scrollWidth - innerWidth", &[]);
+        assert!(overflow.as_f64().unwrap() <= 0.0, "{screen:?} is {overflow} px too narrow");
     }
-    at.assert_console_is_clean();
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn only_the_pages_own_files_are_requested() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    at.click("#example-mistakes");
-    at.says("act");
-    at.paste(DEAD_LIST);
-    at.wait_until("the log is read", |at| at.texts("#doctor-totals").len() == 1);
-    let asked: Vec<String> =
-        read(at.eval("return performance.getEntriesByType('resource').map(entry => entry.name)", &[]));
-    let foreign = Vec::from_iter(asked.iter().filter(|address| !address.starts_with(&site.address)));
-    assert!(foreign.is_empty(), "{foreign:?}");
-    // The program is not fetched once more for the worker.
-    assert_eq!(asked.iter().filter(|address| address.ends_with(".wasm")).count(), 1, "{asked:?}");
-    assert!(asked.iter().any(|address| address.ends_with("worker.js")), "{asked:?}");
-    at.assert_console_is_clean();
+    let page = ClusterPage::open_empty(&site);
+    page.click("#example-mistakes");
+    page.wait_for_verdict("act");
+    page.paste(DEAD_JOIN_LIST);
+    page.wait_until("the log is read", |page| page.texts("#doctor-totals").len() == 1);
+    let requests: Vec<String> =
+        from_json(page.eval("return performance.getEntriesByType('resource').map(entry => entry.name)", &[]));
+    let external = Vec::from_iter(requests.iter().filter(|address| !address.starts_with(&site.address)));
+    assert!(external.is_empty(), "{external:?}");
+    // The worker doesn't fetch the WASM module again.
+    assert_eq!(requests.iter().filter(|address| address.ends_with(".wasm")).count(), 1, "{requests:?}");
+    assert!(requests.iter().any(|address| address.ends_with("worker.js")), "{requests:?}");
+    page.assert_console_is_clean();
 }
 
 #[test]
 fn external_links_of_incidents_send_no_referrer() {
     let site = Site::start();
-    let at = Reader::empty(&site);
-    at.paste(DEAD_LIST);
-    at.says("act");
-    at.wait_until("links", |at| !at.texts(".doctor-links a").is_empty());
+    let page = ClusterPage::open_empty(&site);
+    page.paste(DEAD_JOIN_LIST);
+    page.wait_for_verdict("act");
+    page.wait_until("links", |page| !page.texts(".doctor-links a").is_empty());
     let script = "return [...document.querySelectorAll('.doctor-links a')]
         .every(link => link.href.startsWith('https://') && link.rel.includes('noopener') && link.target === '_blank')";
-    assert_eq!(at.eval(script, &[]), json!(true));
+    assert_eq!(page.eval(script, &[]), json!(true));
 }

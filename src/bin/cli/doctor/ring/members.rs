@@ -1,49 +1,50 @@
 use std::collections::BTreeSet;
 
-use ringside::base::text::bytes;
+use ringside::base::text::format_bytes;
 use ringside::cluster::endpoints::memberlist::{Member, MemberlistPage};
-use ringside::doctor::rings::Witness;
+use ringside::doctor::rings::ProcessEvidence;
 use serde_json::{Value, json};
 
-use crate::terminal::table;
+use crate::terminal::format_table;
 
-/// The memberlists that processes show, each with the name of its process.
-pub(super) fn of(witnesses: &[Witness]) -> Vec<(&str, &MemberlistPage)> {
-    let shown = witnesses.iter().filter_map(|witness| {
-        Some((witness.name.as_str(), witness.answer.as_ref().ok()?.memberlist.as_ref()?))
-    });
-    shown.collect()
+/// The memberlist pages of all processes, each with the name of its process.
+pub(super) fn collect_pages(sources: &[ProcessEvidence]) -> Vec<(&str, &MemberlistPage)> {
+    let pages = sources
+        .iter()
+        .filter_map(|source| Some((source.name.as_str(), source.answer.as_ref().ok()?.memberlist.as_ref()?)));
+    pages.collect()
 }
 
-pub(super) fn json((by, page): &(&str, &MemberlistPage)) -> Value {
+pub(super) fn to_json((source_name, page): &(&str, &MemberlistPage)) -> Value {
     let member =
         |member: &Member| json!({ "name": member.name, "address": member.addr, "port": member.port });
     let key =
         |key: &String| json!({ "key": key, "version": page.keys.get(key), "bytes": page.sizes.get(key) });
     json!({
-        "by": by,
+        "by": source_name,
         "now": page.now.map(|now| now.to_rfc3339()),
         "members": Vec::from_iter(page.members.iter().map(member)),
-        "keys": Vec::from_iter(keys(page).into_iter().map(key)),
+        "keys": Vec::from_iter(all_keys(page).into_iter().map(key)),
     })
 }
 
-/// The members and keys that a process knows.
-pub(super) fn tables((by, page): &(&str, &MemberlistPage)) -> String {
+/// Formats the members and the keys that a process knows as two tables.
+pub(super) fn format_tables((source_name, page): &(&str, &MemberlistPage)) -> String {
     let member = |member: &Member| [member.name.clone(), format!("{}:{}", member.addr, member.port)];
     let members = std::iter::once(["MEMBER", "ADDRESS"].map(str::to_owned));
     let members = Vec::from_iter(members.chain(page.members.iter().map(member)));
-    let number =
-        |number: Option<&u64>, show: fn(u64) -> String| number.map_or("?".to_owned(), |one| show(*one));
-    let key = |key: &String| {
-        let version = number(page.keys.get(key), |version| version.to_string());
-        [key.clone(), version, number(page.sizes.get(key), |size| bytes(size as usize))]
+    let format_optional = |value: Option<&u64>, formatter: fn(u64) -> String| {
+        value.map_or("?".to_owned(), |value| formatter(*value))
     };
-    let heads = std::iter::once(["KEY", "CHANGES HERE", "SIZE"].map(str::to_owned));
-    let keys = Vec::from_iter(heads.chain(keys(page).into_iter().map(key)));
-    format!("\nMemberlist of {by}\n{}\n{}", table(&members), table(&keys))
+    let key = |key: &String| {
+        let version = format_optional(page.keys.get(key), |version| version.to_string());
+        [key.clone(), version, format_optional(page.sizes.get(key), |size| format_bytes(size as usize))]
+    };
+    let header = std::iter::once(["KEY", "CHANGES HERE", "SIZE"].map(str::to_owned));
+    let keys = Vec::from_iter(header.chain(all_keys(page).into_iter().map(key)));
+    format!("\nMemberlist of {source_name}\n{}\n{}", format_table(&members), format_table(&keys))
 }
 
-fn keys(page: &MemberlistPage) -> BTreeSet<&String> {
+fn all_keys(page: &MemberlistPage) -> BTreeSet<&String> {
     page.keys.keys().chain(page.sizes.keys()).collect()
 }

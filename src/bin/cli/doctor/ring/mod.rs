@@ -2,29 +2,29 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use partitions::Partitions;
+use partitions::PartitionsCopy;
 use ringside::base::go::strconv::format_3g;
-use ringside::base::time::{WallTime, age_text};
+use ringside::base::time::{WallTime, format_age};
 use ringside::cluster::endpoints::response;
 use ringside::cluster::endpoints::ring::{MAX_PAGE_BYTES, RingPage};
-use ringside::cluster::pasted::{self, Pages};
+use ringside::cluster::pasted::{self, ProcessPages};
 use ringside::cluster::recording::{self, MAX_RECORDING_BYTES};
-use ringside::doctor::input::kind::Kind;
+use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::rings::facts::gather;
-use ringside::doctor::rings::{Assumed, Witness, judge};
+use ringside::doctor::rings::{ProcessEvidence, RingAssumptions, diagnose};
 use ringside::draw::geometry::Size;
 use ringside::draw::scene::Scene;
-use ringside::draw::svg::{self, Colours};
-use ringside::draw::{Focus, Picture, palette};
+use ringside::draw::svg::{self, SvgColours};
+use ringside::draw::{RealRingDiagram, RealRingFocus, palette};
 use ringside::dskit::lifecycle::RingKind;
 use ringside::dskit::ring::Ring;
-use ringside::loki::tally::{Share, Tally};
+use ringside::loki::tally::{InstanceStats, RingStats};
 use serde_json::{Value, json};
 
 use super::check;
-use crate::Outcome;
-use crate::input::{self, InputError, RingSettings};
-use crate::terminal::table;
+use crate::CommandOutcome;
+use crate::input::{self, InputError, RingSettingsArgs};
+use crate::terminal::format_table;
 
 mod members;
 pub(crate) mod partitions;
@@ -37,7 +37,7 @@ pub(crate) struct RingCommand {
     #[arg(value_name = "FILE|DIR|-", required = true)]
     inputs: Vec<PathBuf>,
     #[command(flatten)]
-    settings: RingSettings,
+    settings: RingSettingsArgs,
     /// Print one JSON object
     #[arg(long)]
     json: bool,
@@ -46,73 +46,75 @@ pub(crate) struct RingCommand {
     svg: bool,
 }
 
-/// A ring as one process shows it.
-struct Copy<'w> {
-    by: &'w str,
-    of: Option<RingKind>,
+/// One process's copy of a ring.
+struct RingCopy<'w> {
+    source_name: &'w str,
+    kind: Option<RingKind>,
     ring: Ring,
     now: WallTime,
-    tally: Tally,
+    stats: RingStats,
 }
 
 impl RingCommand {
-    pub(crate) fn run(&self) -> Result<(String, Outcome), InputError> {
-        let mut witnesses = Vec::new();
+    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+        let mut sources = Vec::new();
         for path in &self.inputs {
             if path.is_dir() {
-                for file in input::files_in(path)? {
+                for file in input::list_files(path)? {
                     // A folder may hold anything.
                     if let Ok(text) = input::read(&file, MAX_PAGE_BYTES) {
-                        gather::add(&mut witnesses, &input::name(&file), &text);
+                        gather::add_pages(&mut sources, &input::name(&file), &text);
                     }
                 }
                 continue;
             }
             let (name, text) = (input::name(path), input::read(path, MAX_RECORDING_BYTES)?);
-            if recording::is_one(&text) {
-                gather::add_recording(&mut witnesses, &text)
+            if recording::looks_like_recording(&text) {
+                gather::add_recording(&mut sources, &text)
                     .map_err(|error| InputError::unusable(name, error))?;
                 continue;
             }
             let pages = match pasted::parse(&text) {
-                Err(error) if response::each(&text).nth(1).is_none() => {
+                Err(error) if response::split_responses(&text).nth(1).is_none() => {
                     let error = InputError::unusable(name, error);
-                    return Err(input::misplaced(path, &text, Ok(Kind::Page), error));
+                    return Err(input::wrong_command_or(path, &text, Ok(InputKind::Page), error));
                 }
                 pages => pages.unwrap_or_default(),
             };
             // Metrics also say a lot about a ring, but do not list its instances.
-            if let (Pages { metrics: Some(_), .. }, [_], false) = (&pages, &self.inputs[..], self.json) {
-                return check::of_page(&name, &text);
+            if let (ProcessPages { metrics: Some(_), .. }, [_], false) = (&pages, &self.inputs[..], self.json)
+            {
+                return check::report_for_page(&name, &text);
             }
-            gather::add(&mut witnesses, &name, &text);
+            gather::add_pages(&mut sources, &name, &text);
         }
-        for pages in witnesses.iter_mut().filter_map(|witness| witness.answer.as_mut().ok()) {
+        for pages in sources.iter_mut().filter_map(|source| source.answer.as_mut().ok()) {
             self.settings.set_clock(pages);
         }
-        let assumed = self.settings.assumed(Assumed::of([].iter(), &witnesses));
-        let copies = Vec::from_iter(witnesses.iter().flat_map(|witness| copies(witness, &assumed)));
-        let (partitions, members) = (Partitions::of(&witnesses, &copies), members::of(&witnesses));
-        let situation = judge(&witnesses, &assumed);
+        let assumptions = self.settings.with_overrides(RingAssumptions::from_evidence([].iter(), &sources));
+        let copies = Vec::from_iter(sources.iter().flat_map(|source| ring_copies(source, &assumptions)));
+        let (partitions, members) =
+            (PartitionsCopy::collect(&sources, &copies), members::collect_pages(&sources));
+        let situation = diagnose(&sources, &assumptions);
         let text = if self.json {
-            let mut told = check::json(&situation);
-            told["pages"] = copies.iter().map(Copy::json).collect();
-            told["partitions"] = partitions.iter().map(Partitions::json).collect();
-            told["memberlists"] = members.iter().map(members::json).collect();
-            format!("{told}\n")
+            let mut output = check::situation_json(&situation);
+            output["pages"] = copies.iter().map(RingCopy::to_json).collect();
+            output["partitions"] = partitions.iter().map(PartitionsCopy::to_json).collect();
+            output["memberlists"] = members.iter().map(members::to_json).collect();
+            format!("{output}\n")
         } else if self.svg {
-            picture(&copies, &partitions)
+            render_diagram(&copies, &partitions)
         } else {
-            let members = members.iter().filter(|_| copies.is_empty()).map(members::tables);
-            let beside = partitions::tables(&partitions) + &members.collect::<String>();
-            format!("{}{}{beside}", check::text(&situation), tables(&copies))
+            let members = members.iter().filter(|_| copies.is_empty()).map(members::format_tables);
+            let extra_tables = partitions::format_tables(&partitions) + &members.collect::<String>();
+            format!("{}{}{extra_tables}", check::format_situation(&situation), format_tables(&copies))
         };
-        Ok((text, check::outcome(&situation)))
+        Ok((text, check::to_outcome(&situation)))
     }
 }
 
-/// Draws the partitions, else the first ring.
-fn picture(copies: &[Copy<'_>], partitions: &[Partitions<'_>]) -> String {
+/// Draws the partitions if there are any, and otherwise the first ring.
+fn render_diagram(copies: &[RingCopy<'_>], partitions: &[PartitionsCopy<'_>]) -> String {
     const SIZE: Size = Size { width: 560.0, height: 520.0 };
 
     let mut scene = Scene::default();
@@ -120,64 +122,64 @@ fn picture(copies: &[Copy<'_>], partitions: &[Partitions<'_>]) -> String {
         (Some(partitions), _) => {
             let view = partitions.view();
             view.paint(SIZE, &mut scene);
-            view.sentence()
+            view.summary()
         }
         (None, Some(copy)) => {
-            let picture = Picture::new(copy.ring.clone(), copy.now);
-            picture.paint(&picture.home(SIZE), Focus::default(), &mut scene);
-            picture.facts().join(" ")
+            let diagram = RealRingDiagram::new(copy.ring.clone(), copy.now);
+            diagram.paint(&diagram.home_camera(SIZE), RealRingFocus::default(), &mut scene);
+            diagram.descriptions().join(" ")
         }
         (None, None) => "There is no ring.".to_owned(),
     };
-    svg::write(&scene, SIZE, &title, Colours::Table(&palette::of_theme(false))) + "\n"
+    svg::render_svg(&scene, SIZE, &title, SvgColours::Table(&palette::theme_colours(false))) + "\n"
 }
 
-/// The rings that a process shows.
-fn copies<'w>(witness: &'w Witness, assumed: &Assumed) -> Vec<Copy<'w>> {
-    let Ok(pages) = &witness.answer else { return Vec::new() };
-    let copy = |of: Option<RingKind>, page: &RingPage| {
-        let mut config = assumed.ring.clone();
-        if of != Some(RingKind::Ingester) {
-            config.strategy = of.unwrap_or(RingKind::Compactor).preset(false).strategy;
+/// The rings that one process shows.
+fn ring_copies<'w>(source: &'w ProcessEvidence, assumptions: &RingAssumptions) -> Vec<RingCopy<'w>> {
+    let Ok(pages) = &source.answer else { return Vec::new() };
+    let to_copy = |kind: Option<RingKind>, page: &RingPage| {
+        let mut config = assumptions.ring.clone();
+        if kind != Some(RingKind::Ingester) {
+            config.strategy = kind.unwrap_or(RingKind::Compactor).preset(false).strategy;
         }
         let (ring, now) = (Ring::new(&page.desc, config), page.now.or(pages.at)?);
-        let tally = Tally::of(&ring, now);
-        Some(Copy { by: &witness.name, of, ring, now, tally })
+        let stats = RingStats::new(&ring, now);
+        Some(RingCopy { source_name: &source.name, kind, ring, now, stats })
     };
-    let Pages { ring, others, .. } = pages;
-    let own = ring.iter().filter_map(|page| copy(Some(RingKind::Ingester), page));
-    own.chain(others.iter().filter_map(|other| copy(other.kind, &other.page))).collect()
+    let ProcessPages { ring, others, .. } = pages;
+    let ingester_ring = ring.iter().filter_map(|page| to_copy(Some(RingKind::Ingester), page));
+    ingester_ring.chain(others.iter().filter_map(|other| to_copy(other.kind, &other.page))).collect()
 }
 
-impl Copy<'_> {
-    fn of(&self) -> &'static str {
-        self.of.map_or("unknown", RingKind::name)
+impl RingCopy<'_> {
+    fn ring_name(&self) -> &'static str {
+        self.kind.map_or("unknown", RingKind::name)
     }
 
-    fn json(&self) -> Value {
-        let instance = |share: &Share| {
-            let instance = self.ring.instance(share.index);
+    fn to_json(&self) -> Value {
+        let instance_json = |instance_stats: &InstanceStats| {
+            let instance = self.ring.instance(instance_stats.index);
             let timestamp = WallTime::from_unix_secs(instance.timestamp);
             json!({
-                "id": **self.ring.id(share.index),
-                "state": share.shown_state.to_string(),
+                "id": **self.ring.id(instance_stats.index),
+                "state": instance_stats.shown_state.to_string(),
                 "zone": *instance.zone,
                 "address": *instance.addr,
                 "heartbeat_age_seconds": (self.now.unix_nanos() - timestamp.unix_nanos()) as f64 / 1e9,
-                "tokens": share.tokens,
-                "owned": share.owned_keys,
-                "percent": share.percent,
-                "registered": time(instance.registered_timestamp),
+                "tokens": instance_stats.tokens,
+                "owned": instance_stats.owned_keys,
+                "percent": instance_stats.percent,
+                "registered": format_optional_time(instance.registered_timestamp),
                 "read_only": instance.read_only,
-                "read_only_since": time(instance.read_only_updated_timestamp).filter(|_| instance.read_only),
+                "read_only_since": format_optional_time(instance.read_only_updated_timestamp).filter(|_| instance.read_only),
             })
         };
-        let Tally { instances, reads, writes, readiness } = &self.tally;
+        let RingStats { instances, reads, writes, readiness } = &self.stats;
         json!({
-            "by": self.by,
-            "ring": self.of(),
+            "by": self.source_name,
+            "ring": self.ring_name(),
             "now": self.now.to_rfc3339(),
-            "instances": Vec::from_iter(instances.iter().map(instance)),
+            "instances": Vec::from_iter(instances.iter().map(instance_json)),
             "reads": reads.as_ref().map(|reads| json!({
                 "ok": reads.outcome.is_ok(),
                 "healthy": reads.healthy,
@@ -197,55 +199,66 @@ impl Copy<'_> {
         })
     }
 
-    /// `ACTIVE, 3s`: the state of an instance, and how old its heartbeat is.
-    fn state(&self, id: &str) -> String {
-        let share = self.ring.index_of(id).and_then(|index| self.tally.instances.get(index as usize));
-        let age = |share: &Share| share.heartbeat_age.map_or_else(|| "in the future".to_owned(), age_text);
-        share.map_or("missing".to_owned(), |share| format!("{}, {}", share.shown_state, age(share)))
+    /// The state of an instance and the age of its heartbeat: `ACTIVE, 3s`.
+    fn format_state(&self, id: &str) -> String {
+        let instance_stats =
+            self.ring.index_of(id).and_then(|index| self.stats.instances.get(index as usize));
+        let age = |instance_stats: &InstanceStats| {
+            instance_stats.heartbeat_age.map_or_else(|| "in the future".to_owned(), format_age)
+        };
+        instance_stats.map_or("missing".to_owned(), |instance_stats| {
+            format!("{}, {}", instance_stats.shown_state, age(instance_stats))
+        })
     }
 }
 
-/// A time for JSON; null if it is not set.
-fn time(unix_secs: i64) -> Option<String> {
+/// Formats a time for JSON; `None` if it is not set.
+fn format_optional_time(unix_secs: i64) -> Option<String> {
     (unix_secs > 0).then(|| WallTime::from_unix_secs(unix_secs).to_rfc3339())
 }
 
-/// A table for each ring, with a line for each instance and a column for each process that shows it.
-fn tables(copies: &[Copy<'_>]) -> String {
+/// A table for each ring, with a row for each instance and a column for each process that shows it.
+fn format_tables(copies: &[RingCopy<'_>]) -> String {
     let mut text = String::new();
-    let mut rings = Vec::from_iter(copies.iter().map(Copy::of));
+    let mut rings = Vec::from_iter(copies.iter().map(RingCopy::ring_name));
     rings.dedup();
-    for (place, of) in rings.iter().enumerate().filter(|(place, of)| !rings[..*place].contains(of)) {
-        let these = Vec::from_iter(copies.iter().filter(|copy| copy.of() == *of));
-        if place > 0 || *of != RingKind::Ingester.name() {
-            let _ = write!(text, "\nRing: {of}");
+    for (position, name) in
+        rings.iter().enumerate().filter(|(position, name)| !rings[..*position].contains(name))
+    {
+        let group = Vec::from_iter(copies.iter().filter(|copy| copy.ring_name() == *name));
+        if position > 0 || *name != RingKind::Ingester.name() {
+            let _ = write!(text, "\nRing: {name}");
         }
         text.push('\n');
-        let mut ids = Vec::from_iter(these.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id));
+        let mut ids = Vec::from_iter(group.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id));
         ids.sort();
         ids.dedup();
-        let by = these.iter().map(|copy| if these.len() == 1 { "STATE" } else { copy.by });
-        let has_read_only = these.iter().flat_map(|copy| copy.ring.instances()).any(|(_, one)| one.read_only);
-        let head = std::iter::once("INSTANCE").chain(by).chain(["ZONE", "ADDRESS", "TOKENS", "OWNS"]);
-        let head = head.chain(has_read_only.then_some("READ-ONLY"));
-        let mut rows = vec![Vec::from_iter(head.map(str::to_owned))];
-        let row = |id: &&std::sync::Arc<str>| {
-            let (copy, index) = these.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
-            let (instance, share) = (copy.ring.instance(index), &copy.tally.instances[index as usize]);
+        let state_columns =
+            group.iter().map(|copy| if group.len() == 1 { "STATE" } else { copy.source_name });
+        let has_read_only =
+            group.iter().flat_map(|copy| copy.ring.instances()).any(|(_, instance)| instance.read_only);
+        let header =
+            std::iter::once("INSTANCE").chain(state_columns).chain(["ZONE", "ADDRESS", "TOKENS", "OWNS"]);
+        let header = header.chain(has_read_only.then_some("READ-ONLY"));
+        let mut rows = vec![Vec::from_iter(header.map(str::to_owned))];
+        let build_row = |id: &&std::sync::Arc<str>| {
+            let (copy, index) = group.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
+            let (instance, instance_stats) =
+                (copy.ring.instance(index), &copy.stats.instances[index as usize]);
             let mut row = vec![id.to_string()];
-            row.extend(these.iter().map(|copy| copy.state(id)));
+            row.extend(group.iter().map(|copy| copy.format_state(id)));
             row.extend([
                 instance.zone.to_string(),
                 instance.addr.to_string(),
-                share.tokens.to_string(),
-                format!("{}%", format_3g(share.percent)),
+                instance_stats.tokens.to_string(),
+                format!("{}%", format_3g(instance_stats.percent)),
             ]);
             let read_only = if instance.read_only { "yes" } else { "no" };
             row.extend(has_read_only.then(|| read_only.to_owned()));
             Some(row)
         };
-        rows.extend(ids.iter().filter_map(row));
-        text.push_str(&table(&rows));
+        rows.extend(ids.iter().filter_map(build_row));
+        text.push_str(&format_table(&rows));
     }
     text
 }

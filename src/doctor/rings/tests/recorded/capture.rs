@@ -1,4 +1,5 @@
-//! Real clusters as they were recorded: who lived when, what pages showed, and what became of pushes and queries.
+//! Reads recordings of real clusters: when each process was up, what its pages showed, and how pushes and
+//! queries fared.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -8,17 +9,17 @@ use serde_json::Value;
 
 use crate::base::time::WallTime;
 use crate::doctor::config;
-use crate::doctor::config::Value as Setting;
+use crate::doctor::config::ConfigValue as Setting;
 
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Life {
-    Answers,
-    Refuses,
-    Hangs,
+pub(crate) enum Liveness {
+    Responding,
+    Refusing,
+    Hung,
 }
 
-/// An instance on a page, with times by the page's clock.
-pub(crate) struct Entry {
+/// A ring entry. Its times are by the clock of the page that shows it.
+pub(crate) struct RecordedEntry {
     pub(crate) id: String,
     pub(crate) state: String,
     pub(crate) heartbeat: i64,
@@ -28,95 +29,96 @@ pub(crate) struct Entry {
     pub(crate) zone: String,
 }
 
-pub(crate) struct Page {
+pub(crate) struct RecordedPage {
     pub(crate) at: f64,
     pub(crate) now: i64,
-    pub(crate) entries: Vec<Entry>,
+    pub(crate) entries: Vec<RecordedEntry>,
     pub(crate) members: Vec<String>,
 }
 
 pub(crate) struct Probe {
     pub(crate) at: f64,
     pub(crate) via: String,
-    /// Pushes that worked, of so many.
-    pub(crate) pushed: (u32, u32),
-    pub(crate) queried: bool,
-    /// Seconds until the answer of the query.
-    pub(crate) took: f64,
+    /// The number of pushes that succeeded, and the number sent.
+    pub(crate) pushes: (u32, u32),
+    pub(crate) is_query_ok: bool,
+    pub(crate) query_secs: f64,
 }
 
 #[derive(Default)]
-pub(crate) struct Pod {
+pub(crate) struct RecordedPod {
     pub(crate) ip: String,
-    /// Seconds between heartbeats; 0 if it writes none.
+    /// Seconds between heartbeats, or 0 if the pod writes none.
     pub(crate) period: f64,
     pub(crate) factor: u32,
     pub(crate) zone_awareness: bool,
-    pub(crate) lives: Vec<(f64, Life)>,
-    pub(crate) ready: Vec<(f64, String)>,
-    pub(crate) pages: Vec<Page>,
+    pub(crate) liveness_changes: Vec<(f64, Liveness)>,
+    pub(crate) readiness_changes: Vec<(f64, String)>,
+    pub(crate) pages: Vec<RecordedPage>,
 }
 
-impl Pod {
-    pub(crate) fn life(&self, at: f64) -> Option<Life> {
-        self.lives.iter().rev().find(|(since, _)| *since <= at).map(|(_, life)| *life)
+impl RecordedPod {
+    pub(crate) fn liveness_at(&self, at: f64) -> Option<Liveness> {
+        self.liveness_changes.iter().rev().find(|(since, _)| *since <= at).map(|(_, liveness)| *liveness)
     }
 
-    /// What `/ready` said last.
-    pub(crate) fn readiness(&self, at: f64) -> Option<&str> {
-        self.ready.iter().rev().find(|(since, _)| *since <= at).map(|(_, what)| what.as_str())
+    /// The last response of `/ready` at or before `at`.
+    pub(crate) fn readiness_at(&self, at: f64) -> Option<&str> {
+        self.readiness_changes.iter().rev().find(|(since, _)| *since <= at).map(|(_, status)| status.as_str())
     }
 
-    /// When it last wrote anything, if that was before `at`.
+    /// When the pod stopped writing heartbeats, or `at` if it was still writing them then.
     pub(crate) fn wrote_until(&self, at: f64) -> f64 {
-        /// A process that comes back needs a moment for its first heartbeat.
-        const WAKES: f64 = 2.0;
+        /// A process that comes back needs this long for its first heartbeat.
+        const WAKE_UP_SECS: f64 = 2.0;
 
-        let writes = |life: &(f64, Life)| life.1 == Life::Answers && life.0 <= at - WAKES;
-        let Some(place) = self.lives.iter().rposition(writes) else { return at };
-        let until = self.lives[place + 1..].iter().find(|(_, life)| *life != Life::Answers);
-        until.map_or(at, |(until, _)| until.min(at))
+        let is_writing =
+            |change: &(f64, Liveness)| change.1 == Liveness::Responding && change.0 <= at - WAKE_UP_SECS;
+        let Some(index) = self.liveness_changes.iter().rposition(is_writing) else { return at };
+        let next_outage =
+            self.liveness_changes[index + 1..].iter().find(|(_, liveness)| *liveness != Liveness::Responding);
+        next_outage.map_or(at, |(outage_start, _)| outage_start.min(at))
     }
 }
 
 #[derive(Default)]
 pub(crate) struct Replay {
-    pub(crate) pods: BTreeMap<String, Pod>,
+    pub(crate) pods: BTreeMap<String, RecordedPod>,
     pub(crate) probes: Vec<Probe>,
 }
 
-/// Reads an extract, or a capture as it was recorded.
-pub(crate) fn read(path: &Path) -> Replay {
+/// Reads an extract file, or the folder of a raw capture.
+pub(crate) fn read_replay(path: &Path) -> Replay {
     let text = if path.is_dir() { extract(path) } else { std::fs::read_to_string(path).unwrap() };
     let mut replay = Replay::default();
     for line in text.lines() {
-        let mut words = line.split(' ').filter(|word| !word.is_empty());
-        let mut word = || words.next().unwrap();
-        let (at, name, what) = (word().parse::<f64>().unwrap(), word().to_owned(), word());
+        let mut fields = line.split(' ').filter(|field| !field.is_empty());
+        let mut next_field = || fields.next().unwrap();
+        let (at, name, event) = (next_field().parse::<f64>().unwrap(), next_field().to_owned(), next_field());
         let pod = replay.pods.entry(name.clone()).or_default();
-        match what {
+        match event {
             "starts" => {
-                pod.ip = word().to_owned();
-                (pod.period, pod.factor) = (word().parse().unwrap(), word().parse().unwrap());
-                pod.zone_awareness = word() == "zones";
-                pod.lives.push((at, Life::Refuses));
+                pod.ip = next_field().to_owned();
+                (pod.period, pod.factor) = (next_field().parse().unwrap(), next_field().parse().unwrap());
+                pod.zone_awareness = next_field() == "zones";
+                pod.liveness_changes.push((at, Liveness::Refusing));
             }
-            "refuses" => pod.lives.push((at, Life::Refuses)),
-            "hangs" => pod.lives.push((at, Life::Hangs)),
+            "refuses" => pod.liveness_changes.push((at, Liveness::Refusing)),
+            "hangs" => pod.liveness_changes.push((at, Liveness::Hung)),
             "ready" | "waiting" | "starting" | "stopping" | "answers" => {
-                pod.lives.push((at, Life::Answers));
-                pod.ready.push((at, what.to_owned()));
+                pod.liveness_changes.push((at, Liveness::Responding));
+                pod.readiness_changes.push((at, event.to_owned()));
             }
             "shows" => {
-                let now = word().parse().unwrap();
-                let page = Page { at, now, entries: Vec::new(), members: Vec::new() };
-                pod.pages.push(words.fold(page, with));
+                let now = next_field().parse().unwrap();
+                let page = RecordedPage { at, now, entries: Vec::new(), members: Vec::new() };
+                pod.pages.push(fields.fold(page, add_entry));
             }
             "takes" => {
-                let (pushed, of) = word().split_once('/').unwrap();
-                let pushed = (pushed.parse().unwrap(), of.parse().unwrap());
-                let (queried, took) = (word() == "ok", word().parse().unwrap());
-                replay.probes.push(Probe { at, via: name, pushed, queried, took });
+                let (succeeded, total) = next_field().split_once('/').unwrap();
+                let pushes = (succeeded.parse().unwrap(), total.parse().unwrap());
+                let (is_query_ok, query_secs) = (next_field() == "ok", next_field().parse().unwrap());
+                replay.probes.push(Probe { at, via: name, pushes, is_query_ok, query_secs });
             }
             _ => panic!("{line}"),
         }
@@ -124,13 +126,13 @@ pub(crate) fn read(path: &Path) -> Replay {
     replay
 }
 
-fn with(mut page: Page, entry: &str) -> Page {
+fn add_entry(mut page: RecordedPage, entry: &str) -> RecordedPage {
     let fields = Vec::from_iter(entry.split(','));
     let &[id, state, heartbeat, registered, tokens, addr, zone] = &fields[..] else {
         page.members.push(fields[1].to_owned());
         return page;
     };
-    page.entries.push(Entry {
+    page.entries.push(RecordedEntry {
         id: id.into(),
         state: state.into(),
         heartbeat: page.now + heartbeat.parse::<i64>().unwrap(),
@@ -142,7 +144,7 @@ fn with(mut page: Page, entry: &str) -> Page {
     page
 }
 
-/// The lines of an extract, from the folder of a capture.
+/// Converts the folder of a raw capture into the lines of an extract.
 pub(crate) fn extract(folder: &Path) -> String {
     let text = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
     let rows = |name: &str| {
@@ -150,45 +152,49 @@ pub(crate) fn extract(folder: &Path) -> String {
     };
     let timeline = serde_json::from_str::<Value>(&text("timeline.json")).unwrap();
     let mut lines = Vec::<(f64, String)>::new();
-    let mut add = |at: &Value, name: &Value, what: String| {
+    let mut add = |at: &Value, name: &Value, text: String| {
         let at = at.as_f64().unwrap();
-        lines.push((at, format!("{at:.1} {} {what}\n", name.as_str().unwrap())));
+        lines.push((at, format!("{at:.1} {} {text}\n", name.as_str().unwrap())));
     };
     for event in timeline["events"].as_array().unwrap() {
         let name = &event["instance"];
         let field = |name: &str| event[name].as_str().unwrap_or_default();
-        let what = match (field("event"), field("signal")) {
+        let description = match (field("event"), field("signal")) {
             ("start", _) => {
-                let settings = settings(&text(&format!("config-{}.yaml", name.as_str().unwrap())));
+                let settings = format_settings(&text(&format!("config-{}.yaml", name.as_str().unwrap())));
                 format!("starts {} {settings}", field("ip"))
             }
             ("exit", _) | ("signal", "SIGKILL") => "refuses".into(),
             ("signal", "SIGSTOP") => "hangs".into(),
             ("signal", "SIGCONT") => "answers".into(),
-            ("ready-text", _) => life(field("status"), field("body")).into(),
+            ("ready-text", _) => classify_ready(field("status"), field("body")).into(),
             _ => continue,
         };
-        add(&event["t"], name, what);
+        add(&event["t"], name, description);
     }
     for poll in rows("polls.jsonl") {
-        add(&poll["t"], &poll["via"], shown(&poll));
+        add(&poll["t"], &poll["via"], format_poll(&poll));
     }
     for probe in rows("probes.jsonl") {
         let is_ok = probe["query"].as_str().is_some_and(|status| status.contains(" 200 "));
-        let took = probe["query_s"].as_f64().unwrap_or_default();
+        let query_secs = probe["query_s"].as_f64().unwrap_or_default();
         let query = if is_ok { "ok" } else { "fails" };
-        // Written down when it was over.
-        let at = (probe["t"].as_f64().unwrap() - took).into();
-        add(&at, &probe["via"], format!("takes {}/{} {query} {took:.1}", probe["push_ok"], probe["push"]));
+        // A probe is logged when it ends, so subtract its duration.
+        let at = (probe["t"].as_f64().unwrap() - query_secs).into();
+        add(
+            &at,
+            &probe["via"],
+            format!("takes {}/{} {query} {query_secs:.1}", probe["push_ok"], probe["push"]),
+        );
     }
     lines.sort_by(|(a, _), (b, _)| a.total_cmp(b));
     lines.into_iter().map(|(_, line)| line).collect()
 }
 
-/// Heartbeat period in seconds, replication factor, and whether zones count.
-fn settings(config: &str) -> String {
+/// Formats a config's heartbeat period in seconds, replication factor and zone awareness for an extract.
+fn format_settings(config: &str) -> String {
     let config = config::examine(config).unwrap();
-    let value = |key: &str| config.get(key).map(|known| &known.value);
+    let value = |key: &str| config.get(key).map(|setting| &setting.value);
     let period = match value("ingester.lifecycler.heartbeat_period") {
         Some(Setting::Span(period)) => period.as_secs_f64(),
         _ => 15.0,
@@ -201,8 +207,8 @@ fn settings(config: &str) -> String {
     format!("{period} {factor} {}", if zones { "zones" } else { "flat" })
 }
 
-/// What a request for `/ready` came to.
-fn life(status: &str, body: &str) -> &'static str {
+/// Classifies the response to a request for `/ready`.
+fn classify_ready(status: &str, body: &str) -> &'static str {
     match (status, body) {
         (_, "ready") => "ready",
         _ if body.contains("stopping") => "stopping",
@@ -213,8 +219,8 @@ fn life(status: &str, body: &str) -> &'static str {
     }
 }
 
-/// What a pod's pages showed.
-fn shown(poll: &Value) -> String {
+/// Formats a pod's ring and memberlist as a line of an extract.
+fn format_poll(poll: &Value) -> String {
     let time = |value: &Value| {
         WallTime::parse_rfc3339(value.as_str().unwrap_or_default()).map_or(0, WallTime::unix_secs)
     };

@@ -1,119 +1,120 @@
-//! What people have at hand at night: a few log lines, and the rings of the processes that still answer. The README in
-//! `tests/fixtures/nights` says what had happened.
+//! Tests the inputs that people have during a night-time incident: a few log lines, and the rings of the
+//! processes that still respond. The README in `tests/fixtures/nights` says what happened in each case.
 
 use std::fmt::Write as _;
 use std::fs::File;
 use std::path::Path;
 
 use crate::base::time::WallTime;
-use crate::doctor::case::Case;
-use crate::doctor::rings::tests::situations::{NOW, assert_first};
-use crate::doctor::rings::tests::snapshots::{assert_said, name, sorted};
-use crate::doctor::rings::{First, Situation, Verdict};
+use crate::doctor::case::ClusterInputs;
+use crate::doctor::rings::tests::situations::{NOW, assert_top_finding};
+use crate::doctor::rings::tests::snapshots::{assert_diagnosis_snapshot, file_name, sorted_entries};
+use crate::doctor::rings::{ClusterDiagnosis, NextStep, Verdict};
 
-/// What must be said of a night.
-struct Right {
+struct ExpectedDiagnosis {
     night: &'static str,
     verdict: Verdict,
     /// The finding that gives the headline, and the instances that it names.
     finding: (&'static str, &'static [&'static str]),
-    /// Part of the first command.
-    first: &'static str,
+    /// A substring of the first suggested command.
+    command_part: &'static str,
 }
 
 const LOST: &[&str] = &["loki-ingester-1", "loki-ingester-2"];
 
-const RIGHT: [Right; 13] = [
-    right("01-two-killed", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
-    right("02-mild-lines", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
-    right("03-live-replicas", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
-    right(
+const EXPECTED: [ExpectedDiagnosis; 13] = [
+    expected("01-two-killed", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
+    expected("02-mild-lines", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
+    expected("03-live-replicas", Verdict::Act, ("service", LOST), "describe pod loki-ingester-1"),
+    expected(
         "04-compactor-first",
         Verdict::Act,
         ("service", &["loki-write-1", "loki-write-2"]),
         "describe pod loki-write-1",
     ),
-    right("05-only-the-compactors-ring", Verdict::Act, ("log", &[]), ""),
-    right("06-errors-lost", Verdict::Act, ("service", LOST), "loki-ingester-1"),
-    right("07-pods-listed", Verdict::Act, ("service", LOST), "loki-ingester-1"),
-    right(
+    expected("05-only-the-compactors-ring", Verdict::Act, ("log", &[]), ""),
+    expected("06-errors-lost", Verdict::Act, ("service", LOST), "loki-ingester-1"),
+    expected("07-pods-listed", Verdict::Act, ("service", LOST), "loki-ingester-1"),
+    expected(
         "08-pod-described",
         Verdict::Act,
         ("service", LOST),
         "describe pod loki-ingester-1 | grep -A 2 Limits",
     ),
-    right("09-grpc-port-blocked", Verdict::Act, ("unreached", LOST), "nc -vz 10.42.1.12 9095"),
-    right(
+    expected("09-grpc-port-blocked", Verdict::Act, ("unreached", LOST), "nc -vz 10.42.1.12 9095"),
+    expected(
         "10-gossip-port-blocked",
         Verdict::Act,
         ("split", &["loki-ingester-0", "loki-ingester-1", "loki-ingester-2"]),
         "nc -vz 10.42.1.13 7946",
     ),
-    right("11-third-clock", Verdict::Act, ("clock", &["loki-ingester-1"]), "loki-ingester-1"),
-    right(
+    expected("11-third-clock", Verdict::Act, ("clock", &["loki-ingester-1"]), "loki-ingester-1"),
+    expected(
         "12-tomorrow",
         Verdict::NoSpare,
         ("shared-address", &["loki-ingester-old-2", "loki-ingester-2"]),
         "",
     ),
-    right("13-clients-tell", Verdict::Act, ("service", &[]), ""),
+    expected("13-clients-tell", Verdict::Act, ("service", &[]), ""),
 ];
 
-const fn right(
+const fn expected(
     night: &'static str,
     verdict: Verdict,
     finding: (&'static str, &'static [&'static str]),
-    first: &'static str,
-) -> Right {
-    Right { night, verdict, finding, first }
+    command_part: &'static str,
+) -> ExpectedDiagnosis {
+    ExpectedDiagnosis { night, verdict, finding, command_part }
 }
 
-/// What is said of all files in a folder, long after that night.
-fn judged(folder: &Path) -> Situation {
-    let mut case = Case::default();
-    for file in sorted(folder) {
-        case.take(name(&file), File::open(&file).unwrap()).unwrap();
+/// Diagnoses all files in a folder, with the current time set to long after the incident.
+fn diagnose_folder(folder: &Path) -> ClusterDiagnosis {
+    let mut case = ClusterInputs::default();
+    for file in sorted_entries(folder) {
+        case.add_input(file_name(&file), File::open(&file).unwrap()).unwrap();
     }
-    case.judge(WallTime::from_unix_secs(NOW)).situation
+    case.diagnose(WallTime::from_unix_secs(NOW)).situation
 }
 
-/// All of an answer, as it is read.
-pub(crate) fn whole(told: &Situation) -> String {
-    let mut text = format!("{}: {}\n", told.verdict.title(), told.headline);
-    let First { what, command } = &told.first;
+/// Renders a complete diagnosis as the user reads it.
+pub(crate) fn render_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
+    let mut text = format!("{}: {}\n", diagnosis.verdict.title(), diagnosis.headline);
+    let NextStep { what, command } = &diagnosis.first;
     if !what.is_empty() {
         let _ = writeln!(text, "First: {what}");
     }
     command.iter().for_each(|command| text.extend(["  ", command, "\n"]));
-    told.then().iter().for_each(|(word, fix)| text.extend([word, ": ", fix, "\n"]));
-    for (place, finding) in told.findings.iter().enumerate() {
-        let what = if place == 0 { "Why" } else { &finding.what };
-        let _ = writeln!(text, "- {what}\n  {}", finding.reason_after(None));
-        let steps = finding.steps().filter(|_| place > 0);
-        steps.for_each(|(word, step)| text.extend(["  ", word, ": ", step, "\n"]));
+    diagnosis.follow_up().iter().for_each(|(label, fix)| text.extend([label, ": ", fix, "\n"]));
+    for (index, finding) in diagnosis.findings.iter().enumerate() {
+        let heading = if index == 0 { "Why" } else { &finding.what };
+        let _ = writeln!(text, "- {heading}\n  {}", finding.reason_without(None));
+        let steps = finding.steps().filter(|_| index > 0);
+        steps.for_each(|(label, step)| text.extend(["  ", label, ": ", step, "\n"]));
     }
-    let _ = writeln!(text, "{}", told.rests_on);
+    let _ = writeln!(text, "{}", diagnosis.rests_on);
     text
 }
 
 #[test]
 fn at_night_the_same_is_said_as_before() {
-    let mut told = String::new();
-    for night in sorted(&crate::doctor::rings::tests::snapshots::fixtures().join("nights"))
+    let mut snapshot = String::new();
+    for night in sorted_entries(&crate::doctor::rings::tests::snapshots::fixtures().join("nights"))
         .into_iter()
         .filter(|path| path.is_dir())
     {
-        let _ = writeln!(told, "\n## {}\n{}", name(&night), whole(&judged(&night)));
+        let _ =
+            writeln!(snapshot, "\n## {}\n{}", file_name(&night), render_diagnosis(&diagnose_folder(&night)));
     }
-    assert_said("nights", &told);
+    assert_diagnosis_snapshot("nights", &snapshot);
 }
 
 #[test]
-fn at_night_the_first_answer_is_the_right_one() {
-    for Right { night, verdict, finding, first } in RIGHT {
-        let told = judged(&crate::doctor::rings::tests::snapshots::fixtures().join("nights").join(night));
-        assert_first(&told, verdict, finding, &[]);
-        let command = told.first.command.as_deref().unwrap_or_default();
-        assert!(command.contains(first), "{night}: no {first:?} in {command:?}");
+fn incidents_get_the_expected_verdict_and_first_step() {
+    for ExpectedDiagnosis { night, verdict, finding, command_part } in EXPECTED {
+        let diagnosis =
+            diagnose_folder(&crate::doctor::rings::tests::snapshots::fixtures().join("nights").join(night));
+        assert_top_finding(&diagnosis, verdict, finding, &[]);
+        let command = diagnosis.first.command.as_deref().unwrap_or_default();
+        assert!(command.contains(command_part), "{night}: no {command_part:?} in {command:?}");
     }
 }

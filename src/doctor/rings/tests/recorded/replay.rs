@@ -1,28 +1,30 @@
-//! The judge against real clusters: what their pages showed, second by second, and what pushes and queries met.
+//! Tests the diagnosis against recordings of real clusters: what their pages showed, second by second, and
+//! how pushes and queries really fared.
 //!
-//! `tests/fixtures/replays/README.md` says what the files have, and how to try others.
+//! `tests/fixtures/replays/README.md` describes the files and how to try others.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
-use super::capture::{Entry, Life, Page, Pod, Replay, extract, read};
+use super::capture::{Liveness, RecordedEntry, RecordedPage, RecordedPod, Replay, extract, read_replay};
 use crate::base::time::WallTime;
-use crate::doctor::rings::facts::instances::{Known, Silence};
-use crate::doctor::rings::facts::overview::{Overview, with_queriers};
+use crate::doctor::rings::facts::instances::{ConnectionFailure, InstanceEvidence};
+use crate::doctor::rings::facts::overview::{ClusterEvidence, with_queriers};
 use crate::doctor::rings::facts::{gather, process_outcome};
-use crate::doctor::rings::{Assumed, Situation, Verdict, Witness, judge};
-use crate::loki::service::Service;
+use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
+use crate::loki::service::Availability;
 
-/// What is told wrongly, and why it can't be told better: situation, second, reason.
-const EXPLAINED: [(&str, &str, &str); 2] = [
+/// Known wrong predictions that the pages can't avoid: the recording, the second, and the reason.
+const KNOWN_MISSES: [(&str, &str, &str); 2] = [
     ("24_heartbeat", "222.2", "a second ingester joined while the query waited"),
     ("27_duplicate_id", "55.6", "the second process had started a second before, and no page showed it yet"),
 ];
 
-/// Of each situation: how many instants are told right at least, how many can't be told at most, and a finding that names the cause.
-const TOLD: [(&str, u32, u32, &str); 8] = [
+/// For each recording: the minimum number of correct predictions, the maximum number of undecided ones, and
+/// the key of a finding that names the cause.
+const EXPECTED: [(&str, u32, u32, &str); 8] = [
     ("21_sigstop_90s", 64, 11, "hanging"),
     ("22_clock_offset", 149, 3, "clock"),
     ("23_cluster_label", 26, 0, "split"),
@@ -33,49 +35,57 @@ const TOLD: [(&str, u32, u32, &str); 8] = [
     ("39_autoforget", 67, 2, "service"),
 ];
 
-/// Pages are only kept when something but a heartbeat changed. So this is the newest that a page would show at `at`.
-fn heartbeat(replay: &Replay, pod: &Pod, page: &Page, entry: &Entry, at: f64) -> i64 {
+/// The newest heartbeat that a page would show at `at`. It has to be estimated, because a page is only
+/// recorded when something other than a heartbeat changes.
+fn estimate_heartbeat(
+    replay: &Replay,
+    pod: &RecordedPod,
+    page: &RecordedPage,
+    entry: &RecordedEntry,
+    at: f64,
+) -> i64 {
     let writer = replay.pods.values().find(|pod| entry.addr.starts_with(&format!("{}:", pod.ip)));
     let Some(writer) = writer else { return entry.heartbeat };
-    // How far the writer's clock is from the captures'.
-    let offset = |page: &Page| page.now as f64 - page.at;
-    let own = writer.pages.iter().rev().find(|own| own.at <= at).or(writer.pages.first());
-    let offset = own.map_or(offset(page), offset);
+    // The offset of the writer's clock from the clock of the recording.
+    let offset = |page: &RecordedPage| page.now as f64 - page.at;
+    let writer_page =
+        writer.pages.iter().rev().find(|writer_page| writer_page.at <= at).or(writer.pages.first());
+    let offset = writer_page.map_or(offset(page), offset);
     let written = entry.heartbeat as f64 - offset;
     let until = writer.wrote_until(at).min(at) - 0.5;
     let beats = if writer.period > 0.0 { ((until - written) / writer.period).floor().max(0.0) } else { 0.0 };
     let newest = entry.heartbeat + (beats * writer.period) as i64;
-    // The next page has a later one, or this one still.
+    // The next recorded page has this heartbeat or a later one, which is an upper bound.
     let next = pod.pages.iter().find(|next| next.at > page.at);
     let next =
         next.and_then(|next| next.entries.iter().find(|next| next.id == entry.id && next.addr == entry.addr));
     match next {
-        // What has brought it back had not arrived.
+        // The heartbeat that made the entry healthy again hasn't arrived yet.
         Some(next) if entry.state == "UNHEALTHY" && next.state != entry.state => entry.heartbeat,
         Some(next) if next.heartbeat >= entry.heartbeat => newest.min(next.heartbeat),
         _ => newest,
     }
 }
 
-/// All processes that were there, asked at this instant.
-pub(crate) fn ask_all(replay: &Replay, at: f64) -> Vec<Witness> {
-    let mut witnesses = Vec::new();
+/// The responses of all processes that existed at `at`.
+pub(crate) fn query_all(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
+    let mut processes = Vec::new();
     for (name, pod) in &replay.pods {
         let host = format!("{}:3100", pod.ip);
         let mut add = |path: &str, status: &str, body: &str| {
             let text = format!(
                 "### request\nGET {path} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}"
             );
-            assert!(gather::add(&mut witnesses, name, &text));
+            assert!(gather::add_pages(&mut processes, name, &text));
         };
-        match pod.life(at) {
+        match pod.liveness_at(at) {
             None => continue,
-            Some(Life::Answers) => {}
-            Some(Life::Refuses) => {
+            Some(Liveness::Responding) => {}
+            Some(Liveness::Refusing) => {
                 add("/ring", "502 connection refused", "");
                 continue;
             }
-            Some(Life::Hangs) => {
+            Some(Liveness::Hung) => {
                 add("/ring", "504 timed out", "");
                 continue;
             }
@@ -88,7 +98,7 @@ pub(crate) fn ask_all(replay: &Replay, at: f64) -> Vec<Witness> {
                 let seed = entry.id.bytes().chain(token.to_le_bytes());
                 seed.fold(2_166_136_261_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(16_777_619))
             });
-            let beat = heartbeat(replay, pod, page, entry, at);
+            let beat = estimate_heartbeat(replay, pod, page, entry, at);
             json!({
                 "id": entry.id, "state": entry.state, "address": entry.addr, "zone": entry.zone,
                 "timestamp": time(beat), "registered_timestamp": time(entry.registered),
@@ -104,7 +114,7 @@ pub(crate) fn ask_all(replay: &Replay, at: f64) -> Vec<Witness> {
         }));
         add("/memberlist", "200 OK", &json!({ "SortedMembers": members }).to_string());
         add("/metrics", "200 OK", &format!("loki_distributor_replication_factor {}", pod.factor));
-        match pod.readiness(at) {
+        match pod.readiness_at(at) {
             Some("ready") => add("/ready", "200 OK", "ready"),
             Some("stopping") => add("/ready", "503 x", "Application is stopping"),
             Some("starting") => {
@@ -114,155 +124,183 @@ pub(crate) fn ask_all(replay: &Replay, at: f64) -> Vec<Witness> {
             _ => {}
         }
     }
-    witnesses
+    processes
 }
 
-/// What becomes of requests through one process, as far as the witnesses carry it.
+/// The outcome of requests through one process, as far as the evidence supports it.
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Fate {
+enum Prediction {
     Works,
     Fails,
-    /// It depends on something that isn't known.
-    Open,
+    /// The outcome depends on something that isn't known.
+    Undecided,
 }
 
-impl Fate {
-    fn of(fails: bool) -> Self {
+impl Prediction {
+    fn from_fails(fails: bool) -> Self {
         if fails { Self::Fails } else { Self::Works }
     }
 
-    /// The same for all, or open.
-    fn common(fates: impl Iterator<Item = Self>) -> Self {
-        fates.reduce(|one, other| if one == other { one } else { Self::Open }).unwrap_or(Self::Open)
+    /// The prediction on which all agree, or else `Undecided`.
+    fn consensus(predictions: impl Iterator<Item = Self>) -> Self {
+        predictions.reduce(|a, b| if a == b { a } else { Self::Undecided }).unwrap_or(Self::Undecided)
     }
 }
 
-/// The fate of pushes and of queries through a witness.
-fn foretold(overview: &Overview<'_>, via: &str) -> Option<(Fate, Fate)> {
-    let view = overview.views.iter().find(|view| view.witness.name == via)?;
-    let outcomes = [Known::is_gone, Known::is_doubtful].map(|is_gone: fn(&Known) -> bool| {
-        let of = |view| process_outcome::if_gone(view, &overview.assumed.ring, &overview.known, is_gone);
-        with_queriers(view, of(view), &Vec::from_iter(overview.views.iter().map(|view| (view, of(view)))))
+/// Predicts the outcome of pushes and of queries through the process `via`.
+fn predict(overview: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Prediction)> {
+    let view = overview.views.iter().find(|view| view.process.name == via)?;
+    let outcomes = [InstanceEvidence::is_down, InstanceEvidence::may_be_down].map(
+        |is_down: fn(&InstanceEvidence) -> bool| {
+            let outcome_of = |view| {
+                process_outcome::if_down(view, &overview.assumptions.ring, &overview.instance, is_down)
+            };
+            with_queriers(
+                view,
+                outcome_of(view),
+                &Vec::from_iter(overview.views.iter().map(|view| (view, outcome_of(view)))),
+            )
+        },
+    );
+    let push = Prediction::consensus(
+        outcomes.iter().map(|outcome| Prediction::from_fails(outcome.failing_share > 0.0)),
+    );
+    let query = Prediction::consensus(
+        outcomes.iter().map(|outcome| Prediction::from_fails(outcome.query == Availability::Fails)),
+    );
+    // A hung process never finishes the queries that it has accepted.
+    let is_any_hung = overview.instance.iter().any(|instance| {
+        instance.connection_failure() == Some(ConnectionFailure::TimedOut)
+            && !view.marks_unhealthy(&instance.id, overview.assumptions.ring.heartbeat_timeout)
     });
-    let push = Fate::common(outcomes.iter().map(|outcome| Fate::of(outcome.refused > 0.0)));
-    let query = Fate::common(outcomes.iter().map(|outcome| Fate::of(outcome.query == Service::Fails)));
-    // A hung process keeps the queries that it has taken.
-    let hangs = overview.known.iter().any(|known| {
-        known.silence() == Some(Silence::Hangs)
-            && !view.gives_up(&known.id, overview.assumed.ring.heartbeat_timeout)
-    });
-    let query = match overview.skews.iter().find_map(|skew| overview.drops_schedulers(skew)) {
-        Some(true) => Fate::Fails,
-        Some(false) => Fate::Open,
-        None if hangs && query == Fate::Works => Fate::Open,
+    let query = match overview.skews.iter().find_map(|skew| overview.is_sole_scheduler_down(skew)) {
+        Some(true) => Prediction::Fails,
+        Some(false) => Prediction::Undecided,
+        None if is_any_hung && query == Prediction::Works => Prediction::Undecided,
         None => query,
     };
     Some((push, query))
 }
 
-/// Whether all entries that it advises to forget are those of dead processes.
-fn forgets_only_the_dead(replay: &Replay, at: f64, situation: &Situation) -> bool {
-    let mut advice = situation.findings.iter().filter(|finding| finding.key == "forget");
-    let lives = |name: &String| {
-        replay.pods.get(name).and_then(|pod| pod.life(at)).is_some_and(|life| life != Life::Refuses)
+/// Whether the diagnosis only advises forgetting entries whose processes are dead.
+fn forgets_only_the_dead(replay: &Replay, at: f64, diagnosis: &ClusterDiagnosis) -> bool {
+    let mut advice = diagnosis.findings.iter().filter(|finding| finding.key == "forget");
+    let is_alive = |name: &String| {
+        replay
+            .pods
+            .get(name)
+            .and_then(|pod| pod.liveness_at(at))
+            .is_some_and(|liveness| liveness != Liveness::Refusing)
     };
-    advice.all(|finding| !finding.about.iter().any(lives))
+    advice.all(|finding| !finding.about.iter().any(is_alive))
 }
 
 #[derive(Default)]
-struct Tally {
+struct ReplayScore {
     instants: u32,
-    right: u32,
-    open: u32,
-    /// How often each finding was told.
-    found: BTreeMap<&'static str, u32>,
-    /// The second, and what was said and met.
+    correct: u32,
+    undecided: u32,
+    /// How often each finding was reported.
+    finding_counts: BTreeMap<&'static str, u32>,
+    /// Each wrong prediction: the second, and a line with the prediction and the real outcome.
     wrong: Vec<(String, String)>,
 }
 
-fn judge_replay(path: &Path) -> Tally {
-    let replay = read(path);
-    let mut tally = Tally::default();
+fn score_replay(path: &Path) -> ReplayScore {
+    let replay = read_replay(path);
+    let mut score = ReplayScore::default();
     for probe in &replay.probes {
-        let witnesses = ask_all(&replay, probe.at);
-        let mut assumed = Assumed::of([].iter(), &witnesses);
-        assumed.ring.zone_awareness_enabled = replay.pods.values().any(|pod| pod.zone_awareness);
-        assumed.is_awareness_known = true;
-        let situation = judge(&witnesses, &assumed);
-        let Some(told) = foretold(&Overview::of(&witnesses, &assumed, None), &probe.via) else { continue };
+        let processes = query_all(&replay, probe.at);
+        let mut assumptions = RingAssumptions::from_evidence([].iter(), &processes);
+        assumptions.ring.zone_awareness_enabled = replay.pods.values().any(|pod| pod.zone_awareness);
+        assumptions.is_awareness_known = true;
+        let diagnosis = diagnose(&processes, &assumptions);
+        let Some(predicted) = predict(&ClusterEvidence::new(&processes, &assumptions, None), &probe.via)
+        else {
+            continue;
+        };
         // Kubernetes sends no requests to a pod that isn't ready.
-        if replay.pods[&probe.via].readiness(probe.at) != Some("ready") {
+        if replay.pods[&probe.via].readiness_at(probe.at) != Some("ready") {
             continue;
         }
-        let (pushed, of) = probe.pushed;
-        let met = (Fate::of(pushed < of), Fate::of(!probe.queried));
-        let is_told = |told: Fate, met: Fate| told == Fate::Open || told == met;
-        let is_calm = matches!(situation.verdict, Verdict::Healthy | Verdict::Harmless | Verdict::NoSpare);
-        let is_right = forgets_only_the_dead(&replay, probe.at, &situation)
-            && is_told(told.0, met.0)
-            && is_told(told.1, met.1)
-            && (!is_calm || met == (Fate::Works, Fate::Works));
+        let (pushed, total) = probe.pushes;
+        let actual = (Prediction::from_fails(pushed < total), Prediction::from_fails(!probe.is_query_ok));
+        let is_consistent = |prediction: Prediction, outcome: Prediction| {
+            prediction == Prediction::Undecided || prediction == outcome
+        };
+        let claims_requests_work =
+            matches!(diagnosis.verdict, Verdict::Healthy | Verdict::Harmless | Verdict::NoSpare);
+        let is_correct = forgets_only_the_dead(&replay, probe.at, &diagnosis)
+            && is_consistent(predicted.0, actual.0)
+            && is_consistent(predicted.1, actual.1)
+            && (!claims_requests_work || actual == (Prediction::Works, Prediction::Works));
         let line = format!(
-            "{:6.1} {} pushed {pushed}/{of}, query {} in {:.1} s; told {told:?}, {}: {}",
+            "{:6.1} {} pushed {pushed}/{total}, query {} in {:.1} s; told {predicted:?}, {}: {}",
             probe.at,
             probe.via,
-            if probe.queried { "answered" } else { "failed" },
-            probe.took,
-            situation.verdict.title(),
-            situation.headline
+            if probe.is_query_ok { "answered" } else { "failed" },
+            probe.query_secs,
+            diagnosis.verdict.title(),
+            diagnosis.headline
         );
         if std::env::var_os("RINGSIDE_VERBOSE").is_some() {
             println!("{line}");
         }
-        tally.instants += 1;
-        for key in BTreeSet::from_iter(situation.findings.iter().map(|finding| finding.key)) {
-            *tally.found.entry(key).or_default() += 1;
+        score.instants += 1;
+        for key in BTreeSet::from_iter(diagnosis.findings.iter().map(|finding| finding.key)) {
+            *score.finding_counts.entry(key).or_default() += 1;
         }
-        match (is_right, told.0 == Fate::Open || told.1 == Fate::Open) {
-            (false, _) => tally.wrong.push((format!("{:.1}", probe.at), line)),
-            (true, true) => tally.open += 1,
-            (true, false) => tally.right += 1,
+        match (is_correct, predicted.0 == Prediction::Undecided || predicted.1 == Prediction::Undecided) {
+            (false, _) => score.wrong.push((format!("{:.1}", probe.at), line)),
+            (true, true) => score.undecided += 1,
+            (true, false) => score.correct += 1,
         }
     }
-    tally
+    score
 }
 
-/// Extracts, or captures as they were recorded.
-pub(crate) fn replays(folder: &Path) -> Vec<PathBuf> {
+/// The extract files and raw capture folders in `folder`, sorted.
+pub(crate) fn replay_paths(folder: &Path) -> Vec<PathBuf> {
     let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
-    let is_one = |path: &PathBuf| {
-        path.extension().is_some_and(|ending| ending == "txt") || path.join("probes.jsonl").exists()
+    let is_replay = |path: &PathBuf| {
+        path.extension().is_some_and(|extension| extension == "txt") || path.join("probes.jsonl").exists()
     };
-    let mut paths = Vec::from_iter(paths.filter(is_one));
+    let mut paths = Vec::from_iter(paths.filter(is_replay));
     paths.sort();
     paths
 }
 
 #[test]
 fn what_real_clusters_met_is_what_their_pages_foretold() {
-    let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/replays");
-    let others = std::env::var_os("RINGSIDE_REPLAYS").map(PathBuf::from);
-    let mut faults = Vec::new();
+    let fixtures_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/replays");
+    let custom_dir = std::env::var_os("RINGSIDE_REPLAYS").map(PathBuf::from);
+    let mut failures = Vec::new();
     println!("{:<20} instants  right  wrong  can't tell  first wrong", "situation");
-    for path in replays(others.as_ref().unwrap_or(&own)) {
+    for path in replay_paths(custom_dir.as_ref().unwrap_or(&fixtures_dir)) {
         let name = path.file_stem().unwrap().to_string_lossy().into_owned();
         if path.is_dir() && std::env::var_os("RINGSIDE_WRITE_REPLAYS").is_some() {
-            std::fs::write(own.join(&name).with_extension("txt"), extract(&path)).unwrap();
+            std::fs::write(fixtures_dir.join(&name).with_extension("txt"), extract(&path)).unwrap();
         }
-        let Tally { instants, right, open, found, wrong } = judge_replay(&path);
+        let ReplayScore { instants, correct, undecided, finding_counts, wrong } = score_replay(&path);
         let first = wrong.first().map_or("", |(second, _)| second);
-        println!("{name:<20} {instants:8} {right:6} {:6} {open:11}  {first:>11}  {found:?}", wrong.len());
+        println!(
+            "{name:<20} {instants:8} {correct:6} {:6} {undecided:11}  {first:>11}  {finding_counts:?}",
+            wrong.len()
+        );
         let is_explained =
-            |second: &str| EXPLAINED.iter().any(|(file, at, _)| *file == name && *at == second);
+            |second: &str| KNOWN_MISSES.iter().any(|(file, at, _)| *file == name && *at == second);
         let unexplained = wrong.into_iter().filter(|(second, _)| !is_explained(second));
-        faults.extend(unexplained.map(|(_, line)| format!("{name} {line}")));
-        let Some((_, least, most, cause)) = TOLD.iter().find(|(file, ..)| *file == name) else { continue };
-        if right < *least || open > *most || !found.contains_key(cause) {
-            faults.push(format!(
-                "{name}: {right} of {least} right, {open} of {most} open, {cause} in {found:?}"
+        failures.extend(unexplained.map(|(_, line)| format!("{name} {line}")));
+        let Some((_, min_correct, max_undecided, cause)) = EXPECTED.iter().find(|(file, ..)| *file == name)
+        else {
+            continue;
+        };
+        if correct < *min_correct || undecided > *max_undecided || !finding_counts.contains_key(cause) {
+            failures.push(format!(
+                "{name}: {correct} of {min_correct} right, {undecided} of {max_undecided} open, {cause} in {finding_counts:?}"
             ));
         }
     }
-    println!("{}", faults.join("\n"));
-    assert!(faults.is_empty() || others.is_some());
+    println!("{}", failures.join("\n"));
+    assert!(failures.is_empty() || custom_dir.is_some());
 }

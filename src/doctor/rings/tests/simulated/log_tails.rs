@@ -1,19 +1,20 @@
-//! Simulated clusters of which people have the last lines of a log, and the rings of those who still answer.
+//! Tests simulated clusters for which the user has the last lines of a log and the rings of the processes
+//! that still respond.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use super::{ask, assumed, harmless_advice, meet};
+use super::{assumptions_for, harmless_advice, observe_requests, query_pods};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
-use crate::doctor::logs::{Decoder, Reading};
-use crate::doctor::rings::{Situation, Verdict, judge_all};
+use crate::doctor::logs::{LogDecoder, LogReport};
+use crate::doctor::rings::{ClusterDiagnosis, Verdict, diagnose_all};
 use crate::sim::{Command, JournalEvent, Simulation};
 
-/// Lines that people copy, and how old they may be.
-const LINES: usize = 10;
-const RECENT: Duration = Duration::from_secs(60);
+/// How many lines people typically copy.
+const MAX_LINES: usize = 10;
+const MAX_LINE_AGE: Duration = Duration::from_secs(60);
 
 /// The last warnings and errors of a pod.
 fn last_lines(simulation: &Simulation, pod: u32) -> String {
@@ -22,13 +23,13 @@ fn last_lines(simulation: &Simulation, pod: u32) -> String {
         .journal
         .entries()
         .rev()
-        .take_while(|entry| simulation.now().since(entry.at) <= RECENT);
+        .take_while(|entry| simulation.now().since(entry.at) <= MAX_LINE_AGE);
     let lines = recent.filter(|entry| entry.pod == Some(pod)).filter_map(|entry| match &entry.what {
-        JournalEvent::Log { line, clock } => Some(line.logfmt(*clock)),
+        JournalEvent::Log { line, clock } => Some(line.to_logfmt(*clock)),
         _ => None,
     });
     let lines = lines.filter(|line| !line.contains("level=info") && !line.contains("level=debug"));
-    let mut lines = Vec::from_iter(lines.take(LINES));
+    let mut lines = Vec::from_iter(lines.take(MAX_LINES));
     lines.reverse();
     lines.iter().fold(String::new(), |mut text, line| {
         let _ = writeln!(text, "{line}");
@@ -36,8 +37,8 @@ fn last_lines(simulation: &Simulation, pod: u32) -> String {
     })
 }
 
-/// What a client logs of the pushes that these lines refuse.
-fn as_client(lines: &str) -> String {
+/// Converts lines about refused pushes into the lines that the client would log.
+fn to_client_log(lines: &str) -> String {
     let line = |line: &str| {
         let at = line.split_once("ts=")?.1.split(' ').next()?;
         let error = line.split_once("Response: ")?.1.trim_end_matches("\\n\"");
@@ -49,18 +50,18 @@ fn as_client(lines: &str) -> String {
     lines.lines().filter_map(line).collect()
 }
 
-fn read(name: &str, lines: &str) -> Reading {
-    let mut log = Decoder::new();
+fn decode_log(name: &str, lines: &str) -> LogReport {
+    let mut log = LogDecoder::new();
     log.begin_file(name);
     log.feed(lines.as_bytes());
     log.finish()
 }
 
 /// A sentence that says that pushes work.
-fn comfort(told: &Situation) -> Option<&str> {
-    let texts = told.findings.iter().flat_map(|finding| [finding.what.as_str(), finding.why.as_str()]);
+fn find_reassurance(diagnosis: &ClusterDiagnosis) -> Option<&str> {
+    let texts = diagnosis.findings.iter().flat_map(|finding| [finding.what.as_str(), finding.why.as_str()]);
     let sentences = texts.flat_map(|text| text.split(". "));
-    let says_so = |sentence: &&str| {
+    let is_reassuring = |sentence: &&str| {
         [
             "ushes work",
             "ushes and queries work",
@@ -68,57 +69,69 @@ fn comfort(told: &Situation) -> Option<&str> {
             "ushes and queries don\u{2019}t need",
         ]
         .iter()
-        .any(|words| sentence.contains(words))
+        .any(|phrase| sentence.contains(phrase))
     };
-    sentences.into_iter().find(says_so)
+    sentences.into_iter().find(is_reassuring)
 }
 
 #[test]
-fn while_pushes_fail_and_lines_show_it_nothing_says_that_they_work() {
+fn never_claims_that_pushes_work_while_the_log_shows_failures() {
     const SEEDS: u64 = 40;
-    /// When all are up, and how long after the deaths people copy lines.
-    const UP: u64 = 100;
-    const LATER: u64 = 8;
+    /// All pods are up after this time.
+    const STARTUP_SECS: u64 = 100;
+    const COPY_DELAY_SECS: u64 = 8;
 
-    let (mut wrong, mut said) = (Vec::new(), BTreeMap::<&str, u32>::new());
+    let (mut failures, mut verdict_counts) = (Vec::new(), BTreeMap::<&str, u32>::new());
     for seed in 0..SEEDS {
-        let mut scenario = harmless_advice::scenario(seed, false);
+        let mut scenario = harmless_advice::random_scenario(seed, false);
         scenario.steps.clear();
-        let Ok(mut simulation) = Simulation::of(&scenario) else { continue };
+        let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
         let mut prng = Prng::stream(seed, "lines", 0);
-        simulation.run_until(Instant::START + Duration::from_secs(UP));
-        let before = ask(&mut simulation, |_| true);
+        simulation.run_until(Instant::START + Duration::from_secs(STARTUP_SECS));
+        let before = query_pods(&mut simulation, |_| true);
         let mut pods = Vec::from_iter(0..simulation.pods.len() as u32);
         let logger = pods.swap_remove(prng.index(pods.len()));
         while pods.len() > 1 {
             let dead = simulation.pods[pods.swap_remove(prng.index(pods.len())) as usize].name.to_string();
             simulation.apply(Command::Kill { pod: dead, dark: false }).unwrap();
-            let mut then = simulation.clone();
-            then.run_until(then.now() + Duration::from_secs(LATER));
-            let lines = last_lines(&then, logger);
-            let survivors = ask(&mut then, |pod| pod == logger || pods.contains(&pod));
-            let name = then.pods[logger as usize].name.to_string();
-            let shows_it = lines.lines().last().is_some_and(|line| line.contains("/push (500)"));
-            if !shows_it || meet(&mut then).lasting(|via| via == name).is_none() {
+            let mut future = simulation.clone();
+            future.run_until(future.now() + Duration::from_secs(COPY_DELAY_SECS));
+            let lines = last_lines(&future, logger);
+            let survivors = query_pods(&mut future, |pod| pod == logger || pods.contains(&pod));
+            let name = future.pods[logger as usize].name.to_string();
+            let shows_failure = lines.lines().last().is_some_and(|line| line.contains("/push (500)"));
+            if !shows_failure || observe_requests(&mut future).persistent_error(|via| via == name).is_none() {
                 continue;
             }
-            // The rings of all are from a moment before; or only those who still answer were asked.
-            for (whose, witnesses) in [("all", &before), ("survivors", &survivors)] {
-                for (file, lines) in [(name.as_str(), lines.clone()), ("client", as_client(&lines))] {
-                    let told = judge_all(witnesses, &assumed(&scenario), Some(&read(file, &lines)), &[]);
-                    *said.entry(told.verdict.key()).or_default() += 1;
-                    if told.verdict != Verdict::Act || comfort(&told).is_some() {
-                        let (verdict, comfort) = (told.verdict.key(), comfort(&told).unwrap_or_default());
-                        wrong.push(format!(
-                            "seed {seed}, rings of {whose}, lines of {file}: {verdict}, {} {comfort}\n{lines}",
-                            told.headline
+            // Either the rings of all pods are from just before the failure, or only the survivors were
+            // queried.
+            for (scope, processes) in [("all", &before), ("survivors", &survivors)] {
+                for (file, lines) in [(name.as_str(), lines.clone()), ("client", to_client_log(&lines))] {
+                    let diagnosis = diagnose_all(
+                        processes,
+                        &assumptions_for(&scenario),
+                        Some(&decode_log(file, &lines)),
+                        &[],
+                    );
+                    *verdict_counts.entry(diagnosis.verdict.key()).or_default() += 1;
+                    if diagnosis.verdict != Verdict::Act || find_reassurance(&diagnosis).is_some() {
+                        let (verdict, reassurance) =
+                            (diagnosis.verdict.key(), find_reassurance(&diagnosis).unwrap_or_default());
+                        failures.push(format!(
+                            "seed {seed}, rings of {scope}, lines of {file}: {verdict}, {} {reassurance}\n{lines}",
+                            diagnosis.headline
                         ));
                     }
                 }
             }
         }
     }
-    println!("{said:?}");
-    assert!(wrong.is_empty(), "{said:?}, {} wrong\n{}", wrong.len(), wrong[..wrong.len().min(12)].join("\n"));
-    assert!(said.values().sum::<u32>() > 80, "{said:?}: too few to prove anything");
+    println!("{verdict_counts:?}");
+    assert!(
+        failures.is_empty(),
+        "{verdict_counts:?}, {} wrong\n{}",
+        failures.len(),
+        failures[..failures.len().min(12)].join("\n")
+    );
+    assert!(verdict_counts.values().sum::<u32>() > 80, "{verdict_counts:?}: too few to prove anything");
 }

@@ -1,4 +1,4 @@
-//! Simulated clusters that are asked for their pages, as a reader could, and what becomes of requests there.
+//! Helpers that fetch the pages of a simulated cluster, as a user would, and observe how its requests fare.
 
 mod fault_kinds;
 pub(super) mod harmless_advice;
@@ -9,38 +9,42 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{Assumed, Witness};
+use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
 use crate::dskit::ring::RingConfig;
 use crate::sim::{self, JournalEvent, Scenario, Simulation};
 
-/// How long requests have to fail. In shorter times a process may start or stop, which no page has shown yet.
-pub(super) const LASTING: u64 = 5;
+/// Requests only count as failing if they fail for this long. A shorter failure may come from a process that
+/// starts or stops, which no page has shown yet.
+pub(super) const OBSERVATION_SECS: u64 = 5;
 
-/// What the processes answer when they are asked now.
-pub(super) fn ask(simulation: &mut Simulation, is_asked: impl Fn(u32) -> bool) -> Vec<Witness> {
-    let mut witnesses = Vec::new();
-    for pod in (0..simulation.pods.len() as u32).filter(|pod| is_asked(*pod)) {
+/// Fetches `/ring`, `/memberlist` and `/ready` from the selected pods.
+pub(super) fn query_pods(
+    simulation: &mut Simulation,
+    is_selected: impl Fn(u32) -> bool,
+) -> Vec<ProcessEvidence> {
+    let mut processes = Vec::new();
+    for pod in (0..simulation.pods.len() as u32).filter(|pod| is_selected(*pod)) {
         let name = simulation.pods[pod as usize].name.to_string();
-        let hangs = simulation.pods[pod as usize].paused || simulation.world.hosts[pod as usize].dark;
+        let is_hung = simulation.pods[pod as usize].paused || simulation.world.hosts[pod as usize].dark;
         for path in ["/ring", "/memberlist", "/ready"] {
-            let answer = sim::page(simulation, pod, path);
-            let status = match (answer.status, hangs) {
+            let response = sim::http_get(simulation, pod, path);
+            let status = match (response.status, is_hung) {
                 (0, true) => "504 timed out".to_owned(),
                 (0, false) => "502 connection refused".to_owned(),
                 (status, _) => format!("{status} x"),
             };
             let head =
                 format!("### request\nGET {path} HTTP/1.1\nHost: {name}\n### response\nHTTP/1.1 {status}");
-            gather::add(&mut witnesses, &name, &format!("{head}\n\n{}", answer.body));
+            gather::add_pages(&mut processes, &name, &format!("{head}\n\n{}", response.body));
         }
     }
-    witnesses
+    processes
 }
 
-/// The settings of its processes.
-pub(super) fn assumed(scenario: &Scenario) -> Assumed {
+/// The real settings of a scenario's processes.
+pub(super) fn assumptions_for(scenario: &Scenario) -> RingAssumptions {
     let options = &scenario.options;
-    Assumed {
+    RingAssumptions {
         ring: RingConfig {
             replication_factor: options.replication_factor,
             zone_awareness_enabled: options.zone_awareness_enabled,
@@ -53,62 +57,66 @@ pub(super) fn assumed(scenario: &Scenario) -> Assumed {
     }
 }
 
-/// What became of requests, second by second.
+/// The results of pushes and queries, second by second.
 #[derive(Debug)]
-pub(super) struct Met {
-    seconds: Vec<Second>,
+pub(super) struct RequestResults {
+    seconds: Vec<SecondResults>,
 }
 
 #[derive(Debug, Default)]
-struct Second {
+struct SecondResults {
     pushes: Counts,
     queries: Counts,
-    /// An error of each process through which some failed.
+    /// One error for each process through which requests failed.
     errors: BTreeMap<String, String>,
 }
 
-/// Requests that worked, and that failed, by whom they went through.
+/// The numbers of successful and of failed requests, by the process that they went through.
 type Counts = BTreeMap<String, (u32, u32)>;
 
-impl Met {
-    /// An error, if some requests through these processes failed in each of the seconds.
-    pub(super) fn lasting(&self, through: impl Fn(&str) -> bool) -> Option<&str> {
-        let errors = self.seconds.iter().map(|second| second.errors.iter().find(|(via, _)| through(via)));
+impl RequestResults {
+    /// An error, if requests through the included processes failed in every second.
+    pub(super) fn persistent_error(&self, is_included: impl Fn(&str) -> bool) -> Option<&str> {
+        let errors = self.seconds.iter().map(|second| second.errors.iter().find(|(via, _)| is_included(via)));
         errors.collect::<Option<Vec<_>>>()?.pop().map(|(_, error)| &**error)
     }
 
-    /// Whether pushes through these processes work from the first second on.
-    pub(super) fn pushes_work(&self, through: impl Fn(&str) -> bool) -> bool {
-        self.work(|second| &second.pushes, through)
+    /// Whether pushes through the included processes work from the first second on.
+    pub(super) fn pushes_work(&self, is_included: impl Fn(&str) -> bool) -> bool {
+        self.all_succeed(|second| &second.pushes, is_included)
     }
 
-    /// The same of queries.
-    pub(super) fn queries_work(&self, through: impl Fn(&str) -> bool) -> bool {
-        self.work(|second| &second.queries, through)
+    /// Whether queries through the included processes work from the first second on.
+    pub(super) fn queries_work(&self, is_included: impl Fn(&str) -> bool) -> bool {
+        self.all_succeed(|second| &second.queries, is_included)
     }
 
-    /// Whether any of these processes takes pushes.
-    pub(super) fn takes_pushes(&self, through: impl Fn(&str) -> bool) -> bool {
-        self.seconds.iter().any(|second| sum(&second.pushes, &through).0 > 0)
+    /// Whether any push through the included processes succeeded.
+    pub(super) fn takes_pushes(&self, is_included: impl Fn(&str) -> bool) -> bool {
+        self.seconds.iter().any(|second| sum(&second.pushes, &is_included).0 > 0)
     }
 
-    fn work(&self, counts: impl Fn(&Second) -> &Counts, through: impl Fn(&str) -> bool) -> bool {
-        let seconds = Vec::from_iter(self.seconds.iter().map(|second| sum(counts(second), &through)));
+    fn all_succeed(
+        &self,
+        counts: impl Fn(&SecondResults) -> &Counts,
+        is_included: impl Fn(&str) -> bool,
+    ) -> bool {
+        let seconds = Vec::from_iter(self.seconds.iter().map(|second| sum(counts(second), &is_included)));
         seconds[0].0 > 0 && seconds.iter().all(|(_, failed)| *failed == 0)
     }
 }
 
-fn sum(counts: &Counts, through: impl Fn(&str) -> bool) -> (u32, u32) {
-    let those = counts.iter().filter(|(via, _)| through(via));
-    those.fold((0, 0), |all, (_, one)| (all.0 + one.0, all.1 + one.1))
+fn sum(counts: &Counts, is_included: impl Fn(&str) -> bool) -> (u32, u32) {
+    let included = counts.iter().filter(|(via, _)| is_included(via));
+    included.fold((0, 0), |total, (_, count)| (total.0 + count.0, total.1 + count.1))
 }
 
-pub(super) fn meet(simulation: &mut Simulation) -> Met {
-    Met { seconds: (0..LASTING).map(|_| meet_second(simulation)).collect() }
+pub(super) fn observe_requests(simulation: &mut Simulation) -> RequestResults {
+    RequestResults { seconds: (0..OBSERVATION_SECS).map(|_| observe_second(simulation)).collect() }
 }
 
-fn meet_second(simulation: &mut Simulation) -> Second {
-    let mut met = Second::default();
+fn observe_second(simulation: &mut Simulation) -> SecondResults {
+    let mut results = SecondResults::default();
     let from = simulation.now();
     simulation.run_until(from + Duration::from_secs(1));
     let recent = simulation.world.journal.entries().rev().take_while(|entry| entry.at >= from);
@@ -116,16 +124,16 @@ fn meet_second(simulation: &mut Simulation) -> Second {
     let is_ready = |pod: Option<u32>| pod.is_some_and(|pod| simulation.pods[pod as usize].ready);
     for entry in recent.filter(|entry| is_ready(entry.pod)) {
         let via = entry.pod.map_or("", |pod| &simulation.pods[pod as usize].name).to_owned();
-        let (counts, failed) = match &entry.what {
-            JournalEvent::Push { error, .. } => (&mut met.pushes, error),
-            JournalEvent::Query { error, .. } => (&mut met.queries, error),
+        let (counts, failure) = match &entry.what {
+            JournalEvent::Push { error, .. } => (&mut results.pushes, error),
+            JournalEvent::Query { error, .. } => (&mut results.queries, error),
             _ => continue,
         };
         let count = counts.entry(via.clone()).or_default();
-        *(if failed.is_some() { &mut count.1 } else { &mut count.0 }) += 1;
-        if let Some(error) = failed {
-            met.errors.entry(via).or_insert_with(|| error.clone());
+        *(if failure.is_some() { &mut count.1 } else { &mut count.0 }) += 1;
+        if let Some(error) = failure {
+            results.errors.entry(via).or_insert_with(|| error.clone());
         }
     }
-    met
+    results
 }

@@ -1,4 +1,4 @@
-//! One chart on one canvas, drawn by plotters: axes, mesh and dashed lines are its trade.
+//! Paints one chart on a canvas with `plotters`, which provides the axes, the mesh and dashed lines.
 
 use plotters::coord::Shift;
 use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, ValueFormatter};
@@ -11,12 +11,12 @@ use web_sys::{CanvasRenderingContext2d as Context, HtmlCanvasElement};
 use crate::base::time::Instant;
 use crate::draw::palette::{Rgb, Role};
 use crate::draw::timeline::TimeWindow;
-use crate::simulator::view::chart::{Chart, Line, Sign};
-use crate::web::canvas2d::FACE;
+use crate::simulator::view::chart::{ChartLine, Marker, TimeChart};
+use crate::web::canvas2d::FONT_FAMILY;
 
-/// What a chart shows.
-pub(super) struct Frame {
-    pub(super) chart: Chart,
+/// The data for one painting of a chart.
+pub(super) struct ChartFrame {
+    pub(super) chart: TimeChart,
     pub(super) cursor: Instant,
     pub(super) faults: Vec<Instant>,
     /// The names of the run and of the compared run.
@@ -32,49 +32,49 @@ pub(super) struct ChartPainter {
 
 type Area = DrawingArea<CanvasBackend, Shift>;
 
-/// Margins around the lines, in CSS pixels.
-const LEFT: f64 = 56.0;
-const RIGHT: f64 = 14.0;
-const ABOVE: f64 = 8.0;
-const BELOW: f64 = 24.0;
+/// Margins around the plot area, in CSS pixels.
+const MARGIN_LEFT: f64 = 56.0;
+const MARGIN_RIGHT: f64 = 14.0;
+const MARGIN_TOP: f64 = 8.0;
+const MARGIN_BOTTOM: f64 = 24.0;
 /// Space for title and legend in an exported chart.
-const TITLE: f64 = 64.0;
+const TITLE_HEIGHT: f64 = 64.0;
 /// Distance between markers on a line.
-const BETWEEN_SIGNS: f64 = 72.0;
-const TEXT: f64 = 11.0;
+const MARKER_SPACING: f64 = 72.0;
+const FONT_SIZE: f64 = 11.0;
 
-/// An axis from 0, with marks and texts.
-struct Scale {
-    to: f64,
-    marks: Vec<(f64, String)>,
+/// An axis from 0 to `max`, with labelled ticks.
+struct TickAxis {
+    max: f64,
+    ticks: Vec<(f64, String)>,
 }
 
-impl Ranged for Scale {
+impl Ranged for TickAxis {
     type FormatOption = NoDefaultFormatting;
     type ValueType = f64;
 
     fn map(&self, value: &f64, (from, to): (i32, i32)) -> i32 {
-        from + (value / self.to * f64::from(to - from)).round() as i32
+        from + (value / self.max * f64::from(to - from)).round() as i32
     }
 
     fn key_points<Hint: KeyPointHint>(&self, hint: Hint) -> Vec<f64> {
-        let marks = self.marks.iter().map(|(value, _)| *value);
-        if hint.weight().allow_light_points() { Vec::new() } else { marks.collect() }
+        let ticks = self.ticks.iter().map(|(value, _)| *value);
+        if hint.weight().allow_light_points() { Vec::new() } else { ticks.collect() }
     }
 
     fn range(&self) -> std::ops::Range<f64> {
-        0.0..self.to
+        0.0..self.max
     }
 }
 
-impl ValueFormatter<f64> for Scale {
+impl ValueFormatter<f64> for TickAxis {
     fn format_ext(&self, value: &f64) -> String {
-        let mark = self.marks.iter().find(|(mark, _)| mark == value);
-        mark.map_or(String::new(), |(_, text)| text.clone())
+        let tick = self.ticks.iter().find(|(tick, _)| tick == value);
+        tick.map_or(String::new(), |(_, text)| text.clone())
     }
 }
 
-type Painted = Result<(), DrawingAreaErrorKind<<CanvasBackend as DrawingBackend>::ErrorType>>;
+type PaintResult = Result<(), DrawingAreaErrorKind<<CanvasBackend as DrawingBackend>::ErrorType>>;
 
 impl ChartPainter {
     pub(super) fn new(colours: &[String]) -> Self {
@@ -83,27 +83,27 @@ impl ChartPainter {
         Self { colours: colours.collect(), ratio: 1.0 }
     }
 
-    /// The instant at a position.
+    /// The instant at `x`, in CSS pixels, in a chart that ends at `until`.
     pub(super) fn instant_at(x: f64, width: f64, until: Instant) -> Instant {
-        let window = Chart::window(until);
-        let share = ((x - LEFT) / (width - LEFT - RIGHT).max(1.0)).clamp(0.0, 1.0);
+        let window = TimeChart::window(until);
+        let share = ((x - MARGIN_LEFT) / (width - MARGIN_LEFT - MARGIN_RIGHT).max(1.0)).clamp(0.0, 1.0);
         Instant::from_nanos((window.to.nanos() as f64 * share) as u64).min(until)
     }
 
-    /// The position of an instant.
+    /// The x position of an instant in CSS pixels; `None` if it is outside the chart.
     pub(super) fn x_of(at: Instant, width: f64, until: Instant) -> Option<f64> {
-        let window: TimeWindow = Chart::window(until);
+        let window: TimeWindow = TimeChart::window(until);
         let share = at.nanos() as f64 / window.to.nanos().max(1) as f64;
-        window.holds(at).then_some(LEFT + share * (width - LEFT - RIGHT))
+        window.contains(at).then_some(MARGIN_LEFT + share * (width - MARGIN_LEFT - MARGIN_RIGHT))
     }
 
-    /// Paints the chart, with title and legend when it is exported.
+    /// Paints the chart. An exported chart also gets a title and a legend.
     pub(super) fn paint(
         &mut self,
         canvas: HtmlCanvasElement,
-        frame: &Frame,
+        frame: &ChartFrame,
         (width, ratio): (f64, f64),
-        alone: bool,
+        is_export: bool,
     ) {
         self.ratio = ratio;
         let context = canvas.get_context("2d").ok().flatten();
@@ -112,8 +112,8 @@ impl ChartPainter {
         context.set_line_join("round");
         let Some(backend) = CanvasBackend::with_canvas_object(canvas) else { return };
         let root = backend.into_drawing_area();
-        if self.chart(&root, frame, width, alone).is_ok() && alone {
-            let _ = self.title(&root, &context, frame);
+        if self.draw_chart(&root, frame, width, is_export).is_ok() && is_export {
+            let _ = self.draw_title(&root, &context, frame);
         }
     }
 
@@ -121,36 +121,37 @@ impl ChartPainter {
         self.colours.get(role.index()).copied().unwrap_or(RGBColor(128, 128, 128))
     }
 
-    fn chart(&self, root: &Area, frame: &Frame, width: f64, alone: bool) -> Painted {
-        let Frame { chart, cursor, faults, .. } = frame;
+    fn draw_chart(&self, root: &Area, frame: &ChartFrame, width: f64, is_export: bool) -> PaintResult {
+        let ChartFrame { chart, cursor, faults, .. } = frame;
         let colour = |role| self.colour(role);
         root.fill(&colour(Role::Surface))?;
-        let text = |role: Role| (FACE, self.px(TEXT)).into_font().color(&colour(role));
+        let text_style = |role: Role| (FONT_FAMILY, self.px(FONT_SIZE)).into_font().color(&colour(role));
         let (until, top) = (chart.window.to.nanos() as f64 / 1e9, chart.top());
-        let times = Scale { to: until, marks: chart.times((width - LEFT - RIGHT) / 76.0) };
-        let words = |value: &f64| (*value, chart.subject.mark(*value));
-        let values = Scale { to: top, marks: chart.scale.iter().map(words).collect() };
-        let above = if alone { ABOVE + TITLE } else { ABOVE };
+        let times =
+            TickAxis { max: until, ticks: chart.time_ticks((width - MARGIN_LEFT - MARGIN_RIGHT) / 76.0) };
+        let labelled_tick = |value: &f64| (*value, chart.subject.format_tick(*value));
+        let values = TickAxis { max: top, ticks: chart.scale.iter().map(labelled_tick).collect() };
+        let top_margin = if is_export { MARGIN_TOP + TITLE_HEIGHT } else { MARGIN_TOP };
         let mut plot = ChartBuilder::on(root)
-            .margin_top(self.px(above))
-            .margin_right(self.px(RIGHT))
-            .x_label_area_size(self.px(BELOW))
-            .y_label_area_size(self.px(LEFT))
+            .margin_top(self.px(top_margin))
+            .margin_right(self.px(MARGIN_RIGHT))
+            .x_label_area_size(self.px(MARGIN_BOTTOM))
+            .y_label_area_size(self.px(MARGIN_LEFT))
             .build_cartesian_2d(times, values)?;
         plot.configure_mesh()
             .max_light_lines(0)
-            .bold_line_style(colour(Role::Line).stroke_width(self.wide(1.0)))
-            .axis_style(colour(Role::LineStrong).stroke_width(self.wide(1.0)))
+            .bold_line_style(colour(Role::Line).stroke_width(self.stroke_px(1.0)))
+            .axis_style(colour(Role::LineStrong).stroke_width(self.stroke_px(1.0)))
             .set_all_tick_mark_size(self.px(3.0))
-            .label_style(text(Role::InkSoft))
+            .label_style(text_style(Role::InkSoft))
             .draw()?;
         let outline = chart.disagreement();
         if outline.len() > 2 {
             plot.draw_series([Polygon::new(outline, colour(Role::Bad).mix(0.35))])?;
         }
-        // The first line is on top.
+        // Drawn in reverse, so that the first line is on top.
         for line in chart.lines.iter().rev() {
-            let style = colour(line.trace.role).stroke_width(self.wide(1.5));
+            let style = colour(line.trace.role).stroke_width(self.stroke_px(1.5));
             let points = line.points.iter().copied();
             if line.is_other {
                 plot.draw_series(DashedLineSeries::new(points, self.px(6.0), self.px(4.0), style))?;
@@ -158,26 +159,26 @@ impl ChartPainter {
                 plot.draw_series(LineSeries::new(points, style))?;
             }
         }
-        for (number, line) in chart.lines.iter().enumerate().rev() {
-            let back = self.px(BETWEEN_SIGNS * number as f64 / chart.lines.len() as f64);
-            for at in self.sign_places(line, back, |point| plot.backend_coord(&point)) {
-                self.sign(root, line, at)?;
+        for (index, line) in chart.lines.iter().enumerate().rev() {
+            let offset = self.px(MARKER_SPACING * index as f64 / chart.lines.len() as f64);
+            for position in self.marker_positions(line, offset, |point| plot.backend_coord(&point)) {
+                self.draw_marker(root, line, position)?;
             }
         }
-        let foot = |at: Instant| plot.backend_coord(&(at.nanos() as f64 / 1e9, 0.0));
-        let head = |at: Instant| plot.backend_coord(&(at.nanos() as f64 / 1e9, top));
-        let mut last = i32::MIN;
-        for &at in faults.iter().filter(|at| chart.window.holds(**at)) {
-            let (x, y) = foot(at);
+        let axis_point = |at: Instant| plot.backend_coord(&(at.nanos() as f64 / 1e9, 0.0));
+        let top_point = |at: Instant| plot.backend_coord(&(at.nanos() as f64 / 1e9, top));
+        let mut last_x = i32::MIN;
+        for &at in faults.iter().filter(|at| chart.window.contains(**at)) {
+            let (x, y) = axis_point(at);
             // Faults less than a pixel apart share a mark.
-            if x != last {
-                self.fault(root, (x, y), head(at))?;
+            if x != last_x {
+                self.draw_fault(root, (x, y), top_point(at))?;
             }
-            last = x;
+            last_x = x;
         }
-        if chart.window.holds(*cursor) {
-            let style = colour(Role::Ink).stroke_width(self.wide(1.5));
-            root.draw(&PathElement::new([foot(*cursor), head(*cursor)], style))?;
+        if chart.window.contains(*cursor) {
+            let style = colour(Role::Ink).stroke_width(self.stroke_px(1.5));
+            root.draw(&PathElement::new([axis_point(*cursor), top_point(*cursor)], style))?;
         }
         Ok(())
     }
@@ -187,89 +188,99 @@ impl ChartPainter {
         (length * self.ratio).round().max(1.0) as i32
     }
 
-    /// The same for the width of a line.
-    fn wide(&self, width: f64) -> u32 {
+    /// Converts a stroke width from CSS pixels to screen pixels.
+    fn stroke_px(&self, width: f64) -> u32 {
         self.px(width).unsigned_abs()
     }
 
-    /// Positions of markers: far enough apart, and not where another line has one.
-    fn sign_places(
+    /// The positions of a line's markers, evenly spaced. `offset` staggers them against those of other lines.
+    fn marker_positions(
         &self,
-        line: &Line,
-        back: i32,
-        place: impl Fn((f64, f64)) -> (i32, i32),
+        line: &ChartLine,
+        offset: i32,
+        to_pixels: impl Fn((f64, f64)) -> (i32, i32),
     ) -> Vec<(i32, i32)> {
-        let mut places = Vec::new();
-        let apart = self.px(BETWEEN_SIGNS);
-        let Some(mut next) = line.points.last().map(|point| place(*point).0 - back) else { return places };
+        let mut positions = Vec::new();
+        let spacing = self.px(MARKER_SPACING);
+        let Some(mut next_x) = line.points.last().map(|point| to_pixels(*point).0 - offset) else {
+            return positions;
+        };
         for point in line.points.iter().rev() {
-            let at = place(*point);
-            if at.0 <= next {
-                places.push(at);
-                next -= apart;
+            let position = to_pixels(*point);
+            if position.0 <= next_x {
+                positions.push(position);
+                next_x -= spacing;
             }
         }
-        places
+        positions
     }
 
-    fn sign(&self, root: &Area, line: &Line, (x, y): (i32, i32)) -> Painted {
+    fn draw_marker(&self, root: &Area, line: &ChartLine, (x, y): (i32, i32)) -> PaintResult {
         let colour = self.colour(line.trace.role);
         let radius = self.px(3.5);
-        let at = |dx: i32, dy: i32| (x + dx * radius / 2, y + dy * radius / 2);
-        let stroke = colour.stroke_width(self.wide(1.5));
-        let paper = self.colour(Role::Surface).filled();
+        let vertex = |dx: i32, dy: i32| (x + dx * radius / 2, y + dy * radius / 2);
+        let stroke = colour.stroke_width(self.stroke_px(1.5));
+        let background = self.colour(Role::Surface).filled();
         let path = |points: [(i32, i32); 2]| root.draw(&PathElement::new(points, stroke));
         match line.trace.sign {
-            Sign::Disc => root.draw(&Circle::new((x, y), radius, colour.filled())),
-            Sign::Ring => {
-                root.draw(&Circle::new((x, y), radius, paper))?;
+            Marker::Disc => root.draw(&Circle::new((x, y), radius, colour.filled())),
+            Marker::Ring => {
+                root.draw(&Circle::new((x, y), radius, background))?;
                 root.draw(&Circle::new((x, y), radius, stroke))
             }
-            Sign::Triangle => root.draw(&Polygon::new([at(0, -3), at(3, 2), at(-3, 2)], colour)),
-            Sign::Diamond => root.draw(&Polygon::new([at(0, -3), at(3, 0), at(0, 3), at(-3, 0)], colour)),
-            Sign::Plus => path([at(-3, 0), at(3, 0)]).and_then(|()| path([at(0, -3), at(0, 3)])),
-            Sign::Cross => path([at(-2, -2), at(2, 2)]).and_then(|()| path([at(-2, 2), at(2, -2)])),
-            Sign::Bars => {
-                root.draw(&Rectangle::new([at(-3, -2), at(3, 2)], paper))?;
-                path([at(-3, -1), at(3, -1)])?;
-                path([at(-3, 1), at(3, 1)])
+            Marker::Triangle => {
+                root.draw(&Polygon::new([vertex(0, -3), vertex(3, 2), vertex(-3, 2)], colour))
             }
-            Sign::Square => {
-                root.draw(&Rectangle::new([at(-2, -2), at(2, 2)], paper))?;
-                root.draw(&Rectangle::new([at(-2, -2), at(2, 2)], stroke))
+            Marker::Diamond => {
+                root.draw(&Polygon::new([vertex(0, -3), vertex(3, 0), vertex(0, 3), vertex(-3, 0)], colour))
+            }
+            Marker::Plus => {
+                path([vertex(-3, 0), vertex(3, 0)]).and_then(|()| path([vertex(0, -3), vertex(0, 3)]))
+            }
+            Marker::Cross => {
+                path([vertex(-2, -2), vertex(2, 2)]).and_then(|()| path([vertex(-2, 2), vertex(2, -2)]))
+            }
+            Marker::Bars => {
+                root.draw(&Rectangle::new([vertex(-3, -2), vertex(3, 2)], background))?;
+                path([vertex(-3, -1), vertex(3, -1)])?;
+                path([vertex(-3, 1), vertex(3, 1)])
+            }
+            Marker::Square => {
+                root.draw(&Rectangle::new([vertex(-2, -2), vertex(2, 2)], background))?;
+                root.draw(&Rectangle::new([vertex(-2, -2), vertex(2, 2)], stroke))
             }
         }
     }
 
     /// A red triangle on the axis with a faint line above it.
-    fn fault(&self, root: &Area, (x, y): (i32, i32), head: (i32, i32)) -> Painted {
+    fn draw_fault(&self, root: &Area, (x, y): (i32, i32), top: (i32, i32)) -> PaintResult {
         let bad = self.colour(Role::Bad);
-        let pole = ShapeStyle { color: bad.mix(0.5), filled: false, stroke_width: self.wide(1.0) };
-        root.draw(&PathElement::new([(x, y), head], pole))?;
-        let (half, tall) = (self.px(4.5), self.px(8.0));
-        root.draw(&Polygon::new([(x, y - tall), (x + half, y), (x - half, y)], bad))
+        let line_style = ShapeStyle { color: bad.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
+        root.draw(&PathElement::new([(x, y), top], line_style))?;
+        let (half_width, height) = (self.px(4.5), self.px(8.0));
+        root.draw(&Polygon::new([(x, y - height), (x + half_width, y), (x - half_width, y)], bad))
     }
 
-    /// The title, and each line's marker with its name.
-    fn title(&self, root: &Area, context: &Context, frame: &Frame) -> Painted {
+    /// Draws the title, and a legend with each line's marker and name.
+    fn draw_title(&self, root: &Area, context: &Context, frame: &ChartFrame) -> PaintResult {
         let ink = self.colour(Role::Ink);
-        let left = self.px(LEFT);
-        let title = (FACE, self.px(16.0)).into_font().color(&ink);
+        let left = self.px(MARGIN_LEFT);
+        let title = (FONT_FAMILY, self.px(16.0)).into_font().color(&ink);
         root.draw_text(frame.chart.subject.title(), &title, (left, self.px(12.0)))?;
-        let small = (FACE, self.px(12.0)).into_font().color(&ink);
-        let named = small.pos(Pos::new(HPos::Left, VPos::Center));
+        let small = (FONT_FAMILY, self.px(12.0)).into_font().color(&ink);
+        let legend_style = small.pos(Pos::new(HPos::Left, VPos::Center));
         let (mut x, y) = (left + self.px(6.0), self.px(50.0));
         for line in frame.chart.lines.iter().filter(|line| !line.is_other) {
-            self.sign(root, line, (x, y))?;
-            root.draw_text(line.trace.name, &named, (x + self.px(9.0), y))?;
+            self.draw_marker(root, line, (x, y))?;
+            root.draw_text(line.trace.name, &legend_style, (x + self.px(9.0), y))?;
             // plotters measures text in an element with a `style` attribute, which the Content-Security-Policy forbids.
             // The context still has the font of the text that was just drawn.
-            let wide = context.measure_text(line.trace.name).map_or(0.0, |metrics| metrics.width());
-            x += wide as i32 + self.px(32.0);
+            let text_width = context.measure_text(line.trace.name).map_or(0.0, |metrics| metrics.width());
+            x += text_width as i32 + self.px(32.0);
         }
-        let [main, other] = &frame.names;
-        if !other.is_empty() {
-            root.draw_text(&format!("solid: {main}; dashed: {other}"), &named, (x, y))?;
+        let [current, compared] = &frame.names;
+        if !compared.is_empty() {
+            root.draw_text(&format!("solid: {current}; dashed: {compared}"), &legend_style, (x, y))?;
         }
         Ok(())
     }

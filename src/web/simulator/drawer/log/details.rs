@@ -1,22 +1,24 @@
-//! Details of a log line: the writer, the part of the process, and all fields.
+//! Details of the selected log line: the node and component that wrote it, and all its fields.
 
 use leptos::prelude::*;
 
-use crate::simulator::actions::menu::Target;
-use crate::simulator::run::log_store::Line;
-use crate::web::simulator::session::LabSession;
+use crate::simulator::actions::menu::MenuTarget;
+use crate::simulator::run::log_store::StoredLogLine;
+use crate::web::simulator::session::SimulatorSession;
 
-/// The selected line.
 #[component]
-pub(super) fn About(chosen: RwSignal<Option<(u64, Line)>>, names: Memo<Vec<String>>) -> impl IntoView {
-    let session = expect_context::<LabSession>();
+pub(super) fn LogLineDetails(
+    selected_line: RwSignal<Option<(u64, StoredLogLine)>>,
+    names: Memo<Vec<String>>,
+) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     view! {
         <div aria-live="polite">
-            {move || chosen.get().map(|(_, line)| {
+            {move || selected_line.get().map(|(_, line)| {
                 let name = names.with_untracked(|names| names.get(line.pod as usize).cloned()).unwrap_or_default();
                 let pod = line.pod;
                 let text = line.text();
-                let select = move |_| session.select(Target::Node(pod));
+                let select = move |_| session.select(MenuTarget::Node(pod));
                 let copy = move |_| session.copy(text.clone(), "Select the text and copy it.");
                 let fact = |label: String, value: String| view! {
                     <div><dt>{label}</dt><dd class="mono">{value}</dd></div>
@@ -28,12 +30,12 @@ pub(super) fn About(chosen: RwSignal<Option<(u64, Line)>>, names: Memo<Vec<Strin
                         class:bad=line.level() == crate::base::logfmt::Level::Error data-testid="log-about">
                         <div class="row spread">
                             <h3>{line.line.message.to_string()}</h3>
-                            <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| chosen.set(None)>"\u{d7}"</button>
+                            <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| selected_line.set(None)>"\u{d7}"</button>
                         </div>
                         <dl class="lab-log-fields">
                             {fact("node".into(), name.clone())}
-                            {fact("part".into(), line.part().to_owned())}
-                            {fact("written at".into(), format!("{} of the run", line.at.on_watch(3)))}
+                            {fact("part".into(), line.component().to_owned())}
+                            {fact("written at".into(), format!("{} of the run", line.at.format_stopwatch(3)))}
                             {fact("its own clock".into(), line.clock.to_rfc3339())}
                             {fact("level".into(), line.level().name().to_owned())}
                             {fact("caller".into(), line.line.caller.to_owned())}

@@ -1,201 +1,206 @@
-//! The log of all nodes or of one. Only visible lines are in the document.
+//! The log panel, for all nodes or one. The list is virtualized: only visible lines are in the DOM.
 
 mod details;
 mod row;
 
 use std::time::Duration;
 
-use details::About;
+use details::LogLineDetails;
 use leptos::ev::KeyboardEvent;
 use leptos::html::Div;
 use leptos::prelude::*;
-use row::{LogRow, Row};
+use row::{LogRow, LogRowData};
 
 use crate::base::logfmt::Level;
 use crate::base::time::Instant;
-use crate::draw::table::Window;
-use crate::simulator::run::log_store::{Filter, Line, View};
+use crate::draw::table::RowWindow;
+use crate::simulator::run::log_store::{LogFilter, LogView, StoredLogLine};
 use crate::web::browser;
-use crate::web::simulator::session::{LabSession, LabState};
+use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
-/// Height of a line in the style sheet, for mouse and touch.
+/// The height of a line in pixels, for mouse and touch. Must match the style sheet.
 const LINE_HEIGHT: f64 = 26.0;
 const TOUCH_LINE_HEIGHT: f64 = 40.0;
 /// Maximum number of lines for the clipboard.
-const MOST_COPIED: usize = 20_000;
+const MAX_COPIED_LINES: usize = 20_000;
 /// How long to wait after typing before searching.
-const REST: Duration = Duration::from_millis(150);
+const SEARCH_DEBOUNCE: Duration = Duration::from_millis(150);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Whose {
+enum PodFilter {
     All,
     /// Lines of the selected node; all if none is selected.
     Selected,
     Pod(u32),
 }
 
-/// Search and position. Kept when the panel is closed.
+/// The filters and the selection, which survive closing the panel.
 #[derive(Clone, Copy)]
 pub(crate) struct LogState {
     level: RwSignal<Option<Level>>,
-    whose: RwSignal<Whose>,
+    pod_filter: RwSignal<PodFilter>,
     text: RwSignal<String>,
-    /// Whether the present line stays in the middle.
-    follows: RwSignal<bool>,
+    /// Whether the list scrolls to keep the line at the simulation's current time in the middle.
+    auto_scroll: RwSignal<bool>,
     /// The selected line, with its number.
-    chosen: RwSignal<Option<(u64, Line)>>,
+    selected_line: RwSignal<Option<(u64, StoredLogLine)>>,
 }
 
 impl LogState {
     pub(crate) fn new() -> Self {
         Self {
             level: RwSignal::new(None),
-            whose: RwSignal::new(Whose::All),
+            pod_filter: RwSignal::new(PodFilter::All),
             text: RwSignal::default(),
-            follows: RwSignal::new(true),
-            chosen: RwSignal::new(None),
+            auto_scroll: RwSignal::new(true),
+            selected_line: RwSignal::new(None),
         }
     }
 
-    /// From now on only the selected node's lines.
+    /// Filters the log to the selected node's lines.
     pub(crate) fn show_selected(self) {
-        self.whose.set(Whose::Selected);
-        self.follows.set(true);
+        self.pod_filter.set(PodFilter::Selected);
+        self.auto_scroll.set(true);
     }
 }
 
-/// Number of lines, and the position of the present among them.
+/// The line counts, and where the simulation's current time falls among the lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-struct Extent {
-    shown: usize,
-    all: usize,
+struct LogExtent {
+    matching: usize,
+    total: usize,
     dropped: u64,
-    /// The first row that is still to come.
-    next: usize,
-    /// The number of the row before it.
-    present: Option<u64>,
+    /// The first row after the current time.
+    next_row: usize,
+    /// The line number of the row before `next_row`.
+    current_line: Option<u64>,
     now: Instant,
 }
 
-fn view<'a>(state: &'a mut LabState, filter: &Filter) -> View<'a> {
-    state.lab.current_mut().record_mut().log.view(filter)
+fn filtered_log<'a>(state: &'a mut SimulatorState, filter: &LogFilter) -> LogView<'a> {
+    state.simulator.current_mut().record_mut().log.view(filter)
 }
 
 #[component]
 pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let LogState { level, whose, text, follows, chosen } = state;
+    let session = expect_context::<SimulatorSession>();
+    let LogState { level, pod_filter, text, auto_scroll, selected_line } = state;
     let filter = Memo::new(move |_| {
-        let pod = match whose.get() {
-            Whose::All => None,
-            Whose::Selected => session.selection.get().node(),
-            Whose::Pod(pod) => Some(pod),
+        let pod = match pod_filter.get() {
+            PodFilter::All => None,
+            PodFilter::Selected => session.selection.get().node(),
+            PodFilter::Pod(pod) => Some(pod),
         };
-        Filter { level: level.get(), pod, text: text.get() }
+        LogFilter { level: level.get(), pod, text: text.get() }
     });
     let extent = Memo::new(move |_| {
         let filter = filter.get();
         let extent = session.read(|state| {
             let now = state.now();
-            let log = &state.lab.current().record().log;
-            let (all, dropped) = (log.len(), log.dropped());
-            let view = view(state, &filter);
-            let next = view.index_at(now);
-            let present = next.checked_sub(1).and_then(|row| view.number(row));
-            Extent { shown: view.len(), all, dropped, next, present, now }
+            let log = &state.simulator.current().record().log;
+            let (total, dropped) = (log.len(), log.dropped());
+            let view = filtered_log(state, &filter);
+            let next_row = view.index_at(now);
+            let current_line = next_row.checked_sub(1).and_then(|row| view.number(row));
+            LogExtent { matching: view.len(), total, dropped, next_row, current_line, now }
         });
         extent.unwrap_or_default()
     });
-    let shown = Memo::new(move |_| extent.with(|extent| extent.shown));
-    let height = if browser::matches_media("(pointer: coarse)") { TOUCH_LINE_HEIGHT } else { LINE_HEIGHT };
-    let node = NodeRef::<Div>::new();
-    let position = RwSignal::new((0.0, 480.0));
+    let matching_count = Memo::new(move |_| extent.with(|extent| extent.matching));
+    let line_height =
+        if browser::matches_media("(pointer: coarse)") { TOUCH_LINE_HEIGHT } else { LINE_HEIGHT };
+    let list_ref = NodeRef::<Div>::new();
+    let viewport = RwSignal::new((0.0, 480.0));
     let window = Memo::new(move |_| {
-        let (top, seen) = position.get();
-        Window::at(shown.get(), top, seen, height)
+        let (top, viewport_height) = viewport.get();
+        RowWindow::for_scroll(matching_count.get(), top, viewport_height, line_height)
     });
     let rows = Memo::new(move |_| {
         let (window, filter) = (window.get(), filter.get());
         let rows = session.read(|state| {
-            let view = view(state, &filter);
+            let view = filtered_log(state, &filter);
             Vec::from_iter((window.first..window.end).filter_map(|row| {
                 let (number, line) = (view.number(row)?, view.line(row)?);
-                Some(Row { number, text: filter.text.clone(), line: line.clone() })
+                Some(LogRowData { number, text: filter.text.clone(), line: line.clone() })
             }))
         });
         rows.unwrap_or_default()
     });
-    let names = session.names();
+    let names = session.node_names();
     // Last scroll position and content height.
-    let known = StoredValue::new((0_i32, 0_i32));
-    let scroll = move |row: f64| {
+    let last_scroll = StoredValue::new((0_i32, 0_i32));
+    let scroll_to_row = move |row: f64| {
         request_animation_frame(move || {
-            let Some(node) = node.try_get_untracked().flatten() else { return };
-            node.set_scroll_top((row * height) as i32);
-            known.set_value((node.scroll_top(), node.scroll_height()));
-            position.set((f64::from(node.scroll_top()), f64::from(node.client_height())));
+            let Some(element) = list_ref.try_get_untracked().flatten() else { return };
+            element.set_scroll_top((row * line_height) as i32);
+            last_scroll.set_value((element.scroll_top(), element.scroll_height()));
+            viewport.set((f64::from(element.scroll_top()), f64::from(element.client_height())));
         });
     };
-    let visible = move || node.get_untracked().map_or(1.0, |node| f64::from(node.client_height()) / height);
-    // The first row shown when the present one is in the middle. Below the last line there is room for that.
-    let top_row = move |extent: Extent| (extent.next as f64 - (visible() + 1.0) / 2.0).max(0.0);
+    let visible_rows = move || {
+        list_ref.get_untracked().map_or(1.0, |element| f64::from(element.client_height()) / line_height)
+    };
+    // The top row when the current line is centred. The list has padding below its last line to allow that.
+    let top_row = move |extent: LogExtent| (extent.next_row as f64 - (visible_rows() + 1.0) / 2.0).max(0.0);
     Effect::new(move || {
         let extent = extent.get();
-        if node.get().is_some() && follows.get() {
-            scroll(top_row(extent));
+        if list_ref.get().is_some() && auto_scroll.get() {
+            scroll_to_row(top_row(extent));
         }
     });
-    let scrolled = move |_| {
-        let Some(node) = node.get_untracked() else { return };
-        let (top, all) = (node.scroll_top(), node.scroll_height());
-        let (last_top, last_all) = known.get_value();
-        known.set_value((top, all));
-        position.set((f64::from(top), f64::from(node.client_height())));
-        // Whether the reader scrolled, rather than the content changed.
-        if all == last_all && (top - last_top).abs() > 1 {
-            let middle = top_row(extent.get_untracked()) * height;
-            follows.set((f64::from(top) - middle).abs() < 2.0 * height);
+    let on_scroll = move |_| {
+        let Some(element) = list_ref.get_untracked() else { return };
+        let (top, content_height) = (element.scroll_top(), element.scroll_height());
+        let (last_top, last_height) = last_scroll.get_value();
+        last_scroll.set_value((top, content_height));
+        viewport.set((f64::from(top), f64::from(element.client_height())));
+        // If the content's height is unchanged, the user has scrolled.
+        if content_height == last_height && (top - last_top).abs() > 1 {
+            let middle = top_row(extent.get_untracked()) * line_height;
+            auto_scroll.set((f64::from(top) - middle).abs() < 2.0 * line_height);
         }
     };
-    let go = move |number: u64, line: Line| {
+    let go_to_line = move |number: u64, line: StoredLogLine| {
         let at = line.at;
-        follows.set(false);
-        chosen.set(Some((number, line)));
+        auto_scroll.set(false);
+        selected_line.set(Some((number, line)));
         session.go_to(at);
     };
-    let step = move |by: i64| {
-        let now = chosen.with_untracked(|chosen| chosen.as_ref().map(|(number, _)| *number));
+    let move_selection = move |offset: i64| {
+        let selected_number =
+            selected_line.with_untracked(|selected_line| selected_line.as_ref().map(|(number, _)| *number));
         let found = session.with(|state| {
-            let view = view(state, &filter.get_untracked());
-            let from = now.and_then(|number| view.row_of(number)).map(|row| row as i64 + by);
-            let present = extent.with_untracked(|extent| extent.next) as i64 - 1;
-            let row = from.unwrap_or(present).clamp(0, (view.len() as i64 - 1).max(0)) as usize;
+            let view = filtered_log(state, &filter.get_untracked());
+            let moved_row =
+                selected_number.and_then(|number| view.row_of(number)).map(|row| row as i64 + offset);
+            let current_row = extent.with_untracked(|extent| extent.next_row) as i64 - 1;
+            let row = moved_row.unwrap_or(current_row).clamp(0, (view.len() as i64 - 1).max(0)) as usize;
             Some((row, view.number(row)?, view.line(row)?.clone()))
         });
         let Some(Some((row, number, line))) = found else { return };
-        follows.set(false);
-        chosen.set(Some((number, line)));
-        let (top, seen) = position.get_untracked();
+        auto_scroll.set(false);
+        selected_line.set(Some((number, line)));
+        let (top, viewport_height) = viewport.get_untracked();
         let row = row as f64;
-        if row * height < top {
-            scroll(row);
-        } else if (row + 1.0) * height > top + seen {
-            scroll((row + 1.0 - visible()).ceil());
+        if row * line_height < top {
+            scroll_to_row(row);
+        } else if (row + 1.0) * line_height > top + viewport_height {
+            scroll_to_row((row + 1.0 - visible_rows()).ceil());
         }
     };
-    let keys = move |event: KeyboardEvent| {
+    let on_key_down = move |event: KeyboardEvent| {
         match event.key().as_str() {
-            "ArrowDown" => step(1),
-            "ArrowUp" => step(-1),
+            "ArrowDown" => move_selection(1),
+            "ArrowUp" => move_selection(-1),
             "Enter" => {
-                if let Some((number, line)) = chosen.get_untracked() {
-                    go(number, line);
+                if let Some((number, line)) = selected_line.get_untracked() {
+                    go_to_line(number, line);
                 }
             }
-            "End" => follows.set(true),
+            "End" => auto_scroll.set(true),
             "Home" => {
-                follows.set(false);
-                scroll(0.0);
+                auto_scroll.set(false);
+                scroll_to_row(0.0);
             }
             "PageUp" | "PageDown" => {
                 // Scrolls the list, not the time.
@@ -208,32 +213,32 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
         event.stop_propagation();
     };
     let now = Memo::new(move |_| extent.with(|extent| extent.now));
-    let present = Memo::new(move |_| extent.with(|extent| extent.present));
+    let present = Memo::new(move |_| extent.with(|extent| extent.current_line));
     let is_single = Memo::new(move |_| filter.with(|filter| filter.pod.is_some()));
     view! {
         <div class="lab-log" data-testid="log">
-            <Bar state names filter extent />
+            <LogToolbar state names filter extent />
             <div class="lab-log-body">
-                <div class="lab-log-lines mono" class:fingers=height == TOUCH_LINE_HEIGHT node_ref=node tabindex="0"
+                <div class="lab-log-lines mono" class:fingers=line_height == TOUCH_LINE_HEIGHT node_ref=list_ref tabindex="0"
                     role="listbox" aria-label="Log lines; press Enter to go to the time of the selected one"
-                    aria-activedescendant=move || chosen.with(|chosen| chosen.as_ref().map(|(number, _)| format!("lab-line-{number}")))
-                    on:scroll=scrolled on:keydown=keys data-testid="log-lines">
-                    <div class="lab-log-space" role="presentation" style:height=move || format!("{}px", shown.get() as f64 * height + position.get().1 / 2.0)>
-                        <div role="presentation" style:transform=move || format!("translateY({}px)", window.get().first as f64 * height)>
-                            <For each=move || rows.get() key=Row::key children=move |row| view! {
-                                <LogRow row names now present is_single chosen on_click=Callback::new(move |(number, line)| go(number, line)) />
+                    aria-activedescendant=move || selected_line.with(|selected_line| selected_line.as_ref().map(|(number, _)| format!("lab-line-{number}")))
+                    on:scroll=on_scroll on:keydown=on_key_down data-testid="log-lines">
+                    <div class="lab-log-space" role="presentation" style:height=move || format!("{}px", matching_count.get() as f64 * line_height + viewport.get().1 / 2.0)>
+                        <div role="presentation" style:transform=move || format!("translateY({}px)", window.get().first as f64 * line_height)>
+                            <For each=move || rows.get() key=LogRowData::key children=move |row| view! {
+                                <LogRow row names now present is_single selected_line on_click=Callback::new(move |(number, line)| go_to_line(number, line)) />
                             } />
                         </div>
                     </div>
                 </div>
-                <Show when=move || shown.get() == 0>
-                    <p class="note">{move || if extent.with(|extent| extent.all) == 0 {
+                <Show when=move || matching_count.get() == 0>
+                    <p class="note">{move || if extent.with(|extent| extent.total) == 0 {
                         "No log lines yet."
                     } else {
                         "No line matches these filters."
                     }}</p>
                 </Show>
-                <About chosen names />
+                <LogLineDetails selected_line names />
             </div>
         </div>
     }
@@ -241,14 +246,14 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
 
 /// The filters in one row, with buttons to copy and save.
 #[component]
-fn Bar(
+fn LogToolbar(
     state: LogState,
     names: Memo<Vec<String>>,
-    filter: Memo<Filter>,
-    extent: Memo<Extent>,
+    filter: Memo<LogFilter>,
+    extent: Memo<LogExtent>,
 ) -> impl IntoView {
-    let session = expect_context::<LabSession>();
-    let LogState { level, whose, text, follows, .. } = state;
+    let session = expect_context::<SimulatorSession>();
+    let LogState { level, pod_filter, text, auto_scroll, .. } = state;
     let choose_level = move |event: leptos::ev::Event| {
         level.set(match &*event_target_value(&event) {
             "debug" => Some(Level::Debug),
@@ -257,23 +262,23 @@ fn Bar(
             "error" => Some(Level::Error),
             _ => None,
         });
-        follows.set(true);
+        auto_scroll.set(true);
     };
     let choose_node = move |event: leptos::ev::Event| {
-        whose.set(match &*event_target_value(&event) {
-            "selected" => Whose::Selected,
-            number => number.parse().map_or(Whose::All, Whose::Pod),
+        pod_filter.set(match &*event_target_value(&event) {
+            "selected" => PodFilter::Selected,
+            number => number.parse().map_or(PodFilter::All, PodFilter::Pod),
         });
-        follows.set(true);
+        auto_scroll.set(true);
     };
-    let mut search = debounce(REST, move |wanted: String| text.set(wanted));
-    let whole = move |most: usize| {
+    let mut search = debounce(SEARCH_DEBOUNCE, move |query: String| text.set(query));
+    let export_text = move |max_lines: usize| {
         let filter = filter.get_untracked();
         let names = names.get_untracked();
         let lines = session.with(|state| {
-            let view = view(state, &filter);
+            let view = filtered_log(state, &filter);
             let mut lines = String::new();
-            for row in view.len().saturating_sub(most)..view.len() {
+            for row in view.len().saturating_sub(max_lines)..view.len() {
                 let Some(line) = view.line(row) else { continue };
                 if let (None, Some(name)) = (filter.pod, names.get(line.pod as usize)) {
                     lines.push_str(name);
@@ -287,15 +292,17 @@ fn Bar(
         lines.unwrap_or_default()
     };
     let counts = move || {
-        let Extent { shown, all, dropped, .. } = extent.get();
-        let more = if dropped > 0 { format!("; {dropped} older ones dropped") } else { String::new() };
-        match filter.with(|filter| *filter == Filter::default()) {
-            true => format!("{all} lines{more}"),
-            false => format!("{shown} of {all} lines{more}"),
+        let LogExtent { matching, total, dropped, .. } = extent.get();
+        let dropped_note =
+            if dropped > 0 { format!("; {dropped} older ones dropped") } else { String::new() };
+        match filter.with(|filter| *filter == LogFilter::default()) {
+            true => format!("{total} lines{dropped_note}"),
+            false => format!("{matching} of {total} lines{dropped_note}"),
         }
     };
-    let copy = move |_| session.copy(whole(MOST_COPIED), "Use Download to save the lines as a file.");
-    let download = move |_| browser::download("ringside.log", &whole(usize::MAX), "text/plain");
+    let copy =
+        move |_| session.copy(export_text(MAX_COPIED_LINES), "Use Download to save the lines as a file.");
+    let download = move |_| browser::download("ringside.log", &export_text(usize::MAX), "text/plain");
     view! {
         <div class="lab-bar">
             <input type="search" data-testid="log-search" aria-label="Text in a line" placeholder="Search"
@@ -307,20 +314,20 @@ fn Bar(
                 <option value="warn">"Warnings and errors"</option>
                 <option value="error">"Errors"</option>
             </select>
-            <select data-testid="log-node" aria-label="Node" on:change=choose_node prop:value=move || match whose.get() {
-                Whose::All => String::new(),
-                Whose::Selected => "selected".into(),
-                Whose::Pod(pod) => pod.to_string(),
+            <select data-testid="log-node" aria-label="Node" on:change=choose_node prop:value=move || match pod_filter.get() {
+                PodFilter::All => String::new(),
+                PodFilter::Selected => "selected".into(),
+                PodFilter::Pod(pod) => pod.to_string(),
             }>
                 <option value="">"All nodes"</option>
                 <option value="selected">"The selected node"</option>
                 {move || names.get().into_iter().zip(0_u32..).map(|(name, number)| view! {
-                    <option value=number.to_string() selected=move || whose.get() == Whose::Pod(number)>{name}</option>
+                    <option value=number.to_string() selected=move || pod_filter.get() == PodFilter::Pod(number)>{name}</option>
                 }).collect_view()}
             </select>
             <button type="button" class="chip" data-testid="log-follow" title="Keeps the present line in the middle"
-                aria-pressed=move || follows.get().to_string()
-                on:click=move |_| follows.update(|follows| *follows = !*follows)>"Follow"</button>
+                aria-pressed=move || auto_scroll.get().to_string()
+                on:click=move |_| auto_scroll.update(|auto_scroll| *auto_scroll = !*auto_scroll)>"Follow"</button>
             <button type="button" data-testid="log-copy" on:click=copy>"Copy"</button>
             <button type="button" data-testid="log-download" on:click=download>"Download"</button>
             <p class="note" role="status" data-testid="log-count">{counts}</p>
