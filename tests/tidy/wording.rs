@@ -1,7 +1,7 @@
 //! Checks that the project's prose avoids phrases that sound translated. Texts should read like a note from
 //! one engineer to another.
 
-use super::texts;
+use crate::{assert_none, text_files};
 
 /// Phrases, each with what to write instead. Case doesn't matter; a phrase that begins or ends with a letter
 /// only matches whole words. Hyphens count as part of a word, so hyphenated keys don't match.
@@ -28,9 +28,8 @@ fn no_text_reads_as_translated() {
         let is_test = path.contains("/tests") || path.ends_with("_tests.rs") || path.contains("/samples/");
         !is_test && (is_ours || path == "index.html" || path.ends_with(".md") && !path.contains('/'))
     };
-    let texts = texts().into_iter().filter(|(path, _)| is_checked(path));
-    let violations = Vec::from_iter(texts.flat_map(|(path, text)| find_violations(&path, &text)));
-    assert!(violations.is_empty(), "{} phrases:\n{}", violations.len(), violations.join("\n"));
+    let files = text_files().into_iter().filter(|(path, _)| is_checked(path));
+    assert_none(files.flat_map(|(path, text)| find_violations(&path, &text)));
 }
 
 #[test]

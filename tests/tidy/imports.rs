@@ -1,0 +1,123 @@
+//! Finds out which modules a file depends on.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::Files;
+use crate::lexer::{Token, tokenize};
+
+/// The segments of a path from the crate's root, such as `["dskit", "ring", "desc"]`.
+pub(crate) type ModulePath<'a> = Vec<&'a str>;
+
+/// The modules that each module depends on.
+pub(crate) type Graph<'a> = BTreeMap<ModulePath<'a>, BTreeSet<ModulePath<'a>>>;
+
+/// A function that is named like its module looks like a re-export of itself, so following re-exports needs a limit.
+const MAX_REEXPORT_DEPTH: usize = 4;
+
+pub(crate) fn module_of(file: &str) -> ModulePath<'_> {
+    let path = file.trim_start_matches("src/").trim_end_matches(".rs");
+    path.trim_end_matches("/mod").trim_end_matches("/main").split('/').collect()
+}
+
+/// Every path that starts with `crate`, `super` or `self`, with its line.
+pub(crate) fn crate_paths<'a>(tokens: &[Token<'a>], module: &[&'a str]) -> Vec<(usize, ModulePath<'a>)> {
+    find_paths(tokens, module, |[_, previous, first]| {
+        previous != "::" && matches!(first, "crate" | "super" | "self")
+    })
+}
+
+/// The dependencies between the files of `src/`, without those of unit tests. A re-exported item counts for the file
+/// that defines it.
+pub(crate) fn file_graph(files: &Files) -> Graph<'_> {
+    let modules: BTreeMap<_, _> = files
+        .iter()
+        .filter(|(path, _)| path.starts_with("src/") && !path.starts_with("src/compat/"))
+        .map(|(path, text)| (module_of(path), tokenize(text.split("\nmod tests {").next().unwrap())))
+        .collect();
+    let mut reexports = BTreeMap::new();
+    for (module, tokens) in &modules {
+        let is_reexport =
+            |[visibility, keyword, _]: [&str; 3]| keyword == "use" && matches!(visibility, "pub" | ")");
+        for (_, target) in find_paths(tokens, module, is_reexport) {
+            reexports.insert([module, &target[target.len() - 1..]].concat(), target);
+        }
+    }
+    let mut graph = Graph::new();
+    for (module, tokens) in &modules {
+        let targets = crate_paths(tokens, module).into_iter().filter_map(|(_, path)| {
+            let path = follow_reexports(path, &reexports);
+            (1..=path.len()).rev().map(|len| path[..len].to_vec()).find(|prefix| modules.contains_key(prefix))
+        });
+        graph.insert(module.clone(), targets.collect());
+    }
+    graph
+}
+
+fn follow_reexports<'a>(
+    mut path: ModulePath<'a>,
+    reexports: &BTreeMap<ModulePath<'a>, ModulePath<'a>>,
+) -> ModulePath<'a> {
+    for _ in 0..MAX_REEXPORT_DEPTH {
+        let reexport = (1..=path.len()).find_map(|len| Some((len, reexports.get(&path[..len])?)));
+        let Some((len, target)) = reexport else { break };
+        path = [target, &path[len..]].concat();
+    }
+    path
+}
+
+/// `starts_path` gets the two tokens before a candidate, and the candidate.
+fn find_paths<'a>(
+    tokens: &[Token<'a>],
+    module: &[&'a str],
+    starts_path: impl Fn([&str; 3]) -> bool,
+) -> Vec<(usize, ModulePath<'a>)> {
+    let mut paths = Vec::new();
+    let mut index = 0;
+    while index < tokens.len() {
+        if starts_path([2, 1, 0].map(|back| text_at(tokens, index.wrapping_sub(back)))) {
+            index = parse_use_tree(tokens, index, &[], &mut paths);
+        }
+        index += 1;
+    }
+    for (_, path) in &mut paths {
+        let supers = path.iter().take_while(|segment| **segment == "super").count();
+        let (base, skipped) = match path[0] {
+            "crate" if module[0] == "bin" => (&module[..2], 1),
+            "crate" => (&module[..0], 1),
+            "self" => (module, 1),
+            _ => (&module[..module.len().saturating_sub(supers)], supers),
+        };
+        *path = [base, &path[skipped..]].concat();
+    }
+    paths
+}
+
+/// Adds a path, or each path of a tree in braces, to `paths`. Returns the index of the token after it.
+fn parse_use_tree<'a>(
+    tokens: &[Token<'a>],
+    mut index: usize,
+    prefix: &[&'a str],
+    paths: &mut Vec<(usize, ModulePath<'a>)>,
+) -> usize {
+    let text = |index| text_at(tokens, index);
+    if text(index) == "{" {
+        index += 1;
+        while !matches!(text(index), "}" | "") {
+            index = parse_use_tree(tokens, index, prefix, paths);
+            while matches!(text(index), "," | "as") {
+                index += if text(index) == "as" { 2 } else { 1 };
+            }
+        }
+        return index + 1;
+    }
+    let path = [prefix, &[text(index)]].concat();
+    if text(index + 1) == "::" {
+        return parse_use_tree(tokens, index + 2, &path, paths);
+    }
+    paths.push((tokens[index].line, path));
+    index + 1
+}
+
+fn text_at<'a>(tokens: &[Token<'a>], index: usize) -> &'a str {
+    tokens.get(index).map_or("", |token| token.text)
+}

@@ -1,0 +1,161 @@
+//! Which module may use which, and that there are no cycles.
+
+use std::collections::BTreeSet;
+
+use crate::imports::{Graph, ModulePath, crate_paths, file_graph, module_of};
+use crate::lexer::tokenize;
+use crate::{Files, assert_none, fake_files, rust_files};
+
+/// Each top-level module with the ones that it builds on. It may also use what those build on.
+const LAYERS: [(&str, &[&str]); 13] = [
+    ("base", &[]),
+    ("dskit", &["base"]),
+    ("loki", &["dskit"]),
+    ("sim", &["loki"]),
+    ("cluster", &["loki"]),
+    ("draw", &["sim", "cluster"]),
+    ("doctor", &["draw"]),
+    ("simulator", &["draw"]),
+    ("figure", &["simulator"]),
+    ("drill", &["simulator"]),
+    ("plan", &["simulator", "doctor"]),
+    ("whatif", &["plan"]),
+    ("web", &["figure", "drill", "whatif"]),
+];
+
+/// In these modules, whole folders may not form a cycle either.
+const ACYCLIC_FOLDERS: [&str; 3] = ["doctor", "simulator", "web"];
+
+#[test]
+fn a_module_uses_only_the_layers_below_it() {
+    assert_none(rust_files().iter().flat_map(|(path, text)| layer_violations(path, text)));
+}
+
+#[test]
+fn no_files_or_folders_form_a_cycle() {
+    assert_none(cycles(&rust_files()));
+}
+
+#[test]
+fn a_path_to_a_forbidden_layer_is_caught_however_it_is_written() {
+    for (path, text) in [
+        ("src/dskit/ring/desc.rs", "\nuse crate::draw::Band;"),
+        ("src/dskit/ring/desc.rs", "\nuse crate::{base::rand, loki::{Stream}};"),
+        ("src/dskit/desc.rs", "\nfn f() { super::super::cluster::page() }"),
+        ("src/base/time.rs", "\nuse super::super::dskit;"),
+        ("src/drill/trial.rs", "\nuse crate::doctor::case::Case;"),
+        ("src/web/figure/mod.rs", "\nuse crate::doctor::case::Case;"),
+        ("src/web/app.rs", "\nuse crate::lab::Branch;"),
+    ] {
+        let violations = layer_violations(path, text);
+        assert_eq!(violations.len(), 1, "{text}: {violations:?}");
+        assert!(violations[0].starts_with(&format!("{path}:2: ")), "{violations:?}");
+    }
+}
+
+#[test]
+fn a_path_to_the_same_layer_or_a_lower_one_is_allowed() {
+    for (path, text) in [
+        ("src/dskit/ring/desc.rs", "use crate::{base::{rand, time}, base::Instant}; use crate::dskit::kv;"),
+        ("src/dskit/ring/desc.rs", "mod tests { use super::super::tokens::Tokens; }"),
+        (
+            "src/loki/stream.rs",
+            "//! See [`crate::plan`].\nconst NOTE: &str = r#\"crate::plan\"#; // crate::web",
+        ),
+        ("src/web/app.rs", "use crate::doctor::case; use leptos::prelude::*;"),
+        ("src/bin/cli/main.rs", "use crate::web::RingCommand;"),
+    ] {
+        assert_none(layer_violations(path, text));
+    }
+}
+
+#[test]
+fn a_cycle_of_files_is_caught_even_through_a_reexport() {
+    let cycles_with = |a, b| {
+        cycles(&fake_files(&[
+            ("src/x/mod.rs", "pub use b::{self, B};"),
+            ("src/x/a.rs", a),
+            ("src/x/b.rs", b),
+        ]))
+    };
+    assert_eq!(
+        cycles_with("use super::B;", "fn f() { super::a::g() }"),
+        ["x::a uses x::b, which leads back to it", "x::b uses x::a, which leads back to it"]
+    );
+    assert_none(cycles_with("use super::B;", "\nmod tests { use crate::x::a; }"));
+    assert_none(cycles_with("use crate::x::{b::{B, C}};", "use super::Own;"));
+}
+
+#[test]
+fn a_cycle_of_folders_is_caught_although_no_file_is_in_a_cycle() {
+    let files = fake_files(&[
+        ("src/web/a/mod.rs", "use crate::web::b::link::Link;"),
+        ("src/web/a/text.rs", ""),
+        ("src/web/b/link.rs", ""),
+        ("src/web/b/mod.rs", "use crate::web::a::text::wrap;"),
+    ]);
+    assert_eq!(
+        cycles(&files),
+        ["web::a uses web::b, which leads back to it", "web::b uses web::a, which leads back to it"]
+    );
+}
+
+fn layer_violations(file: &str, text: &str) -> Vec<String> {
+    let module = module_of(file);
+    if !file.starts_with("src/") || matches!(module[0], "bin" | "compat" | "lib" | "main") {
+        return Vec::new();
+    }
+    // A product's UI is held to the rules of that product.
+    let layer = match module[..] {
+        ["web", product @ ("simulator" | "figure" | "drill" | "doctor"), ..] => product,
+        _ => module[0],
+    };
+    let is_allowed = |path: &ModulePath| match path[..] {
+        ["compat", old_names, ..] => old_names.starts_with("in_"),
+        [target, ..] => target == module[0] || builds_on(layer, target),
+        [] => true,
+    };
+    let forbidden = crate_paths(&tokenize(text), &module).into_iter().filter(|(_, path)| !is_allowed(path));
+    forbidden.map(|(line, path)| format!("{file}:{line}: `{layer}` may not use `{}`", path[0])).collect()
+}
+
+fn builds_on(layer: &str, target: &str) -> bool {
+    let (_, lower) =
+        LAYERS.iter().find(|(name, _)| *name == layer).unwrap_or_else(|| panic!("add `{layer}` to LAYERS"));
+    layer == target || lower.iter().any(|lower| builds_on(lower, target))
+}
+
+fn cycles(files: &Files) -> Vec<String> {
+    let files = file_graph(files);
+    let mut folders = Graph::new();
+    for (module, targets) in &files {
+        if ACYCLIC_FOLDERS.contains(&module[0]) && !module.contains(&"tests") {
+            let folder_of = |path: &ModulePath<'_>| path.len().min(2);
+            let target_folders = targets.iter().map(|target| target[..folder_of(target)].to_vec());
+            folders.entry(module[..folder_of(module)].to_vec()).or_default().extend(target_folders);
+        }
+    }
+    [files, folders].into_iter().flat_map(edges_in_cycles).collect()
+}
+
+fn edges_in_cycles(mut graph: Graph) -> Vec<String> {
+    // A `mod.rs` and the files below it are one unit, and may use each other.
+    for (module, targets) in &mut graph {
+        targets.retain(|target| !target.starts_with(module) && !module.starts_with(target));
+    }
+    let edges = graph.iter().flat_map(|(module, targets)| targets.iter().map(move |target| (module, target)));
+    edges
+        .filter(|(module, target)| is_reachable(&graph, target, module))
+        .map(|(module, target)| {
+            format!("{} uses {}, which leads back to it", module.join("::"), target.join("::"))
+        })
+        .collect()
+}
+
+fn is_reachable<'a>(graph: &Graph<'a>, from: &ModulePath<'a>, to: &ModulePath<'a>) -> bool {
+    let (mut stack, mut visited) = (vec![from], BTreeSet::new());
+    while let Some(module) = stack.pop() {
+        stack.extend(graph.get(module).into_iter().flatten().filter(|target| visited.insert(*target)));
+    }
+    visited.contains(to)
+}

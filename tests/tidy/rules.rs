@@ -1,0 +1,145 @@
+//! Rules for single files: no browser crates or inexact floats in the engine, nothing unfinished, nothing unused.
+
+use crate::imports::module_of;
+use crate::lexer::{is_identifier, tokenize};
+use crate::{Files, assert_none, fake_files, rust_files, text_files};
+
+/// Prefixes of the names of crates that need a browser.
+const BROWSER_CRATES: [&str; 5] = ["gloo", "js_sys", "leptos", "wasm_bindgen", "web_sys"];
+
+/// Float functions whose last bits differ between processors and WebAssembly; `sqrt` is exact everywhere.
+const INEXACT_FUNCTIONS: [&str; 26] = [
+    "acos", "acosh", "asin", "asinh", "atan", "atan2", "atanh", "cbrt", "cos", "cosh", "exp", "exp2",
+    "exp_m1", "hypot", "ln", "ln_1p", "log", "log10", "log2", "powf", "powi", "sin", "sin_cos", "sinh",
+    "tan", "tanh",
+];
+
+#[test]
+fn only_the_web_ui_uses_browser_crates() {
+    assert_none(rust_files().iter().flat_map(|(path, text)| browser_crates(path, text)));
+}
+
+#[test]
+fn only_pictures_use_inexact_float_functions() {
+    assert_none(rust_files().iter().flat_map(|(path, text)| inexact_floats(path, text)));
+}
+
+#[test]
+fn no_source_file_has_a_note_of_unfinished_work() {
+    assert_none(rust_files().iter().flat_map(|(path, text)| unfinished_work(path, text)));
+}
+
+#[test]
+fn every_source_file_is_part_of_a_crate() {
+    assert_none(orphans(&rust_files(), include_str!("../../Cargo.toml")));
+}
+
+#[test]
+fn no_file_names_a_path_of_one_machine() {
+    assert_none(text_files().iter().flat_map(|(path, text)| machine_paths(path, text)));
+}
+
+#[test]
+fn a_browser_crate_is_caught_outside_the_web_ui() {
+    assert_eq!(browser_crates("src/draw/band.rs", "use leptos::prelude::*;\nuse web_sys::Element;").len(), 2);
+    assert_none(browser_crates("src/main.rs", "use wasm_bindgen::prelude::*;"));
+}
+
+#[test]
+fn an_inexact_float_is_caught_outside_pictures_and_an_integer_is_not() {
+    let text = "let a = x.ln();\nlet b = f64::powf(x, 2.0);\nlet c = n.ilog2() + x.sqrt() as u32;";
+    assert_eq!(inexact_floats("src/dskit/ring/desc.rs", text).len(), 2);
+    assert_none(inexact_floats("src/draw/band.rs", text));
+}
+
+#[test]
+fn unfinished_work_is_caught() {
+    let text = ["//! Tests.\n// TO", "DO: later"].concat();
+    assert!(unfinished_work("tests/web.rs", &text)[0].starts_with("tests/web.rs:2: "));
+}
+
+#[test]
+fn a_file_that_is_never_compiled_is_caught() {
+    let declared =
+        [("src/lib.rs", "pub mod ring;"), ("src/ring/mod.rs", "mod desc;"), ("src/ring/desc.rs", "")];
+    assert_none(orphans(&fake_files(&declared), ""));
+    let undeclared =
+        [declared[0], ("src/ring/mod.rs", "// mod desc;"), declared[2], ("src/bin/x/main.rs", "")];
+    assert_eq!(orphans(&fake_files(&undeclared), "path = \"src/bin/y/main.rs\"").len(), 2);
+}
+
+#[test]
+fn a_path_of_one_machine_is_caught() {
+    let text = ["fine\nsee /ro", "ot/notes"].concat();
+    assert!(machine_paths("README.md", &text)[0].starts_with("README.md:2: "));
+}
+
+fn browser_crates(path: &str, text: &str) -> Vec<String> {
+    if !path.starts_with("src/") || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure"]) {
+        return Vec::new();
+    }
+    tokenize(text)
+        .iter()
+        .filter(|token| BROWSER_CRATES.iter().any(|prefix| token.text.starts_with(prefix)))
+        .map(|token| format!("{path}:{}: `{}` belongs in src/web/", token.line, token.text))
+        .collect()
+}
+
+fn inexact_floats(path: &str, text: &str) -> Vec<String> {
+    if !path.starts_with("src/") || matches!(module_of(path)[0], "draw" | "web") {
+        return Vec::new();
+    }
+    tokenize(text)
+        .array_windows()
+        .filter(|[before, _, after]| matches!(before.text, "." | "::") && after.text == "(")
+        .filter(|[_, name, _]| INEXACT_FUNCTIONS.contains(&name.text))
+        .map(|[_, name, _]| {
+            format!("{path}:{}: `{}` differs in its last bits between machines", name.line, name.text)
+        })
+        .collect()
+}
+
+fn unfinished_work(path: &str, text: &str) -> Vec<String> {
+    // In halves, so that this file passes.
+    let markers = [["TO", "DO"], ["FIX", "ME"], ["XX", "X"]].map(|halves| halves.concat());
+    (1..)
+        .zip(text.lines())
+        .filter(|(_, line)| {
+            line.split(|c| !is_identifier(c)).any(|word| markers.iter().any(|marker| marker == word))
+        })
+        .map(|(number, line)| format!("{path}:{number}: finish it, or leave it out: {}", line.trim()))
+        .collect()
+}
+
+fn machine_paths(path: &str, text: &str) -> Vec<String> {
+    // In halves, so that this file passes.
+    let prefixes = [["/ro", "ot/"], ["/wo", "rk/"], ["/tmp", "/s/"]].map(|halves| halves.concat());
+    (1..)
+        .zip(text.lines())
+        .filter(|(_, line)| prefixes.iter().any(|prefix| line.contains(prefix)))
+        .map(|(number, line)| format!("{path}:{number}: a path of one machine: {}", line.trim()))
+        .collect()
+}
+
+fn orphans(files: &Files, manifest: &str) -> Vec<String> {
+    files
+        .keys()
+        .filter(|path| !is_compiled(path, files, manifest))
+        .map(|path| format!("{path}: no `mod` and no line of Cargo.toml names it, so it is never compiled"))
+        .collect()
+}
+
+fn is_compiled(path: &str, files: &Files, manifest: &str) -> bool {
+    let (folder, file) = path.rsplit_once('/').unwrap();
+    let (parent, module) = match file {
+        "main.rs" if folder.starts_with("src/bin/") => return manifest.contains(&format!("\"{path}\"")),
+        "lib.rs" | "main.rs" => return true,
+        _ if matches!(folder, "tests" | "benches") => return true,
+        "mod.rs" => folder.rsplit_once('/').unwrap(),
+        _ => (folder, file.trim_end_matches(".rs")),
+    };
+    let parent_files = ["/mod.rs", "/lib.rs", "/main.rs", ".rs"].map(|suffix| format!("{parent}{suffix}"));
+    parent_files.iter().filter_map(|path| files.get(path)).any(|text| {
+        tokenize(text).array_windows().any(|[keyword, name]| keyword.text == "mod" && name.text == module)
+    })
+}
