@@ -32,16 +32,18 @@ fn main() {
 
 /// Prints the median of five first visits, each in a new browser.
 fn report(site: &Site, label: &str, throttle: impl Fn(&Page)) {
-    let mut visits = Vec::from_iter((0..5).map(|_| {
-        // Start on another URL, so that the home page isn't in the browser's cache.
-        let page = Page::open(&format!("{}nothing", site.address), Screen::DESKTOP);
-        page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": RECORD_READY_SCRIPT }));
-        throttle(&page);
-        page.eval("location.href = arguments[0]", &[site.address.as_str().into()]);
-        page.wait_until("a figure that moves", |page| page.eval(READ_TIMES_SCRIPT, &[])[1].is_f64());
-        let times = page.eval(READ_TIMES_SCRIPT, &[]);
-        [0, 1].map(|index| times[index].as_f64().unwrap_or(f64::NAN))
-    }));
+    let mut visits: Vec<_> = (0..5)
+        .map(|_| {
+            // Start on another URL, so that the home page isn't in the browser's cache.
+            let page = Page::open(&format!("{}nothing", site.address), Screen::DESKTOP);
+            page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": RECORD_READY_SCRIPT }));
+            throttle(&page);
+            page.eval("location.href = arguments[0]", &[site.address.as_str().into()]);
+            page.wait_until("a figure that moves", |page| page.eval(READ_TIMES_SCRIPT, &[])[1].is_f64());
+            let times = page.eval(READ_TIMES_SCRIPT, &[]);
+            [0, 1].map(|index| times[index].as_f64().unwrap_or(f64::NAN))
+        })
+        .collect();
     let mut median = |index: usize| {
         visits.sort_by(|a, b| a[index].total_cmp(&b[index]));
         visits[2][index] / 1000.0

@@ -120,7 +120,7 @@ fn frame_times(page: &Page) -> Vec<f64> {
 }
 
 fn sorted(times: &Value) -> Vec<f64> {
-    let mut times = Vec::from_iter(times.as_array().into_iter().flatten().filter_map(Value::as_f64));
+    let mut times: Vec<_> = times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
     times.sort_by(f64::total_cmp);
     times
 }

@@ -20,14 +20,15 @@ pub(crate) fn generate_log(bytes: usize, every: usize) -> String {
         let millis = line * 10 % 1000;
         let _ = write!(log, "level=");
         let timestamp = format!("ts=2026-11-22T10:{minute:02}:{second:02}.{millis:03}Z");
-        let _ = match line % every == 0 {
-            true => writeln!(
+        let _ = if line % every == 0 {
+            writeln!(
                 log,
                 "warn {timestamp} caller=tcp_transport.go:509 component=\"memberlist TCPTransport\" msg=\"WriteTo failed\" addr=10.0.{}.{}:7946 err=\"dial tcp: i/o timeout\"",
                 line % 7,
                 line % 11
-            ),
-            false => writeln!(log, "info {timestamp} {}", ROUTINE_LINES[line % ROUTINE_LINES.len()]),
+            )
+        } else {
+            writeln!(log, "info {timestamp} {}", ROUTINE_LINES[line % ROUTINE_LINES.len()])
         };
     }
     log

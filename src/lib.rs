@@ -1,18 +1,22 @@
 //! Ringside: the hash ring of Grafana Loki, rebuilt so that it answers bit for bit like the real code.
 //!
-//! Nine rooms, lowest first; a room may use those before it, never those after it (`tests/tidy/` holds them to it):
-//!
-//! | room | what |
+//! | module | what it holds |
 //! | --- | --- |
-//! | [`base`] | time, chance by name, log lines, Go's quirks, words for numbers |
-//! | [`dskit`] | the ring, memberlist, its key-value store, lifecyclers |
-//! | [`loki`] | what Loki adds: label sets, keys, stream sharding, its push quorum |
-//! | [`sim`] | a whole cluster in virtual time; scenarios, the swarm, convergence |
-//! | [`cluster`] | a real cluster: its pages, where they are, their history |
-//! | [`draw`] | a cluster at one instant as plain data, and pictures of it as plain shapes |
-//! | [`diagnose`] | what is wrong with a ring, a log or a configuration, and what to do |
-//! | [`lab`] | runs and their branches, a clock, searching, settings, links |
-//! | `web` | the application: the only room that knows the browser (feature `web`) |
+//! | [`simulator`] | Simulate: runs that a user plays, breaks, branches and shares |
+//! | [`whatif`] | What if: questions about a ring, answered in numbers |
+//! | [`plan`] | Before you merge: what a change of Helm values will do |
+//! | [`drill`] | Drills: an incident, one decision, and its score |
+//! | [`figure`] | a running cluster to embed in other pages |
+//! | [`doctor`] | My cluster: what is wrong with a ring, a log or a configuration, and what to do |
+//! | [`draw`] | a cluster as plain data, and diagrams of it as plain shapes |
+//! | [`cluster`] | a real cluster: its endpoints, and their history |
+//! | [`sim`] | the engine: a whole cluster in virtual time |
+//! | [`loki`] | what Loki adds to dskit: labels, stream keys, stream sharding, the push quorum |
+//! | [`dskit`] | the ring, memberlist, the key-value store, lifecyclers |
+//! | [`base`] | time, seeded random numbers, Go's formats, text |
+//! | `web` | the web UI, and the only module that uses the browser (feature `web`) |
+//!
+//! ARCHITECTURE.md says which module may use which, and where to start reading.
 
 pub mod base;
 pub mod cluster;

@@ -64,7 +64,7 @@ fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
         let report = ScenarioReport::run(&scenario).unwrap();
         format!("{} {:016x}", scenario.name, report.simulation.fingerprint())
     });
-    let runs = Vec::from_iter(runs).join("\n");
+    let runs = runs.into_iter().collect::<Vec<_>>().join("\n");
     assert_eq!(
         hex::encode(Sha256::digest(&runs)),
         "d2a955e432e08ba7567befe4e8e81c47c570a760dcdaf609316abe2018148274",
@@ -90,7 +90,9 @@ fn sample_desc() -> Desc {
         };
         (format!("ingester-{n}"), instance)
     };
-    Vec::from_iter((0..30).map(instance))
+    (0..30)
+        .map(instance)
+        .collect::<Vec<_>>()
         .iter()
         .map(|(id, instance)| (id.as_str(), instance.clone()))
         .collect()

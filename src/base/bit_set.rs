@@ -126,11 +126,11 @@ mod tests {
         [3, 64, 200].into_iter().for_each(|number| bits.insert(number));
         bits.remove(64);
         bits.remove(9_999);
-        assert_eq!(Vec::from_iter((0..300).filter(|number| bits.contains(*number))), [3, 200]);
+        assert_eq!((0..300).filter(|number| bits.contains(*number)).collect::<Vec<_>>(), [3, 200]);
         let mut other = BitSet::default();
         other.insert(3);
         bits.intersect_with(&other);
-        assert_eq!(Vec::from_iter((0..300).filter(|number| bits.contains(*number))), [3]);
+        assert_eq!((0..300).filter(|number| bits.contains(*number)).collect::<Vec<_>>(), [3]);
         bits.clear();
         assert!(!bits.contains(3));
     }

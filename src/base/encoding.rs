@@ -35,10 +35,12 @@ impl Encoding {
             little_endian_matches += usize::from(is_ascii_text(pair[0]) && pair[1] == 0);
             big_endian_matches += usize::from(pair[0] == 0 && is_ascii_text(pair[1]));
         }
-        match () {
-            () if little_endian_matches >= min_matches => Self::Utf16 { big_endian: false },
-            () if big_endian_matches >= min_matches => Self::Utf16 { big_endian: true },
-            () => Self::Utf8,
+        if little_endian_matches >= min_matches {
+            Self::Utf16 { big_endian: false }
+        } else if big_endian_matches >= min_matches {
+            Self::Utf16 { big_endian: true }
+        } else {
+            Self::Utf8
         }
     }
 }
@@ -98,7 +100,7 @@ pub fn to_plain_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
     normalized.map_or(bytes, |text| Cow::Owned(text.into_bytes()))
 }
 
-const CURLY_QUOTES: [char; 2] = ['\u{201c}', '\u{201d}'];
+const CURLY_QUOTES: [char; 2] = ['“', '”'];
 const NO_BREAK_SPACE: char = '\u{a0}';
 /// The byte order mark, which appears mid-text where two files were concatenated, and the zero-width space
 /// that chat apps insert into long words.
@@ -148,7 +150,7 @@ mod tests {
 
     #[test]
     fn decodes_every_encoding_with_and_without_bom() {
-        let page = "{\"id\": \"l\u{f6}ki \u{1f600}\"}\r\n";
+        let page = "{\"id\": \"löki 😀\"}\r\n";
         for big_endian in [false, true] {
             assert_eq!(*to_plain_utf8(&to_utf16(page, big_endian)), *page.as_bytes(), "{big_endian}");
             assert_eq!(*to_plain_utf8(&to_utf16(&format!("\u{feff}{page}"), big_endian)), *page.as_bytes());
@@ -170,11 +172,9 @@ mod tests {
     fn restores_spaces_and_json_quotes_replaced_by_chat_apps() {
         let normalize =
             |input: &str| String::from_utf8(to_plain_utf8(input.as_bytes()).into_owned()).unwrap();
-        assert_eq!(normalize("{ \u{201c}a\u{201d}:\u{a0}\u{201c}b\u{201d}}"), "{ \"a\": \"b\"}");
+        assert_eq!(normalize("{ “a”:\u{a0}“b”}"), "{ \"a\": \"b\"}");
         assert_eq!(normalize("level=info\rlevel=warn\r"), "level=info\nlevel=warn\n");
-        for unchanged in
-            ["a\r\nb\r\n", "{\"a\": \"x {\u{201c}b\u{201d}}\"}", "msg=\u{201c}x \u{201c}y\u{201d} z\u{201d}"]
-        {
+        for unchanged in ["a\r\nb\r\n", "{\"a\": \"x {“b”}\"}", "msg=“x “y” z”"] {
             assert_eq!(normalize(unchanged), unchanged);
         }
     }

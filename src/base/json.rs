@@ -179,7 +179,7 @@ mod tests {
             (r#"{"groups": []}"#, ".", "missing field `name`"),
             (r#"{"name": "a"} x"#, ".", "trailing characters"),
             ("", ".", "EOF"),
-            ("{\"name\": \"\u{b5}\u{b5}", "name", "EOF"),
+            ("{\"name\": \"µµ", "name", "EOF"),
         ] {
             let error = parse::<Cluster>(text).unwrap_err();
             assert_eq!(error.path, path, "{text}: {error}");
@@ -195,14 +195,14 @@ mod tests {
             ["a", "c", "f\\\"", "h"]
         );
         assert_eq!(top_level_keys("{\"a\": {\"b\": 1"), ["a"]);
-        for text in ["", "{", "{\"", "{\"a\\", "{\"a\"", "{\"\u{1f600}\": 1", "}"] {
+        for text in ["", "{", "{\"", "{\"a\\", "{\"a\"", "{\"😀\": 1", "}"] {
             assert!(top_level_keys(text).len() < 2, "{text}");
         }
     }
 
     #[test]
     fn malformed_json_does_not_panic() {
-        for text in ["\"\\", "[\"\\", "{\"a\\", "[[[", "}}]", "{\"\u{1f600}\": [\"", "{\"a\":\"\\u00"] {
+        for text in ["\"\\", "[\"\\", "{\"a\\", "[[[", "}}]", "{\"😀\": [\"", "{\"a\":\"\\u00"] {
             assert!(parse::<BTreeMap<String, u8>>(text).is_err());
         }
     }

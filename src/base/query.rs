@@ -69,10 +69,10 @@ mod tests {
 
     #[test]
     fn pairs_round_trip() {
-        let pairs = [("a", "1m0s, b"), ("b", "\u{fc}&=%+?#/"), ("c", "")];
+        let pairs = [("a", "1m0s, b"), ("b", "ü&=%+?#/"), ("c", "")];
         let query = encode(pairs);
         assert_eq!(query, "a=1m0s,%20b&b=%C3%BC%26%3D%25%2B%3F%23%2F&c=");
-        let decoded = Vec::from_iter(decode(&query));
+        let decoded: Vec<_> = decode(&query).into_iter().collect();
         assert_eq!(decoded, pairs.map(|(name, value)| (name, Some(value.to_owned()))));
     }
 
@@ -80,15 +80,18 @@ mod tests {
     fn punctuation_after_a_link_is_not_part_of_it() {
         assert_eq!(encode([("a", "1."), ("b", "2.")]), "a=1.&b=2%2E");
         for link in ["a=1.&b=2%2E", "a=1.&b=2%2E).", "a=1.&b=2%2E**"] {
-            let values = Vec::from_iter(decode(link).filter_map(|(_, value)| value));
+            let values: Vec<_> = decode(link).filter_map(|(_, value)| value).collect();
             assert_eq!(values, ["1.", "2."], "{link}");
         }
     }
 
     #[test]
     fn a_broken_escape_has_no_value_and_other_text_is_skipped() {
-        let decoded = Vec::from_iter(decode("a=%zz&b=%e4&c&&d=%2&e=+"));
+        let decoded: Vec<_> = decode("a=%zz&b=%e4&c&&d=%2&e=+").into_iter().collect();
         let values = decoded.iter().map(|(name, value)| (*name, value.as_deref()));
-        assert_eq!(Vec::from_iter(values), [("a", None), ("b", None), ("d", None), ("e", Some(" "))]);
+        assert_eq!(
+            values.into_iter().collect::<Vec<_>>(),
+            [("a", None), ("b", None), ("d", None), ("e", Some(" "))]
+        );
     }
 }

@@ -20,7 +20,7 @@ pub(crate) fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 
 /// For each index of the sorted result, the current index of the item that belongs there.
 fn sorted_indices(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
-    let mut indices = Vec::from_iter(0..len);
+    let mut indices: Vec<_> = (0..len).collect();
     indices.sort_unstable_by(|a, b| compare(*a, *b).then(a.cmp(b)));
     indices
 }
@@ -46,7 +46,7 @@ mod tests {
     fn it_sorts_like_the_standard_sort_and_keeps_equal_items_in_order() {
         for len in 0..200 {
             let mut prng = Prng::stream(len, "sort", 0);
-            let mut items = Vec::from_iter((0..len).map(|index| (prng.next_u64() % 30, index)));
+            let mut items: Vec<_> = (0..len).map(|index| (prng.next_u64() % 30, index)).collect();
             let mut expected = items.clone();
             expected.sort_by_key(|item| item.0);
             super::by_key(&mut items, |item| item.0);

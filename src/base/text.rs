@@ -92,7 +92,7 @@ pub(crate) fn parse_number(text: &str) -> Option<f64> {
 
 /// Joins sentences with spaces, skipping empty ones.
 pub fn join_sentences<'a>(sentences: impl IntoIterator<Item = &'a str>) -> String {
-    Vec::from_iter(sentences.into_iter().filter(|sentence| !sentence.is_empty())).join(" ")
+    sentences.into_iter().filter(|sentence| !sentence.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
 /// Replaces placeholders such as `{name}`. A placeholder for which `lookup` returns `None` is left unchanged.
@@ -129,7 +129,7 @@ pub fn format_short_list(names: &[impl AsRef<str>], max_names: usize) -> String 
 }
 
 fn join_with_commas(names: &[impl AsRef<str>]) -> String {
-    Vec::from_iter(names.iter().map(AsRef::as_ref)).join(", ")
+    names.iter().map(AsRef::as_ref).collect::<Vec<_>>().join(", ")
 }
 
 /// A percentage with a sensible number of digits: `33.4 %`, `0.098 %`.
@@ -159,7 +159,7 @@ pub fn format_fixed_percent(value: f64) -> String {
 
 /// A signed percentage, with a Unicode minus sign if it is negative: `+1.5 %`, `−12.0 %`.
 pub fn format_signed_percent(value: f64) -> String {
-    let sign = if value < -0.05 { '\u{2212}' } else { '+' };
+    let sign = if value < -0.05 { '−' } else { '+' };
     format!("{sign}{:.1}\u{202f}%", value.abs())
 }
 
@@ -174,7 +174,7 @@ pub fn split_name_tail(name: &str) -> (&str, &str) {
 /// Keeps at most `max_chars` characters and replaces the rest with an ellipsis.
 pub fn ellipsize(text: &str, max_chars: usize) -> String {
     match text.char_indices().nth(max_chars) {
-        Some((offset, _)) => format!("{}\u{2026}", &text[..offset]),
+        Some((offset, _)) => format!("{}…", &text[..offset]),
         None => text.to_owned(),
     }
 }
@@ -237,7 +237,7 @@ mod tests {
         );
         assert_eq!(format_hex(26), "0x0000001a");
         assert_eq!(format_fixed_percent(33.3666), "33.37\u{202f}%");
-        assert_eq!(format_signed_percent(-12.04), "\u{2212}12.0\u{202f}%");
+        assert_eq!(format_signed_percent(-12.04), "−12.0\u{202f}%");
         assert_eq!(format_signed_percent(-0.01), "+0.0\u{202f}%");
         assert_eq!(format_bytes(5_123_456), "5.1\u{202f}MB");
     }
@@ -254,8 +254,8 @@ mod tests {
     fn a_long_name_keeps_its_end_and_a_long_text_its_beginning() {
         assert_eq!(split_name_tail("loki-ingester-zone-a-0"), ("loki-i", "ngester-zone-a-0"));
         assert_eq!(split_name_tail("loki-1"), ("", "loki-1"));
-        assert_eq!(split_name_tail(&"\u{fc}".repeat(17)), ("\u{fc}", &*"\u{fc}".repeat(16)));
-        assert_eq!(ellipsize("\u{fc}\u{fc}\u{fc}", 2), "\u{fc}\u{fc}\u{2026}");
+        assert_eq!(split_name_tail(&"ü".repeat(17)), ("ü", &*"ü".repeat(16)));
+        assert_eq!(ellipsize("üüü", 2), "üü…");
         assert_eq!(ellipsize("noon", 4), "noon");
     }
 

@@ -55,10 +55,12 @@ impl ProcessPages {
 
     /// Applies the user's choice of whether a ring is the ingester ring.
     pub fn override_ring_kind(&mut self, is_ingester_ring: bool) {
-        match is_ingester_ring {
-            true if self.ring.is_none() => self.ring = self.others.pop().map(|other| other.page),
-            true => {}
-            false => self.others.extend(self.ring.take().map(|page| OtherRing { kind: None, page })),
+        if is_ingester_ring {
+            if self.ring.is_none() {
+                self.ring = self.others.pop().map(|other| other.page)
+            }
+        } else {
+            self.others.extend(self.ring.take().map(|page| OtherRing { kind: None, page }))
         }
     }
 
@@ -167,10 +169,11 @@ fn pages_from_capture(capture: Capture) -> Result<ProcessPages, PageError> {
             }
         }
     }
-    match pages.is_empty() {
-        true => Err(error.unwrap_or(PageError::Empty)),
+    if pages.is_empty() {
+        Err(error.unwrap_or(PageError::Empty))
+    } else {
         // A process without a ring still has members.
-        false => Ok(pages),
+        Ok(pages)
     }
 }
 

@@ -170,10 +170,7 @@ pub fn parse(text: &str, gap: Duration) -> Result<Vec<RecordedSource>, Recording
 /// Removes passwords from a source's name and address. Older recordings may contain them.
 fn without_password(name: &str, address: &str) -> (String, String) {
     let clean = redact(address);
-    let name = match clean == address {
-        true => name.to_owned(),
-        false => redact(&format!("://{name}"))[3..].to_owned(),
-    };
+    let name = if clean == address { name.to_owned() } else { redact(&format!("://{name}"))[3..].to_owned() };
     (name, clean.into_owned())
 }
 
@@ -241,7 +238,7 @@ fn parse_source(
     source: SourceFile,
     gap: Duration,
 ) -> Result<RecordedSource, RecordingError> {
-    let rosters = Vec::from_iter(source.rosters.into_iter().map(build_roster));
+    let rosters: Vec<_> = source.rosters.into_iter().map(build_roster).collect();
     let mut frames: Vec<RingFrame> = Vec::with_capacity(source.frames.len());
     for (frame_index, frame) in source.frames.into_iter().enumerate() {
         let invalid =
@@ -285,15 +282,18 @@ fn parse_source(
 
 /// Builds a roster. The error is the first duplicate ID.
 fn build_roster(entries: Vec<EntryFile>) -> Result<Arc<Roster>, Arc<str>> {
-    let mut entries = Vec::from_iter(entries.into_iter().map(|entry| RosterEntry {
-        id: entry.id,
-        addr: entry.address,
-        zone: entry.zone,
-        tokens: Tokens::from(entry.tokens),
-        registered_timestamp: entry.registered,
-        read_only: entry.read_only,
-        read_only_updated_timestamp: entry.read_only_updated,
-    }));
+    let mut entries: Vec<_> = entries
+        .into_iter()
+        .map(|entry| RosterEntry {
+            id: entry.id,
+            addr: entry.address,
+            zone: entry.zone,
+            tokens: Tokens::from(entry.tokens),
+            registered_timestamp: entry.registered,
+            read_only: entry.read_only,
+            read_only_updated_timestamp: entry.read_only_updated,
+        })
+        .collect();
     entries.sort_by(|a, b| a.id.cmp(&b.id));
     match entries.windows(2).find(|pair| pair[0].id == pair[1].id) {
         Some(pair) => Err(Arc::clone(&pair[0].id)),

@@ -85,7 +85,7 @@ mod tests {
             let shard = |(id, address, tokens): &(&str, &str, &str)| {
                 format!(r#"{{"id":"{id}","state":"ACTIVE","address":"{address}","tokens":[{tokens}]}}"#)
             };
-            let shards = Vec::from_iter(entries.iter().map(shard)).join(",");
+            let shards = entries.iter().map(shard).collect::<Vec<_>>().join(",");
             from_instances(&ring::parse(&format!(r#"{{"shards":[{shards}]}}"#)).unwrap())
         };
         assert_eq!(kind(&[("loki-0", "a:9095", "1,2")]), Some(RingKind::Ingester));

@@ -149,7 +149,7 @@ impl RingSettings {
 }
 
 fn ignored_message(input: &str, fallback: impl Display, reason: &str) -> String {
-    format!("\u{201c}{}\u{201d} ignored, using {fallback}: {reason}", text::ellipsize(input, 24))
+    format!("“{}” ignored, using {fallback}: {reason}", text::ellipsize(input, 24))
 }
 
 #[doc(hidden)]
@@ -195,9 +195,7 @@ mod tests {
         };
         let (config, now, error) = settings.to_config();
         assert_eq!((config, now), (RingConfig::default(), None));
-        assert!(
-            error.replication_factor.as_ref().unwrap().starts_with("\u{201c}0\u{201d} ignored, using 3: ")
-        );
+        assert!(error.replication_factor.as_ref().unwrap().starts_with("“0” ignored, using 3: "));
         assert!(error.heartbeat_timeout.as_ref().unwrap().contains("ignored, using 1m0s: "));
         assert!(error.replication_factor.unwrap().contains("from 1"));
         assert!(error.heartbeat_timeout.unwrap().contains("15s, 1m"));

@@ -96,7 +96,7 @@ impl Source {
             (Some(""), _) => Some((true, "It returned nothing.".to_owned())),
             (Some(reason), _) => Some((may_be_down(reason), format!("It returned no ring: {reason}"))),
             (None, Some(ListedPod { is_down: Some(reason), .. })) => {
-                Some((true, format!("Its pod isn\u{2019}t running: {reason}.")))
+                Some((true, format!("Its pod isn’t running: {reason}.")))
             }
             _ => None,
         }

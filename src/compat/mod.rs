@@ -3,12 +3,12 @@
 //!
 //! A struct is a deprecated alias. Everything else is a hidden re-export, because variants and tuple
 //! constructors can't be imported through an alias. A module that still exists takes its old names from the
-//! `in_…` module below. Old functions and methods that need a body are in `wrappers`.
+//! `in_…` module below. Renamed methods are wrappers in `methods`.
 
 #![allow(deprecated, reason = "this module is made of deprecated names")]
 
 mod methods;
-mod wrappers;
+mod removed;
 
 pub mod diagnose {
 
@@ -100,9 +100,9 @@ pub mod diagnose {
     }
 
     pub mod log {
+        pub use crate::doctor::finding::Urgency as Verdict;
         pub use crate::doctor::logs::{
             ConfigClue as Clue, LogEventKind as MomentKind, LogTime as Stamp, LoggedFailure as Failure,
-            Verdict,
         };
 
         #[deprecated = "use `doctor::logs::LogDecoder`"]
@@ -134,8 +134,8 @@ pub mod diagnose {
 
         pub mod catalogue {
             pub use crate::doctor::logs::catalogue::{
-                CATALOGUE_JSON as EMBEDDED, CatalogueError, EntryRole as Role, FailureEffect as Effect, Kind,
-                LifecycleMark as Mark, LinePart as Part, Rating,
+                CATALOGUE_JSON as EMBEDDED, CatalogueError, EntryRole as Role, FailureEffect as Effect,
+                LifecycleMark as Mark, LinePart as Part, Rating as Kind, Rating,
             };
 
             #[deprecated = "use `doctor::logs::catalogue::Catalogue`"]
@@ -149,8 +149,9 @@ pub mod diagnose {
         }
 
         pub mod reading {
+            pub use crate::doctor::finding::Urgency as Verdict;
             pub use crate::doctor::logs::model::{
-                ConfigClue as Clue, LogEventKind as MomentKind, LoggedFailure as Failure, Verdict,
+                ConfigClue as Clue, LogEventKind as MomentKind, LoggedFailure as Failure,
             };
 
             #[deprecated = "use `doctor::logs::model::EvidenceLine`"]
@@ -211,8 +212,8 @@ pub mod diagnose {
     pub mod together {
         pub use crate::doctor::case::cross_check::compare;
 
-        #[deprecated = "use `doctor::case::cross_check::Contradiction`"]
-        pub type Contradiction = crate::doctor::case::cross_check::Contradiction;
+        #[deprecated = "use `doctor::config::ConfigFinding`"]
+        pub type Contradiction = crate::doctor::config::ConfigFinding;
         #[deprecated = "use `doctor::case::cross_check::LogFacts`"]
         pub type LogFacts = crate::doctor::case::cross_check::LogFacts;
         #[deprecated = "use `doctor::case::cross_check::RingObservation`"]
@@ -833,6 +834,7 @@ pub(crate) mod in_cluster_pasted {
 
 pub(crate) mod in_cluster_pod_list {
     pub use crate::cluster::pod_list::looks_like_pod_list as is_one;
+    pub use crate::compat::removed::NOT_RUNNING;
 }
 
 pub(crate) mod in_cluster_poller {
@@ -910,6 +912,7 @@ pub(crate) mod in_draw_ring {
     pub use crate::draw::ring::{
         DetailLevel as Scale, LinkFaultKind as Trouble, MAX_COLOURED as COLOURED, RingTarget as Target,
     };
+    pub use crate::draw::snapshot::ProcessState as Process;
 
     #[deprecated = "use `draw::ring::RingInteraction`"]
     pub type Attention = crate::draw::ring::RingInteraction;
@@ -957,6 +960,7 @@ pub(crate) mod in_draw_table {
 }
 
 pub(crate) mod in_draw_timeline {
+    pub use crate::draw::Hover as TimelineTarget;
 
     #[deprecated = "use `draw::timeline::TimelineDiagram`"]
     pub type TimelinePicture = crate::draw::timeline::TimelineDiagram;
@@ -1097,6 +1101,8 @@ pub(crate) mod in_sim {
     pub type Central = crate::sim::CentralStore;
     #[deprecated = "use `sim::CentralStoreOptions`"]
     pub type CentralOptions = crate::sim::CentralStoreOptions;
+    #[deprecated = "use `sim::JournalEntry`"]
+    pub type Entry = crate::sim::JournalEntry;
     #[deprecated = "use `sim::PodGroup`"]
     pub type Group = crate::sim::PodGroup;
     #[deprecated = "use `sim::TracedHeartbeat`"]

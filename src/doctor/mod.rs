@@ -1,4 +1,5 @@
-//! Examines logs, configurations and ring pages, and says what is wrong, why, and what to do.
+//! The doctor, behind My cluster and `ringside check`: says what is wrong with a ring, a log or a configuration,
+//! why, and what to do.
 
 pub mod case;
 mod changed_keys;

@@ -144,9 +144,10 @@ impl Camera {
         let ratio = target.radius / self.radius;
         // The size changes geometrically, and the centre moves so that a pure zoom keeps its fixed point.
         let radius = self.radius * (ratio.log2() * progress).exp2();
-        let fraction = match (target.radius - self.radius).abs() < 1e-6 {
-            true => progress,
-            false => (radius - self.radius) / (target.radius - self.radius),
+        let fraction = if (target.radius - self.radius).abs() < 1e-6 {
+            progress
+        } else {
+            (radius - self.radius) / (target.radius - self.radius)
         };
         let lerp = |from: f64, to: f64| from + (to - from) * fraction;
         let center = Point::new(lerp(self.center.x, target.center.x), lerp(self.center.y, target.center.y));

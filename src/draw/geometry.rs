@@ -118,11 +118,14 @@ mod tests {
     #[test]
     fn a_range_is_clipped_to_a_span_that_wraps_around() {
         let visible = KeySpan { from: -10.0, len: 30.0 };
-        let parts = |from, len| Vec::from_iter(visible.clip(from, len));
+        let parts = |from, len| visible.clip(from, len).into_iter().collect::<Vec<_>>();
         assert_eq!(parts(KEYS - 20.0, 25.0), [(-10.0, 5.0)]);
         assert_eq!(parts(15.0, KEYS - 20.0), [(-10.0, -5.0), (15.0, 20.0)]);
         assert_eq!(parts(40.0, 5.0), []);
-        assert_eq!(Vec::from_iter(KeySpan::ALL.clip(KEYS - 5.0, 10.0)), [(KEYS - 5.0, KEYS + 5.0)]);
+        assert_eq!(
+            KeySpan::ALL.clip(KEYS - 5.0, 10.0).into_iter().collect::<Vec<_>>(),
+            [(KEYS - 5.0, KEYS + 5.0)]
+        );
     }
 
     #[test]

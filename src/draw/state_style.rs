@@ -17,12 +17,12 @@ pub const fn severity_rank(state: DisplayedState) -> u8 {
 /// The character that represents a state in text. It has the same shape as the state's marker in diagrams.
 pub const fn state_symbol(state: DisplayedState) -> &'static str {
     match state {
-        DisplayedState::Unhealthy => "\u{2715}",
-        DisplayedState::ACTIVE => "\u{25cf}",
-        DisplayedState::LEAVING => "\u{25bc}",
-        DisplayedState::PENDING => "\u{25cb}",
-        DisplayedState::JOINING => "\u{25b3}",
-        DisplayedState::LEFT => "\u{2012}",
+        DisplayedState::Unhealthy => "✕",
+        DisplayedState::ACTIVE => "●",
+        DisplayedState::LEAVING => "▼",
+        DisplayedState::PENDING => "○",
+        DisplayedState::JOINING => "△",
+        DisplayedState::LEFT => "‒",
     }
 }
 

@@ -64,12 +64,13 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
         };
         let weight = if label.strong { " font-weight=\"600\"" } else { "" };
         let font_family = if label.mono { " font-family=\"ui-monospace, monospace\"" } else { "" };
-        let halo = match label.halo {
-            true => format!(
+        let halo = if label.halo {
+            format!(
                 " stroke=\"{}\" stroke-width=\"4\" stroke-linejoin=\"round\" paint-order=\"stroke\"",
                 colour(scene.ground)
-            ),
-            false => String::new(),
+            )
+        } else {
+            String::new()
         };
         // Not all renderers support `dominant-baseline`, so the text is centred vertically with an offset.
         let (x, y) = (format_number(label.at.x), format_number(label.at.y + label.size * 0.35));

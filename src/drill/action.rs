@@ -41,7 +41,7 @@ impl Action {
     pub(super) fn apply(&self, simulation: &mut Simulation) -> Result<Vec<u32>, CommandError> {
         let desired_pods = |simulation: &Simulation| {
             let pods = simulation.pods.iter().filter(|pod| !simulation.is_scaled_down(pod));
-            Vec::from_iter(pods.map(|pod| (pod.index, pod.name.to_string())))
+            pods.map(|pod| (pod.index, pod.name.to_string())).collect::<Vec<_>>()
         };
         let restarted = match self {
             Self::Leave => Vec::new(),
@@ -80,7 +80,7 @@ impl Action {
 impl Drill {
     /// All available actions, least invasive first.
     pub fn actions(&mut self) -> Vec<Action> {
-        let pods = Vec::from_iter(self.pods().into_iter().map(|pod| pod.name));
+        let pods: Vec<_> = self.pods().into_iter().map(|pod| pod.name).collect();
         let mut entries: Vec<(String, String, bool)> = Vec::new();
         for index in 0..self.simulation.pods.len() as u32 {
             let Ok(ring) = self.ring(index) else { continue };

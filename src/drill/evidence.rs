@@ -105,15 +105,12 @@ impl Drill {
                 let unready = self.pods().into_iter().find(|pod| !pod.is_ready);
                 return match unready {
                     Some(pod) => {
-                        Alert { name: "KubePodNotReady", text: format!("{} isn\u{2019}t ready", pod.name) }
+                        Alert { name: "KubePodNotReady", text: format!("{} isn’t ready", pod.name) }
                     }
                     None => {
                         let is_error = |line: &LogGroup| line.level >= Level::Error;
                         let severity = if self.errors().iter().any(is_error) { "errors" } else { "warnings" };
-                        Alert {
-                            name: "LokiLogErrors",
-                            text: format!("There are {severity} in Loki\u{2019}s log"),
-                        }
+                        Alert { name: "LokiLogErrors", text: format!("There are {severity} in Loki’s log") }
                     }
                 };
             }
@@ -203,9 +200,10 @@ impl Drill {
             let words = text.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit()));
             // One failure makes many dependent modules fail. Their lines share one group, so that they don't
             // crowd out the cause.
-            let key = match text.contains("because it depends on module") {
-                true => String::new(),
-                false => Vec::from_iter(words).join(" "),
+            let key = if text.contains("because it depends on module") {
+                String::new()
+            } else {
+                words.into_iter().collect::<Vec<_>>().join(" ")
             };
             match index_by_key.get(&key) {
                 Some(index) => {
@@ -223,7 +221,7 @@ impl Drill {
                         at: *clock,
                         pods: vec![name.to_string()],
                         level: line.level,
-                        text: Vec::from_iter(text.split_whitespace()).join(" "),
+                        text: text.split_whitespace().collect::<Vec<_>>().join(" "),
                         times: 1,
                     });
                 }

@@ -59,7 +59,7 @@ impl IncidentBuilder {
 
     /// The names of `count` random pods among the first `total`, in ascending order.
     pub(super) fn random_pods(&mut self, count: usize, total: usize) -> Vec<String> {
-        let mut pods = Vec::from_iter(0..total);
+        let mut pods: Vec<_> = (0..total).collect();
         self.prng.shuffle(&mut pods);
         pods.truncate(count);
         pods.sort_unstable();

@@ -46,10 +46,10 @@ impl IncidentBuilder {
     /// Cuts `count` random pods off from the rest of the `total` pods, and returns their names.
     fn isolate_pods(&mut self, second: u64, count: usize, total: usize) -> Vec<String> {
         let isolated = self.random_pods(count, total);
-        let others =
-            Vec::from_iter((0..total).map(|pod| format!("loki-{pod}")).filter(|pod| !isolated.contains(pod)));
+        let others: Vec<_> =
+            (0..total).map(|pod| format!("loki-{pod}")).filter(|pod| !isolated.contains(pod)).collect();
         let note = format!(
-            "The network was cut: {} couldn\u{2019}t reach {}.",
+            "The network was cut: {} couldn’t reach {}.",
             format_list(&isolated),
             format_list(&others)
         );
@@ -114,9 +114,10 @@ fn rollout(builder: &mut IncidentBuilder) {
     );
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(35, 150);
     builder.title = "A rollout was under way".into();
-    builder.about = "Only 1 pod is away at a time, and the youngest pod is the one that isn\u{2019}t ready. Another restart \
+    builder.about =
+        "Only 1 pod is away at a time, and the youngest pod is the one that isn’t ready. Another restart \
                 now would take away a second ingester."
-        .into();
+            .into();
 }
 
 /// Two of three pods are killed, and then replay their write-ahead logs.
@@ -150,9 +151,10 @@ fn hung_pods(builder: &mut IncidentBuilder) {
     }
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(75, 120);
     builder.title = format!("{} hung", format_list(&hung));
-    builder.about = "Both are Running but not ready, their logs have ended, and their pages don\u{2019}t answer. With 1 of \
+    builder.about =
+        "Both are Running but not ready, their logs have ended, and their pages don’t answer. With 1 of \
                 them back, 2 of 3 ingesters respond, and that is enough."
-        .into();
+            .into();
 }
 
 fn stale_entries(builder: &mut IncidentBuilder) {
@@ -182,7 +184,7 @@ fn network_partition(builder: &mut IncidentBuilder) {
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(70, 95);
     builder.title = "The network was cut in 2".into();
     builder.about = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. Connections between them \
-                time out, so the cut goes on. Restarts don\u{2019}t repair a network."
+                time out, so the cut goes on. Restarts don’t repair a network."
         .into();
 }
 
@@ -283,7 +285,7 @@ fn isolated_pod(builder: &mut IncidentBuilder) {
     builder.title = format!("{pod} was cut off from all others");
     builder.about = format!(
         "{pod} is ready and still takes requests, but its `/ring` has all others as UNHEALTHY. Its log still says `i/o \
-         timeout`. A restart doesn\u{2019}t repair a network."
+         timeout`. A restart doesn’t repair a network."
     );
 }
 

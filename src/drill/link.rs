@@ -122,7 +122,7 @@ impl DrillSet {
         }
         let format_range =
             |(from, to): (u64, u64)| if from == to { from.to_string() } else { format!("{from}-{to}") };
-        let seeds = Vec::from_iter(ranges.into_iter().map(format_range)).join(",");
+        let seeds = ranges.into_iter().map(format_range).collect::<Vec<_>>().join(",");
         query::encode([("v", LINK_VERSION), ("level", &self.level.to_string()), ("seed", &seeds)])
     }
 }

@@ -32,7 +32,7 @@ impl DrillProgress {
         let format_entry = |((level, seed), handled_well): (&(Difficulty, u64), &bool)| {
             format!("{level}/{seed}{}", if *handled_well { '+' } else { '-' })
         };
-        Vec::from_iter(self.0.iter().map(format_entry)).join(" ")
+        self.0.iter().map(format_entry).collect::<Vec<_>>().join(" ")
     }
 
     /// Whether a drill was handled well; `None` if it hasn't been completed.

@@ -36,7 +36,7 @@ fn pods_are_listed_as_kubernetes_lists_them() {
         r#"{"at": "60s", "do": {"kill": {"pod": "loki-0"}}}, {"at": "60s", "do": {"terminate": {"pod": "loki-1"}}},
            {"at": "70s", "do": {"start": {"pod": "loki-1"}}}, {"at": "73s", "do": {"kill": {"pod": "loki-2"}}}"#,
     );
-    let rows = Vec::from_iter(drill.pods().iter().map(format_row));
+    let rows: Vec<_> = drill.pods().iter().map(format_row).collect();
     assert_eq!(rows, ["0/1 Running 1 (5s ago) 9d", "0/1 Running 0 5s", "0/1 OOMKilled 0 9d"]);
     assert_eq!(drill.ring(2), Err("no answer".to_owned()));
     assert!(drill.ring(0).unwrap().iter().any(|entry| entry.id == "loki-2" && entry.state == "ACTIVE"));
@@ -71,7 +71,7 @@ fn incidents_of_existing_links_never_change() {
     {
         let DrillIncident { scenario, alert_after: alert, .. } = incident::generate(level, seed);
         let steps = scenario.steps.iter().map(|step| (step.at, &step.command));
-        let steps = serde_json::to_string(&Vec::from_iter(steps)).unwrap();
+        let steps = serde_json::to_string(&steps.into_iter().collect::<Vec<_>>()).unwrap();
         summary += &format!("{level} {seed} {alert:?} {} {steps}\n", scenario.options.groups[0].count);
     }
     // If this fails, existing links would open different drills. Add a new link version, and keep generating
@@ -82,8 +82,8 @@ fn incidents_of_existing_links_never_change() {
 /// The first action of an engineer who investigates before acting. It only uses what the web UI shows.
 fn choose_from_symptoms(drill: &mut Drill) -> Action {
     let (now, pods) = (drill.time(), drill.pods());
-    let logs = Vec::from_iter(pods.iter().map(|pod| drill.log_tail(pod.index)));
-    let rings = Vec::from_iter(pods.iter().map(|pod| drill.ring(pod.index).ok()));
+    let logs: Vec<_> = pods.iter().map(|pod| drill.log_tail(pod.index)).collect();
+    let rings: Vec<_> = pods.iter().map(|pod| drill.ring(pod.index).ok()).collect();
     let was_logged = |text: &str, minutes: u64| {
         let is_recent = |line: &LogGroup| now.since(line.at).unwrap_or_default().as_secs() <= minutes * 60;
         logs.iter().flatten().any(|line| line.text.contains(text) && is_recent(line))
@@ -160,7 +160,7 @@ fn investigating_first_beats_restarting_everything() {
     println!(
         "seconds of failed requests: {investigate_secs} looked first, {restart_secs} restarted everything, {do_nothing_secs} did nothing, {best_secs} at best"
     );
-    assert!(unsolved.is_empty(), "can\u{2019}t be solved by looking:\n{}", unsolved.join("\n"));
+    assert!(unsolved.is_empty(), "can’t be solved by looking:\n{}", unsolved.join("\n"));
     assert!(
         investigate_secs * 3 < restart_secs && investigate_secs * 3 < do_nothing_secs,
         "{investigate_secs}, {restart_secs}, {do_nothing_secs}"

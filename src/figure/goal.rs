@@ -112,7 +112,7 @@ impl Goal {
             (FigureProbe::State(name), "no entry") => format!("the ring has no entry for {name}"),
             (FigureProbe::State(name), state) => format!("the ring shows {name} as {state}"),
             (FigureProbe::Ready(name), "yes") => format!("{name} is ready"),
-            (FigureProbe::Ready(name), "no") => format!("{name} isn\u{2019}t ready"),
+            (FigureProbe::Ready(name), "no") => format!("{name} isn’t ready"),
             _ => return self.text.clone(),
         };
         match self.max_steps {

@@ -143,10 +143,7 @@ impl Figure {
         if !self.is_busy()
             && let Some(name) = self.pending_follow.take()
         {
-            match self.look.reduced_motion {
-                true => self.follow_now(Some(&name)),
-                false => self.follow(&name),
-            }
+            if self.look.reduced_motion { self.follow_now(Some(&name)) } else { self.follow(&name) }
         }
         if frame.changed {
             self.observe();
@@ -203,9 +200,10 @@ impl Figure {
     pub fn kill_or_start(&mut self, name: &str) -> Result<(), SimulatorError> {
         let is_up = self.simulation().pod(name).is_some_and(Pod::is_up);
         let pod = name.to_owned();
-        self.apply(match is_up {
-            true => Command::Kill { pod, dark: false },
-            false => Command::Start { pod, rename: None, address: None },
+        self.apply(if is_up {
+            Command::Kill { pod, dark: false }
+        } else {
+            Command::Start { pod, rename: None, address: None }
         })
     }
 
@@ -222,10 +220,8 @@ impl Figure {
         let index = |name| self.simulation().pod(name).map(|pod| pod.index);
         let link = index(from).zip(index(to));
         let is_cut = self.simulation().world.network.cuts().any(|cut| Some(cut) == link);
-        let commands = pair.map(|(from, to)| match is_cut {
-            true => Command::Mend { from, to },
-            false => Command::Cut { from, to },
-        });
+        let commands = pair
+            .map(|(from, to)| if is_cut { Command::Mend { from, to } } else { Command::Cut { from, to } });
         self.apply_all(commands.into())
     }
 
@@ -235,7 +231,7 @@ impl Figure {
         let is_running = |index: &u32| view.ingesters[*index as usize].process == ProcessState::Up;
         let copies = view.stream.iter().flat_map(|stream| &stream.copies).map(|copy| copy.0);
         let all = 0..view.ingesters.len() as u32;
-        let index = Vec::from_iter(copies).into_iter().rev().chain(all).find(is_running)?;
+        let index = copies.into_iter().collect::<Vec<_>>().into_iter().rev().chain(all).find(is_running)?;
         Some(Arc::clone(&view.ingesters[index as usize].name))
     }
 
@@ -245,7 +241,7 @@ impl Figure {
         if self.is_partitioned() {
             return self.apply(Command::Heal {});
         }
-        let names = Vec::from_iter(self.view().ingesters.iter().map(|ingester| ingester.name.to_string()));
+        let names: Vec<_> = self.view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
         let (first_half, second_half) = names.split_at(names.len().div_ceil(2));
         self.apply(Command::Partition { parts: vec![first_half.to_vec(), second_half.to_vec()] })
     }

@@ -72,7 +72,7 @@ impl Figure {
             FigureProbe::Copies => {
                 let copies = view.stream.iter().flat_map(|stream| &stream.copies);
                 let names = copies.map(|(index, _)| &*view.ingesters[*index as usize].name);
-                format_list(&Vec::from_iter(names))
+                format_list(&names.into_iter().collect::<Vec<_>>())
             }
             FigureProbe::Key => view.stream.as_ref()?.key.to_string(),
             FigureProbe::State(name) => ring_state(&view.ingesters[index_of(name)?]),

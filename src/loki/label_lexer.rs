@@ -38,9 +38,10 @@ impl<'t> Lexer<'t> {
         }
         self.start = self.position;
         let Some(c) = self.next() else {
-            return match self.inside_braces {
-                true => self.error("unexpected end of input inside braces"),
-                false => self.token(TokenKind::End),
+            return if self.inside_braces {
+                self.error("unexpected end of input inside braces")
+            } else {
+                self.token(TokenKind::End)
             };
         };
         match c {
@@ -301,10 +302,7 @@ fn quote_rune_or_eof(c: Option<char>) -> String {
 
 /// `%#U`: the code point, and the character if it can be printed.
 fn describe_rune(c: char) -> String {
-    match is_print(c) {
-        true => format!("U+{:04X} '{c}'", c as u32),
-        false => format!("U+{:04X}", c as u32),
-    }
+    if is_print(c) { format!("U+{:04X} '{c}'", c as u32) } else { format!("U+{:04X}", c as u32) }
 }
 
 fn is_space(c: char) -> bool {

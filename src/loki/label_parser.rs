@@ -102,10 +102,7 @@ fn parse_label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
 }
 
 fn expect(token: Token<'_>, is_match: bool, expected: &str) -> Result<(), LexError> {
-    match is_match {
-        true => Ok(()),
-        false => Err(unexpected(token, &format!(" in label set, expected {expected}"))),
-    }
+    if is_match { Ok(()) } else { Err(unexpected(token, &format!(" in label set, expected {expected}"))) }
 }
 
 fn unexpected(token: Token<'_>, context: &str) -> LexError {
@@ -331,7 +328,7 @@ mod tests {
         let all = Labels::from_pairs([
             (&b"a"[..], every_ascii.as_bytes()),
             (b"a", b"again"),
-            (b"not a legacy name \"", "é\u{200b}\u{e000}\u{1f680}\u{10ffff}".as_bytes()),
+            (b"not a legacy name \"", "é\u{200b}\u{e000}🚀\u{10ffff}".as_bytes()),
             (b"", b"no name"),
             (b"\xff", b"\xff\xc3\x28\xed\xa0\x80"),
             (b"__name__", b"sum"),

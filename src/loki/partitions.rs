@@ -172,7 +172,7 @@ mod tests {
             owner_ids: Some(vec![format!("a-{id}"), format!("b-{id}")]),
             ..Partition::default()
         };
-        let mut all = Vec::from_iter((0..).zip(states).map(partition));
+        let mut all: Vec<_> = (0..).zip(states).map(partition).collect();
         add_missing_tokens(&mut all);
         PartitionRing::new(all)
     }
@@ -197,7 +197,7 @@ mod tests {
         };
         let found = trace(&[Active, Active]);
         assert_eq!((found.key, found.partition, &found.passed[..]), (820_850_960, Ok(0), &[][..]));
-        let health = Vec::from_iter(found.readers.iter().map(|reader| (&*reader.id, reader.health)));
+        let health: Vec<_> = found.readers.iter().map(|reader| (&*reader.id, reader.health)).collect();
         assert_eq!(health, [("a-0", Some(Ok(()))), ("b-0", Some(Err(OwnerSkipReason::Missing)))]);
 
         let found = trace(&[Inactive, Active]);

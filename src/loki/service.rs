@@ -86,7 +86,7 @@ fn build_outlook(
     let unresponsive = set.instances.iter().filter(|instance| !responds(**instance));
     let (lost, tolerated) = match set.max_unavailable_zones {
         Some(zones) => {
-            let mut lost = Vec::from_iter(unresponsive.map(|instance| ring.topology().zone_of(*instance)));
+            let mut lost: Vec<_> = unresponsive.map(|instance| ring.topology().zone_of(*instance)).collect();
             lost.sort_unstable();
             lost.dedup();
             (lost.len(), zones)

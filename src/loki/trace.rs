@@ -168,9 +168,7 @@ fn explain_write_quorum(ring: &Ring, candidates: &[Candidate]) -> String {
     );
     let rule = match ring.config().strategy {
         ReplicationStrategy::Default => {
-            format!(
-                "{intro} \u{230a}max({factor}, {candidate_count}) / 2\u{230b} + 1 = {required} must be healthy"
-            )
+            format!("{intro} ⌊max({factor}, {candidate_count}) / 2⌋ + 1 = {required} must be healthy")
         }
         ReplicationStrategy::IgnoreUnhealthy => {
             format!("{intro} 1 healthy one is enough")
@@ -192,7 +190,7 @@ fn explain_read_quorum(ring: &Ring, health: HeartbeatHealth) -> String {
         let count = instances.len();
         return format!(
             "A query asks the whole ring. It has {count} {}, and the replication factor is {factor}: max({count}, {factor}) - \
-             \u{230a}{factor}/2\u{230b} = {required} must be healthy. {}.",
+             ⌊{factor}/2⌋ = {required} must be healthy. {}.",
             if count == 1 { "instance" } else { "instances" },
             describe_tolerance(healthy, required)
         );
@@ -214,7 +212,7 @@ fn explain_read_quorum(ring: &Ring, health: HeartbeatHealth) -> String {
         failing_count => format!("{failing_count} have unhealthy instances: {}", failing.join(", ")),
     };
     format!(
-        "A query asks all {count} zones, and the replication factor is {factor}: \u{230a}min({count}, {factor}) / 2\u{230b} = \
+        "A query asks all {count} zones, and the replication factor is {factor}: ⌊min({count}, {factor}) / 2⌋ = \
          {spare_zones} can fail. {failing}."
     )
 }

@@ -84,8 +84,8 @@ impl ClusterComparison {
         let is_removed =
             |member: &RingMember| final_members.iter().all(|remaining| remaining.name != member.name);
         let removed = initial_members.into_iter().filter(is_removed).collect::<Vec<_>>();
-        let mut stale_entries =
-            Vec::from_iter(removed.iter().filter(|member| current.leaves_entry(member)).cloned());
+        let mut stale_entries: Vec<_> =
+            removed.iter().filter(|member| current.leaves_entry(member)).cloned().collect();
         stale_entries.iter_mut().for_each(|member| member.is_healthy = false);
         let with_stale_entries =
             (!stale_entries.is_empty()).then(|| new.ring(&[final_members, stale_entries].concat()));
@@ -122,7 +122,8 @@ impl ClusterComparison {
         // Ingesters that have unregistered no longer count. Until then, an ingester that is flushing only
         // answers queries.
         let remaining = members.into_iter().filter(|member| !is_down(&member.name, &member.zone));
-        let after_leaving = cluster.ring(&Vec::from_iter(remaining)).impact_of_losing(|_, _| false);
+        let after_leaving =
+            cluster.ring(&remaining.into_iter().collect::<Vec<_>>()).impact_of_losing(|_, _| false);
         LossImpact {
             unwritable_share: if cluster.flushes() {
                 after_leaving.unwritable_share.max(while_stopped.unwritable_share)
@@ -138,11 +139,11 @@ impl ClusterComparison {
         let effective_changes = self.changes.iter().filter(|change| {
             restarts::on_component(self.new.component(), [*change]) > RestartEffect::Nothing
         });
-        let keys = Vec::from_iter(effective_changes.map(|change| change.key.as_str()));
+        let keys: Vec<_> = effective_changes.map(|change| change.key.as_str()).collect();
         let restarts = matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
         match keys.first() {
             Some(key) if restarts && keys.iter().all(|key| restarts::is_configuration(key)) => {
-                format!("Every change of Loki\u{2019}s configuration restarts all pods, also that of {key}.")
+                format!("Every change of Loki’s configuration restarts all pods, also that of {key}.")
             }
             _ => String::new(),
         }

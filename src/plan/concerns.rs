@@ -87,7 +87,7 @@ fn blocking_finding(comparison: &ClusterComparison) -> Option<Concern> {
     let blocking_findings = |cluster: &DeployedCluster| {
         let findings =
             cluster.report.findings.iter().filter(|finding| finding.severity == Severity::Act).cloned();
-        Vec::<ConfigFinding>::from_iter(findings)
+        findings.into_iter().collect::<Vec<ConfigFinding>>()
     };
     let existing = comparison.old.as_ref().map(blocking_findings).unwrap_or_default();
     let finding = blocking_findings(&comparison.new)
@@ -116,8 +116,8 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
             .zip(chart_version(new))
             .is_some_and(|(old, new)| old < HEADLESS_SERVICES_SINCE && new >= HEADLESS_SERVICES_SINCE);
     let summary = match change {
-        Some(change) => format!("Helm can\u{2019}t apply {}", change.key),
-        None if adds_headless_services => "Helm can\u{2019}t apply this version of the chart".to_owned(),
+        Some(change) => format!("Helm can’t apply {}", change.key),
+        None if adds_headless_services => "Helm can’t apply this version of the chart".to_owned(),
         None => return None,
     };
     let field = if change.is_some() { "the volumes" } else { "the service" };
@@ -126,9 +126,10 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     let concern =
         regression(summary, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
     let merge = "Merge. The new StatefulSets take over the pods and update them.";
-    Some(match comparison.loses_volumes() {
-        true => concern.with_steps(&[&delete, FLUSH_STEP, merge]),
-        false => concern.with_steps(&[&delete, merge]),
+    Some(if comparison.loses_volumes() {
+        concern.with_steps(&[&delete, FLUSH_STEP, merge])
+    } else {
+        concern.with_steps(&[&delete, merge])
     })
 }
 
@@ -136,7 +137,7 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
 fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
     let page = comparison.page.as_ref()?;
     let ids = page.desc.ingesters.keys().filter(|id| page.shown_state(id) != DisplayedState::ACTIVE);
-    let down = Vec::from_iter(ids);
+    let down: Vec<_> = ids.into_iter().collect();
     if down.is_empty() || comparison.upgrade.strategy == RolloutStrategy::NoRestart {
         return None;
     }
@@ -160,7 +161,7 @@ fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
     let finding = findings.into_iter().find(|finding| rules.contains(&finding.rule))?;
     let summary = match finding.rule {
         "FILES-HEARTBEAT" => "old and new pods see each other as UNHEALTHY during this upgrade",
-        _ => "old and new pods can\u{2019}t see each other during this upgrade",
+        _ => "old and new pods can’t see each other during this upgrade",
     };
     let explanation = format!("{} Requests fail until enough pods have restarted.", finding.why);
     let steps: &[&str] = match finding.rule {
@@ -184,18 +185,18 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
     let old = comparison.old.as_ref().filter(|_| comparison.upgrade.strategy == RolloutStrategy::Replaced)?;
     let new = &comparison.new;
     let names = |cluster: &DeployedCluster| {
-        format_short_list(&Vec::from_iter(cluster.stateful_sets().map(|set| set.name.as_str())), 3)
+        format_short_list(&cluster.stateful_sets().map(|set| set.name.as_str()).collect::<Vec<_>>(), 3)
     };
-    let stale_entries_note = match old.options.lifecycler.unregister_on_shutdown {
-        true => "",
+    let stale_entries_note = if old.options.lifecycler.unregister_on_shutdown {
+        ""
+    } else {
         // The old ingesters stop without unregistering.
-        false => " The old entries stay in the ring, and queries fail until you forget them.",
+        " The old entries stay in the ring, and queries fail until you forget them."
     };
-    let lost_logs_note = match old.flushes() {
-        true => "",
-        false => {
-            " Logs that are not in object storage yet are missing afterwards, because old ingesters don\u{2019}t flush them."
-        }
+    let lost_logs_note = if old.flushes() {
+        ""
+    } else {
+        " Logs that are not in object storage yet are missing afterwards, because old ingesters don’t flush them."
     };
     let explanation = format!(
         "Helm makes {} and deletes {}. Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}",
@@ -203,10 +204,7 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
         names(old)
     );
     let adds_zones = new.has_set_per_zone() && new.component() == "ingester" && old.component() == "ingester";
-    let steps: &[&str] = match adds_zones && !old.has_set_per_zone() {
-        true => &ZONE_MIGRATION_STEPS,
-        false => &[],
-    };
+    let steps: &[&str] = if adds_zones && !old.has_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
     Some(regression("this replaces all ingesters at the same time", explanation).with_steps(steps))
 }
 
@@ -238,7 +236,7 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
                 ids.len() == old.ingesters() && ids.all(|id| page.shown_state(id) == DisplayedState::ACTIVE)
             };
             let concern = unknown(
-                "the files don\u{2019}t show whether the new ingesters are ACTIVE",
+                "the files don’t show whether the new ingesters are ACTIVE",
                 "Distributors restart, and then spread the copies of each stream over the zones. Pushes fail if too few \
                  zones have an ingester.",
             );
@@ -247,7 +245,7 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
         }
         (Some(2), Some(3)) => Some(
             unknown(
-                "the files don\u{2019}t show since when copies are spread over the zones",
+                "the files don’t show since when copies are spread over the zones",
                 "Queriers restart, and then do without one zone. They can miss recent logs from before writePath was set.",
             )
             .with_steps(&["Wait until writePath has been on for 3 hours (query_ingesters_within).", "Merge."]),
@@ -255,7 +253,7 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
         (Some(from), Some(to)) if from.abs_diff(to) < 2 => None,
         (Some(from), Some(to)) if from > to => Some(unknown(
             "this takes back several steps of the move to zones at once",
-            "The files don\u{2019}t show which ingesters have the recent logs. Take back one step at a time.",
+            "The files don’t show which ingesters have the recent logs. Take back one step at a time.",
         )),
         (from, _) => Some(
             regression(
@@ -282,7 +280,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
     Some(
         regression(
             format!("{removed} {} until you forget {entries}", describe_failing_requests(loss)),
-            "Ingesters in zones don\u{2019}t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.",
+            "Ingesters in zones don’t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.",
         )
         .without_simulation()
         .with_steps(&[
@@ -305,9 +303,10 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     if !is_weaker {
         return None;
     }
-    let (unit, first_lost) = match new.is_zoned() {
-        true => ("zone", new.stateful_sets().flat_map(|set| &set.zones).next().cloned()?),
-        false => ("ingester", new.members().pop()?.name),
+    let (unit, first_lost) = if new.is_zoned() {
+        ("zone", new.stateful_sets().flat_map(|set| &set.zones).next().cloned()?)
+    } else {
+        ("ingester", new.members().pop()?.name)
     };
     let loss = new.ring(&new.members()).impact_of_losing(|name, zone| {
         if unit == "zone" { *zone == first_lost } else { *name == first_lost }
@@ -359,11 +358,10 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     let upgrade = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let is_everything = queries.0 >= 0.99 && streams.0 >= 0.99 && queries.1.abs_diff(streams.1) <= 5;
     // Queries are named first, unless pushes fail for more than twice as long.
-    let (summary, extra_note) = match queries.0 > 0.0 && queries.1 * 2 >= streams.1 {
-        true if is_everything => {
+    let (summary, extra_note) = if queries.0 > 0.0 && queries.1 * 2 >= streams.1 {
+        if is_everything {
             (format!("all pushes and queries{}", duration_phrase(queries.1.max(streams.1))), String::new())
-        }
-        true if streams.0 > 0.0 => {
+        } else if streams.0 > 0.0 {
             let extra_note = match streams.0 {
                 0.99.. => format!(" No stream can be written{}.", duration_phrase(streams.1)),
                 share => {
@@ -371,30 +369,29 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
                     let push_note = describe_push_impact(comparison, share)
                         .map(|push_note| format!(", so {push_note}"))
                         .unwrap_or_default();
-                    format!(" {portion} can\u{2019}t be written{}{push_note}.", duration_phrase(streams.1))
+                    format!(" {portion} can’t be written{}{push_note}.", duration_phrase(streams.1))
                 }
             };
             (format!("{}{}", describe_share(queries.0, "queries"), duration_phrase(queries.1)), extra_note)
-        }
-        true => {
+        } else {
             (format!("{}{}", describe_share(queries.0, "queries"), duration_phrase(queries.1)), String::new())
         }
-        false => {
-            let pushes =
-                describe_failing_requests(LossImpact { unwritable_share: streams.0, queries_fail: false });
-            let extra_note = match queries.0 > 0.0 {
-                true => format!(
-                    " {} fail{}.",
-                    capitalize(&describe_share(queries.0, "queries")),
-                    duration_phrase(queries.1)
-                ),
-                false => String::new(),
-            };
-            let push_note = describe_push_impact(comparison, streams.0)
-                .map(|push_note| format!(" {}.", capitalize(&push_note)))
-                .unwrap_or_default();
-            (format!("{pushes}{}", duration_phrase(streams.1)), push_note + &extra_note)
-        }
+    } else {
+        let pushes =
+            describe_failing_requests(LossImpact { unwritable_share: streams.0, queries_fail: false });
+        let extra_note = if queries.0 > 0.0 {
+            format!(
+                " {} fail{}.",
+                capitalize(&describe_share(queries.0, "queries")),
+                duration_phrase(queries.1)
+            )
+        } else {
+            String::new()
+        };
+        let push_note = describe_push_impact(comparison, streams.0)
+            .map(|push_note| format!(" {}.", capitalize(&push_note)))
+            .unwrap_or_default();
+        (format!("{pushes}{}", duration_phrase(streams.1)), push_note + &extra_note)
     };
     let (from, to) = comparison.upgrade.ingester_counts;
     let cause = match comparison.upgrade.strategy {
@@ -404,7 +401,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
             "One ingester of each zone restarts at the same time."
         }
         _ if new.options.replication_factor == 1 => {
-            "Each stream has only 1 copy, so a restart interrupts its ingester\u{2019}s streams."
+            "Each stream has only 1 copy, so a restart interrupts its ingester’s streams."
         }
         _ => "There is no spare ingester while one restarts.",
     };
@@ -457,12 +454,11 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     {
         let upgrade = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
         let summary = format!("{upgrade} can lose logs that are not in object storage yet");
-        let volumes =
-            "The ingesters\u{2019} volumes are deleted with their pods, and nothing is flushed before.";
+        let volumes = "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
         let explanation = join_sentences([&*comparison.restart_reason(), volumes]);
         return Some(regression(summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]));
     }
-    let removed = Vec::from_iter(comparison.removed.iter().map(|member| &member.name));
+    let removed: Vec<_> = comparison.removed.iter().map(|member| &member.name).collect();
     if comparison.current().flushes()
         || comparison.upgrade.strategy == RolloutStrategy::Replaced
         || removed.is_empty()
@@ -550,7 +546,7 @@ fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
         verdict: PlanVerdict::Unknown,
         is_unavoidable: true,
         summary: format!("the busiest ingester gets {:.1} times as many logs as now", after / before),
-        steps: vec!["Compare the ingesters\u{2019} memory with its limit before you merge.".into()],
-        ..regression("", "The files don\u{2019}t say whether it has the memory and the processors for them.")
+        steps: vec!["Compare the ingesters’ memory with its limit before you merge.".into()],
+        ..regression("", "The files don’t say whether it has the memory and the processors for them.")
     })
 }

@@ -179,7 +179,7 @@ impl DeployedCluster {
         }
         let zones = if self.is_zoned() { " in 3 zones" } else { "" };
         parts.push(format!("{}{zones}", plain_plural(self.ingesters(), "ingester")));
-        parts.join(" \u{b7} ")
+        parts.join(" · ")
     }
 }
 

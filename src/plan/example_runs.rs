@@ -16,7 +16,11 @@ const KILL_AT_SECS: u64 = 5;
 pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<String> {
     let zones = cluster.stateful_sets().flat_map(|set| &set.zones).map(|zone| format!("zone:{zone}"));
     let pods = cluster.members().into_iter().map(|member| member.name);
-    let lost = if cluster.is_zoned() { Vec::from_iter(zones) } else { Vec::from_iter(pods) };
+    let lost = if cluster.is_zoned() {
+        zones.into_iter().collect::<Vec<_>>()
+    } else {
+        pods.into_iter().collect::<Vec<_>>()
+    };
     let lost = lost.get(..count).filter(|lost| !lost.is_empty())?;
     let title = if cluster.is_zoned() { "zones" } else { "ingesters" };
     kill_link(cluster, format!("Before you merge: losing {title}"), lost, 5)

@@ -73,14 +73,14 @@ pub enum PlanError {
     New(ConfigError),
     #[error("new: {0}")]
     Patch(#[from] PatchError),
-    #[error("new: this is {0}; a plan needs Loki\u{2019}s, or values of its Helm chart")]
+    #[error("new: this is {0}; a plan needs Loki’s, or values of its Helm chart")]
     Sibling(String),
     #[error("new: this is {new}, and the old file is {old}; compare two files of one kind")]
     Kinds { old: String, new: String },
     #[error("ring: {0}")]
     Page(#[from] PageError),
     #[error(
-        "ring: no instance has tokens, so this is not the ingesters\u{2019} ring; use the page /ring of an ingester"
+        "ring: no instance has tokens, so this is not the ingesters’ ring; use the page /ring of an ingester"
     )]
     NoTokens,
     #[error("link: {0}")]
@@ -172,7 +172,7 @@ fn align_chart_versions(
         return (before, after);
     };
     let parse_version =
-        |version: &str| Vec::from_iter(version.split('.').map(|part| part.parse::<u32>().unwrap_or(0)));
+        |version: &str| version.split('.').map(|part| part.parse::<u32>().unwrap_or(0)).collect::<Vec<_>>();
     let common_version = match (old_updates.is_named, new_updates.is_named) {
         (true, true) => return (before, after),
         (true, false) => old_updates.release,
@@ -182,9 +182,12 @@ fn align_chart_versions(
         }
         (false, false) => new_updates.release,
     };
-    let reexamine = |text: &str, is_named, report: ConfigReport| match is_named {
-        true => report,
-        false => mark_version_assumed(examine_for_chart(text, Some(&common_version)).unwrap_or(report)),
+    let reexamine = |text: &str, is_named, report: ConfigReport| {
+        if is_named {
+            report
+        } else {
+            mark_version_assumed(examine_for_chart(text, Some(&common_version)).unwrap_or(report))
+        }
     };
     (reexamine(old, old_updates.is_named, before), reexamine(new, new_updates.is_named, after))
 }

@@ -123,7 +123,7 @@ fn parse_hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchErro
 /// applies the diff in reverse.
 fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<String, PatchError> {
     let side = usize::from(remove_sign == '+');
-    let lines = Vec::from_iter(file.split_inclusive('\n'));
+    let lines: Vec<_> = file.split_inclusive('\n').collect();
     let line_ending = if file.contains("\r\n") { "\r\n" } else { "\n" };
     let mut output = String::with_capacity(file.len() + 80);
     let mut next = 0;

@@ -87,7 +87,7 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
     let fix_changes = changes((&old.text, &old.report), (&new.text, &new.report));
     let format_change =
         |change: &config::Change| format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"));
-    let lines = Vec::from_iter(fix_changes.iter().map(format_change));
+    let lines: Vec<_> = fix_changes.iter().map(format_change).collect();
     let patch = fix.diff(&old.name);
     // A value may take several lines of the file.
     let added = patch.lines().filter(|line| line.starts_with('+') && !line.starts_with("+++")).count();
@@ -115,9 +115,10 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
         && to < with_fix.upgrade.ingester_counts.1
         && to < from
     {
-        let flush = match comparison.current().flushes() {
-            true => "",
-            false => ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs",
+        let flush = if comparison.current().flushes() {
+            ""
+        } else {
+            ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs"
         };
         order.push(format!(
             "Merge this first. Then remove the next ingesters in the same way, one at a time{flush}."
@@ -127,7 +128,7 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
         && comparison.upgrade.strategy != RolloutStrategy::Operator
     {
         order.push(
-            "Apply the rollout operator\u{2019}s custom resource definitions before you merge: Helm doesn\u{2019}t do that in an upgrade."
+            "Apply the rollout operator’s custom resource definitions before you merge: Helm doesn’t do that in an upgrade."
                 .to_owned(),
         );
         let zone_size = new.stateful_sets().next().map_or(1, |set| set.count);

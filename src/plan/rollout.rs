@@ -69,12 +69,16 @@ impl Upgrade {
         let is_on_delete = new.updates().is_some_and(|updates| is_text(&updates.strategy.value, "OnDelete"));
         let has_operator =
             new.updates().is_some_and(|updates| updates.operator.value == ConfigValue::Bool(true));
-        let strategy = match () {
-            () if is_replaced => RolloutStrategy::Replaced,
-            () if !restarts => RolloutStrategy::NoRestart,
-            () if is_on_delete && has_operator && new.has_set_per_zone() => RolloutStrategy::Operator,
-            () if is_on_delete => RolloutStrategy::Manual,
-            () => RolloutStrategy::Rolling,
+        let strategy = if is_replaced {
+            RolloutStrategy::Replaced
+        } else if !restarts {
+            RolloutStrategy::NoRestart
+        } else if is_on_delete && has_operator && new.has_set_per_zone() {
+            RolloutStrategy::Operator
+        } else if is_on_delete {
+            RolloutStrategy::Manual
+        } else {
+            RolloutStrategy::Rolling
         };
         Self { strategy, ingester_counts: counts }
     }
@@ -84,7 +88,7 @@ impl Upgrade {
         &self,
         new: &'a DeployedCluster,
     ) -> impl Fn(&str, &str) -> bool + use<'a> {
-        let (strategy, sets) = (self.strategy, Vec::from_iter(new.stateful_sets()));
+        let (strategy, sets) = (self.strategy, new.stateful_sets().collect::<Vec<_>>());
         let batch_size = operator_batch_size(new, sets.first().map_or(0, |set| set.count));
         move |name: &str, _: &str| {
             let is_in = |set: &PodGroup, pods: std::ops::Range<usize>| {
@@ -146,7 +150,7 @@ impl Upgrade {
         }
         let step =
             |command| TimedCommand { at: Span::secs(UPGRADE_START_SECS), command, note: String::new() };
-        let mut steps = Vec::from_iter(commands.into_iter().map(step));
+        let mut steps: Vec<_> = commands.into_iter().map(step).collect();
         if to < from {
             // Removed ingesters take requests until they have flushed, so this no-op step keeps the run going
             // until then.
@@ -299,6 +303,6 @@ mod tests {
         extrapolate(&mut outcome, 5, 2);
         assert_eq!(outcome.lasts, secs(125));
         let periods = outcome.failing.iter().map(|period| (period.from.as_secs(), period.to.as_secs()));
-        assert_eq!(Vec::from_iter(periods), [(5, 45), (55, 95), (105, 125)]);
+        assert_eq!(periods.into_iter().collect::<Vec<_>>(), [(5, 45), (55, 95), (105, 125)]);
     }
 }

@@ -49,7 +49,7 @@ impl PlanSettings {
                 settings.chart_versions.insert(name, version.to_owned());
             } else {
                 let known = NUMERIC_SETTINGS.iter().map(|(name, _)| *name).chain(VERSION_SETTINGS);
-                let known = crate::base::text::format_list(&Vec::from_iter(known));
+                let known = crate::base::text::format_list(&known.into_iter().collect::<Vec<_>>());
                 return Err(PlanError::Setting { name: key.chars().take(40).collect(), known });
             }
         }

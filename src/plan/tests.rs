@@ -363,7 +363,7 @@ fn an_ineffective_store_change_is_reported() {
 #[test]
 fn a_ring_page_reveals_unhealthy_ingesters_and_a_size_mismatch() {
     let entry = |pod: usize, state: &str| {
-        let tokens = Vec::from_iter((0..8_u32).map(|token| token * 500_000_007 + pod as u32 * 90_000_007));
+        let tokens: Vec<_> = (0..8_u32).map(|token| token * 500_000_007 + pod as u32 * 90_000_007).collect();
         format!(
             r#"{{"id":"write-{pod}","state":"{state}","address":"10.0.0.{pod}:9095","timestamp":"2026-01-01T00:00:00Z","zone":"","tokens":{tokens:?}}}"#
         )
@@ -403,13 +403,13 @@ fn a_ring_page_shows_whether_new_zones_are_ready_for_pushes() {
     let headline = |last_state: &str| {
         let entry = |(index, name): (usize, &str)| {
             let state = if index == 5 { last_state } else { "ACTIVE" };
-            let tokens =
-                Vec::from_iter((0..8_u32).map(|token| token * 500_000_007 + index as u32 * 90_000_007));
+            let tokens: Vec<_> =
+                (0..8_u32).map(|token| token * 500_000_007 + index as u32 * 90_000_007).collect();
             format!(
                 r#"{{"id":"loki-ingester-{name}","state":"{state}","address":"10.0.0.{index}:9095","timestamp":"2026-01-01T00:00:00Z","zone":"","tokens":{tokens:?}}}"#
             )
         };
-        let entries = Vec::from_iter(names.into_iter().enumerate().map(entry)).join(",");
+        let entries = names.into_iter().enumerate().map(entry).collect::<Vec<_>>().join(",");
         let ring = Some(format!(r#"{{"shards":[{entries}],"now":"2026-01-01T00:00:01Z"}}"#));
         PlanRequest { ring, ..plan_request(&migrating(""), &migrating(", writePath: true")) }
             .preliminary_plan()
@@ -445,8 +445,8 @@ fn the_web_ui_gets_the_plan_as_json() {
     let request = serde_json::json!({ "plan": plan, "first": true, "address": "https://ringside.example/" });
     let response: serde_json::Value =
         serde_json::from_str(&crate::whatif::respond(&request.to_string())).unwrap();
-    let keys =
-        Vec::from_iter(response["rows"].as_array().unwrap().iter().map(|row| row["key"].as_str().unwrap()));
+    let keys: Vec<_> =
+        response["rows"].as_array().unwrap().iter().map(|row| row["key"].as_str().unwrap()).collect();
     let order =
         ["lose_pushes", "lose_queries", "lose_zone", "rollout", "failing", "moved", "load", "noticed"];
     assert_eq!(keys, order);

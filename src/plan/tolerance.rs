@@ -133,7 +133,7 @@ impl Rings {
         let queries_fail = set.map_or(true, |set| {
             let lost = set.instances.iter().copied().filter(|index| is_down(*index));
             if set.zone_awareness_enabled {
-                BTreeSet::from_iter(lost.map(|index| &self.0.instance(index).zone)).len()
+                lost.map(|index| &self.0.instance(index).zone).collect::<BTreeSet<_>>().len()
                     > set.max_unavailable_zones
             } else {
                 lost.count() > set.max_errors
@@ -166,13 +166,15 @@ impl Rings {
 
     /// The share of new logs that goes to different ingesters than in the ring `before`.
     pub(super) fn moved_share(&self, before: &Self) -> f64 {
-        let sample_keys = BTreeSet::from_iter(self.boundary_keys().into_iter().chain(before.boundary_keys()));
-        let (sample_keys, mut buffer) = (Vec::from_iter(sample_keys), LookupBuffer::default());
+        let sample_keys: BTreeSet<_> =
+            self.boundary_keys().into_iter().chain(before.boundary_keys()).collect();
+        let (sample_keys, mut buffer) =
+            (sample_keys.into_iter().collect::<Vec<_>>(), LookupBuffer::default());
         let mut moved = 0.0;
         for (key, share) in key_shares(&sample_keys) {
             let mut replica_ids = |ring: &Ring| {
                 let taken = ring.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-                Vec::from_iter(taken.into_iter().map(|index| Arc::clone(ring.id(index))))
+                taken.into_iter().map(|index| Arc::clone(ring.id(index))).collect::<Vec<_>>()
             };
             let (old, new) = (replica_ids(&before.0), replica_ids(&self.0));
             let added = new.iter().filter(|id| !old.contains(id)).count();
@@ -198,8 +200,8 @@ mod tests {
 
     fn ring(ingesters: usize, zones: usize, replication_factor: usize) -> Rings {
         let zone = |index: usize| if zones == 0 { String::new() } else { format!("zone-{}", index % zones) };
-        let members =
-            Vec::from_iter((0..ingesters).map(|index| RingMember::new(format!("loki-{index}"), zone(index))));
+        let members: Vec<_> =
+            (0..ingesters).map(|index| RingMember::new(format!("loki-{index}"), zone(index))).collect();
         let config =
             RingConfig { replication_factor, zone_awareness_enabled: zones > 0, ..RingConfig::default() };
         Rings::new(&members, config, 16)

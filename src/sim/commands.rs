@@ -49,7 +49,7 @@ impl Simulation {
     pub(super) fn replace_commands(&mut self, commands: &[TimedCommand]) {
         self.world.scheduler.remove(|event| matches!(event.what, EventKind::Command(_)));
         self.commands = commands.to_vec();
-        let pending = Vec::from_iter(execution_order(commands).into_iter().skip(self.commands_done));
+        let pending: Vec<_> = execution_order(commands).into_iter().skip(self.commands_done).collect();
         pending.into_iter().for_each(|index| self.enqueue_command(index));
     }
 
@@ -444,7 +444,7 @@ impl Command {
 
 /// The indices of `commands` in execution order.
 pub(super) fn execution_order(commands: &[TimedCommand]) -> Vec<usize> {
-    let mut indices = Vec::from_iter(0..commands.len());
+    let mut indices: Vec<_> = (0..commands.len()).collect();
     sort::by_key(&mut indices, |index| commands[*index].at);
     indices
 }

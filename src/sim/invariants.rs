@@ -93,9 +93,11 @@ impl Checker {
         if simulation.world.options.store != StoreKind::Memberlist {
             return Ok(());
         }
-        let versions = Vec::from_iter(
-            process.rings.iter().map(|slot| process.kv.store.get(slot.key).map_or(0, |value| value.version)),
-        );
+        let versions: Vec<_> = process
+            .rings
+            .iter()
+            .map(|slot| process.kv.store.get(slot.key).map_or(0, |value| value.version))
+            .collect();
         if versions == snapshot.versions {
             return Ok(());
         }
@@ -254,7 +256,7 @@ impl Simulation {
                 && !pod.paused
                 && process.is_some_and(|process| process.slot(RingKind::Ingester).is_some())
         };
-        let pods = Vec::from_iter(self.pods.iter().filter(is_live).map(|pod| pod.index));
+        let pods: Vec<_> = self.pods.iter().filter(is_live).map(|pod| pod.index).collect();
         match self.world.options.store {
             StoreKind::Memberlist => {}
             StoreKind::Inmemory => return pods.into_iter().map(|pod| vec![pod]).collect(),
@@ -292,7 +294,7 @@ fn format_difference(left: DescView<'_>, right: DescView<'_>) -> String {
         let format_entry = |(id, entry): (&Arc<str>, &InstanceDesc)| {
             format!("{id} {} with {} tokens", entry.state, entry.tokens.len())
         };
-        Vec::from_iter(entries.map(format_entry)).join(", ")
+        entries.map(format_entry).collect::<Vec<_>>().join(", ")
     };
     format!("[{}] against [{}]", only_in(left, right), only_in(right, left))
 }

@@ -62,8 +62,5 @@ pub use simulation::{AdvanceResult, Simulation};
 pub use timeline::{Timeline, first_difference};
 pub use world::{Host, World};
 
-#[deprecated = "use `JournalEntry`"]
-pub type Entry = JournalEntry;
-
 #[doc(hidden)]
 pub use crate::compat::in_sim::*;

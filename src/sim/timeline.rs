@@ -193,9 +193,8 @@ impl Timeline {
         let is_still_valid = |checkpoint: &Simulation| {
             checkpoint.steps() == 0 || differs_at.is_none_or(|at| checkpoint.now() < at)
         };
-        let checkpoints = Vec::from_iter(
-            self.checkpoints.iter().filter(|checkpoint| is_still_valid(checkpoint)).map(Arc::clone),
-        );
+        let checkpoints: Vec<_> =
+            self.checkpoints.iter().filter(|checkpoint| is_still_valid(checkpoint)).map(Arc::clone).collect();
         let newest = checkpoints.last().map_or(&self.present, |checkpoint| &**checkpoint);
         let mut present = if is_still_valid(&self.present) { &self.present } else { newest }.clone();
         present.replace_commands(&scenario.steps);
@@ -375,7 +374,7 @@ mod tests {
             "{}",
             timeline.checkpoints.len()
         );
-        let work_marks = Vec::from_iter(timeline.checkpoints.iter().map(|checkpoint| checkpoint.work()));
+        let work_marks: Vec<_> = timeline.checkpoints.iter().map(|checkpoint| checkpoint.work()).collect();
         let max_gap = work_marks.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
         let even_gap = timeline.present().work() / max_count as u64;
         assert!(max_gap <= 4 * even_gap, "{max_gap} instead of {even_gap}");

@@ -74,8 +74,8 @@ impl Speed {
 impl fmt::Display for Speed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.ratio() {
-            (numerator, 1) => write!(f, "{numerator}\u{d7}"),
-            (_, denominator) => write!(f, "1/{denominator}\u{d7}"),
+            (numerator, 1) => write!(f, "{numerator}×"),
+            (_, denominator) => write!(f, "1/{denominator}×"),
         }
     }
 }
@@ -148,10 +148,10 @@ mod tests {
 
     #[test]
     fn speeds_go_from_a_hundredth_to_a_thousand() {
-        let all = Vec::from_iter(Speed::all().map(|speed| speed.to_string()));
+        let all: Vec<_> = Speed::all().map(|speed| speed.to_string()).into_iter().collect();
         assert_eq!(
             all.join(" "),
-            "1/100\u{d7} 1/50\u{d7} 1/20\u{d7} 1/10\u{d7} 1/5\u{d7} 1/2\u{d7} 1\u{d7} 2\u{d7} 5\u{d7} 10\u{d7} 20\u{d7} 50\u{d7} 100\u{d7} 200\u{d7} 500\u{d7} 1000\u{d7}"
+            "1/100× 1/50× 1/20× 1/10× 1/5× 1/2× 1× 2× 5× 10× 20× 50× 100× 200× 500× 1000×"
         );
         assert_eq!(Speed::FASTEST.faster(), Speed::FASTEST);
         assert_eq!(Speed::SLOWEST.slower(), Speed::SLOWEST);

@@ -1,4 +1,4 @@
-//! The simulator page without its user interface, as plain functions and data.
+//! Simulate without its user interface: runs that a user plays, breaks, branches and shares.
 //!
 //! Nothing here uses the browser or a clock. The page says how much time has passed and how much work may be done.
 

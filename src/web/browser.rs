@@ -153,7 +153,7 @@ pub(super) fn standalone_url() -> String {
     let hash = hash();
     let (route, query) = hash.split_once('?').unwrap_or((&hash, ""));
     let params =
-        Vec::from_iter(query.split('&').filter(|pair| !pair.is_empty() && *pair != "embed=1")).join("&");
+        query.split('&').filter(|pair| !pair.is_empty() && *pair != "embed=1").collect::<Vec<_>>().join("&");
     let path = window().and_then(|window| window.location().pathname().ok()).unwrap_or_default();
     let separator = if params.is_empty() { "" } else { "?" };
     format!("{path}#{route}{separator}{params}")

@@ -129,9 +129,10 @@ async fn read_body(response: &Response) -> Result<String, FetchFailure> {
 /// Sends further requests to distinguish failures that the browser reports identically.
 async fn probe(request_info: &FailedRequest) -> ProbeResults {
     let responds_opaque = responds(Request::get(&request_info.address).mode(RequestMode::NoCors)).await;
-    let without_headers = match request_info.needs_consent {
-        true => Some(responds(with_headers(Request::get(&request_info.address), &Headers::default())).await),
-        false => None,
+    let without_headers = if request_info.needs_consent {
+        Some(responds(with_headers(Request::get(&request_info.address), &Headers::default())).await)
+    } else {
+        None
     };
     ProbeResults {
         answers_unread: Some(responds_opaque),

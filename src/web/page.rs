@@ -28,9 +28,10 @@ impl PageContext {
     /// Copies text and announces the result. `fallback_hint` says what to do if the browser refuses.
     pub(super) fn copy(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
-            let message = match browser::copy(text).await {
-                true => "Copied".to_owned(),
-                false => format!("The browser blocked copying. {fallback_hint}"),
+            let message = if browser::copy(text).await {
+                "Copied".to_owned()
+            } else {
+                format!("The browser blocked copying. {fallback_hint}")
             };
             // Screen readers would not announce the same text twice.
             self.announcement.set(String::new());

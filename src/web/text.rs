@@ -8,9 +8,12 @@ use crate::doctor::finding::prose::{TextSpan, parse_spans};
 pub(super) fn unbroken(text: &str) -> impl IntoView + use<> {
     // Longer names may be wider than a phone.
     const SHORT: usize = 24;
-    let word = |word: &str| match word.contains('-') && word.len() <= SHORT {
-        true => view! { <span class="whole">{word.to_owned()}</span> }.into_any(),
-        false => word.to_owned().into_any(),
+    let word = |word: &str| {
+        if word.contains('-') && word.len() <= SHORT {
+            view! { <span class="whole">{word.to_owned()}</span> }.into_any()
+        } else {
+            word.to_owned().into_any()
+        }
     };
     let piece = |piece: TextSpan<'_>| match piece {
         TextSpan::Words(words) => words.split_inclusive(' ').map(word).collect_view().into_any(),

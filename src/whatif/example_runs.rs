@@ -30,7 +30,7 @@ impl LinkedCluster {
     /// `zone:NAME`.
     pub(super) fn loss_link(self, title: &str, lost: &[String]) -> Option<String> {
         let kill = |(index, pod): (usize, &String)| (2 * index as u64, json!({ "kill": { "pod": pod } }));
-        let zones = Vec::from_iter((0..self.zones).map(|zone| format!("zone-{zone}")));
+        let zones: Vec<_> = (0..self.zones).map(|zone| format!("zone-{zone}")).collect();
         let options = json!({
             "groups": [{ "name": "loki", "count": self.ingesters, "zones": zones }],
             "replication_factor": self.replication_factor,
@@ -39,7 +39,7 @@ impl LinkedCluster {
             "workload": { "streams": self.streams_per_push.max(100), "streams_per_push": self.streams_per_push },
             "lifecycler": { "num_tokens": 16 },
         });
-        let steps = Vec::from_iter(lost.iter().enumerate().map(kill));
+        let steps: Vec<_> = lost.iter().enumerate().map(kill).collect();
         steps_link(title, options, &steps, 2 * lost.len() as u64 + 5)
     }
 }
@@ -62,7 +62,7 @@ pub(super) fn steps_link(
         "title": title,
         "until": format!("{}s", start + after_secs + 60),
         "options": options,
-        "steps": Vec::from_iter(std::iter::once((40, &clients)).chain(shifted_steps).map(step)),
+        "steps": std::iter::once((40, &clients)).chain(shifted_steps).map(step).collect::<Vec<_>>(),
     });
     scenario_link(Scenario::from_value(&scenario).ok()?, start + after_secs)
 }

@@ -214,7 +214,7 @@ fn question_names() -> String {
 fn describe_parameters(question: &str) -> String {
     let question = QUESTIONS.iter().find(|candidate| candidate.name == question);
     let names = question.into_iter().flat_map(|question| question.knobs).map(|parameter| parameter.name);
-    format!("are {}", crate::base::text::format_list(&Vec::from_iter(names)))
+    format!("are {}", crate::base::text::format_list(&names.into_iter().collect::<Vec<_>>()))
 }
 
 impl WhatIfQuery {
@@ -291,7 +291,7 @@ impl WhatIfQuery {
             .map_or(&[][..], |(parameter, _)| parameter.offered);
         let chosen = self.number(name);
         let numbers = suggestions.iter().filter_map(|suggestion| suggestion.parse().ok()).chain([chosen]);
-        let axis = BTreeSet::<usize>::from_iter(numbers);
+        let axis: BTreeSet<usize> = numbers.into_iter().collect();
         (axis.iter().map(ToString::to_string).collect(), axis.range(..chosen).count())
     }
 

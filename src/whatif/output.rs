@@ -87,9 +87,10 @@ impl WhatIfQuery {
 impl WhatIfAnswer {
     /// `{"experiment", "headline", "detail", "method", "points": [{"at": {…}, "metrics": {name: {"value", "low", "high", "runs"}}}]}`.
     pub fn to_json(&self, whatif: &WhatIfQuery) -> Value {
-        let settings = Vec::from_iter(
-            whatif.settings().map(|(parameter, value)| (parameter.name.to_owned(), number_or_string(value))),
-        );
+        let settings: Vec<_> = whatif
+            .settings()
+            .map(|(parameter, value)| (parameter.name.to_owned(), number_or_string(value)))
+            .collect();
         let point = |(point, row): (&super::DataPoint, Option<&str>)| {
             let mut coordinates = Map::from_iter(settings.iter().cloned());
             coordinates.insert(self.axis.to_owned(), number_or_string(&point.at));
@@ -105,7 +106,7 @@ impl WhatIfAnswer {
             "headline": self.headline,
             "detail": self.detail,
             "method": self.method,
-            "points": Vec::from_iter(self.points_with_rows().map(point)),
+            "points": self.points_with_rows().map(point).collect::<Vec<_>>(),
         })
     }
 
@@ -133,7 +134,7 @@ fn ring_to_json(page: &RingPage) -> Value {
         let (state, tokens) = (page.shown_state(id), &instance.tokens[..]);
         json!({ "id": **id, "state": state, "zone": *instance.zone, "tokens": tokens })
     };
-    json!({ "shards": Vec::from_iter(page.desc.ingesters.iter().map(shard)) })
+    json!({ "shards": page.desc.ingesters.iter().map(shard).collect::<Vec<_>>() })
 }
 
 fn number_or_string(value: &str) -> Value {

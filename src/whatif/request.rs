@@ -123,7 +123,7 @@ impl WhatIfAnswer {
                 .metrics
                 .iter()
                 .map(|(name, estimate)| json!([name, estimate.value, estimate.low, estimate.high]));
-            json!({ "at": label, "says": bars.tooltip(point), "metrics": Vec::from_iter(values) })
+            json!({ "at": label, "says": bars.tooltip(point), "metrics": values.into_iter().collect::<Vec<_>>() })
         };
         json!({
             "headline": self.headline,
@@ -131,7 +131,7 @@ impl WhatIfAnswer {
             "method": self.method,
             "svg": self.svg(width),
             "axis": self.axis_words,
-            "rows": Vec::from_iter(self.points_with_rows().map(row)),
+            "rows": self.points_with_rows().map(row).collect::<Vec<_>>(),
             "marked": self.marked,
             // Without the instant, the simulation plays from the start, so the user sees the failure happen.
             "link": self.link.as_deref().map(Permalink::without_instant),
@@ -167,10 +167,10 @@ mod tests {
                     .unwrap()
                     .clone()
             });
-            Vec::from_iter(parts)
+            parts.into_iter().collect::<Vec<_>>()
         };
         let all_samples = |cuts: &[u64]| {
-            Vec::from_iter((0..plan["jobs"].as_u64().unwrap()).map(|index| job_samples(index, cuts)))
+            (0..plan["jobs"].as_u64().unwrap()).map(|index| job_samples(index, cuts)).collect::<Vec<_>>()
         };
         let (one_worker, three_workers) = (
             send_with(json!({ "samples": all_samples(&[0, 6]) })),
@@ -190,7 +190,10 @@ mod tests {
         let both = send(both);
         let ticks = |svg: &Value| {
             let labels = svg.as_str().unwrap().split("text-anchor=\"end\"").skip(1);
-            Vec::from_iter(labels.map(|label| label.split(['>', '<']).nth(1).unwrap().to_owned()))
+            labels
+                .map(|label| label.split(['>', '<']).nth(1).unwrap().to_owned())
+                .into_iter()
+                .collect::<Vec<_>>()
         };
         assert_eq!(ticks(&both["svg"]), ticks(&both["beside"]));
         assert_ne!(ticks(&alone["svg"]), ticks(&both["beside"]));

@@ -41,7 +41,7 @@ impl ChartUnit {
                 ..4320.0 => format!("{}\u{202f}h", format_short(value / 60.0)),
                 _ => format!("{}\u{202f}days", format_short(value / 1440.0)),
             },
-            Self::Times => format!("{}\u{d7}", format_short(value)),
+            Self::Times => format!("{}×", format_short(value)),
             Self::PerSecond => format!("{}/s", format_short(value)),
             Self::BytesPerSecond if value >= 1e6 => format!("{}\u{202f}MB/s", format_short(value / 1e6)),
             Self::BytesPerSecond => format!("{}\u{202f}kB/s", format_short(value / 1000.0)),
@@ -115,7 +115,7 @@ mod tests {
             (ChartUnit::Minutes, MINUTES_PER_MONTH, "always"),
             (ChartUnit::Seconds, 0.84, "0.8 s"),
             (ChartUnit::Seconds, 1e-6, "under 0.01 s"),
-            (ChartUnit::Times, 2.0, "2\u{d7}"),
+            (ChartUnit::Times, 2.0, "2×"),
             (ChartUnit::BytesPerSecond, 2.5e6, "2.5 MB/s"),
         ];
         for (unit, value, text) in cases {

@@ -199,7 +199,7 @@ fn gzipped(text: &str) -> Vec<u8> {
 #[test]
 fn page_gives_the_same_output_in_any_encoding() {
     let page = healthy_pages()[0].split_once("\n\n").unwrap().1.to_owned();
-    let (quotes, with_nbsp) = (["\u{201c}", "\u{201d}"], page.replace("\":", "\":\u{a0}"));
+    let (quotes, with_nbsp) = (["“", "”"], page.replace("\":", "\":\u{a0}"));
     let curly = with_nbsp
         .split('"')
         .enumerate()
@@ -240,7 +240,7 @@ fn unreadable_input_is_never_reported_as_a_clean_log() {
         let folder = TempFolder::with_files("unread", &[(name, bytes)]);
         let path = folder.0.join(name).to_str().unwrap().to_owned();
         for (command, expected) in [("check", expected), ("decode", expected), ("decode --json", "")] {
-            let arguments = Vec::from_iter(command.split(' ').chain([&*path]));
+            let arguments: Vec<_> = command.split(' ').chain([&*path]).collect();
             let output = cli(&arguments);
             let error = String::from_utf8(output.stderr.clone()).unwrap();
             // A log can be empty in a quiet hour, so scripts that decode it must not fail.

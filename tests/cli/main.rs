@@ -150,7 +150,7 @@ fn three_pages_prove_health_but_one_page_does_not() {
     let healthy = cli(&["ring", &pages[0], &pages[1], &pages[2], "--json"]);
     assert_eq!((json(&healthy)["verdict"].as_str(), healthy.status.code()), (Some("healthy"), Some(0)));
     let report = json(&healthy);
-    let sources = Vec::from_iter(report["pages"].as_array().unwrap().iter().map(|page| page["by"].clone()));
+    let sources: Vec<_> = report["pages"].as_array().unwrap().iter().map(|page| page["by"].clone()).collect();
     assert_eq!(sources, ["loki-1", "loki-2", "loki-3"]);
     let instances = report["pages"][0]["instances"].as_array().unwrap();
     assert_eq!(instances.len(), 3);
@@ -191,7 +191,7 @@ fn a_dash_reads_standard_input_and_the_verdict_comes_before_the_table() {
     assert!(printed.starts_with("CHECK\n"), "{printed}");
     let header = printed.lines().find(|line| line.starts_with("INSTANCE")).unwrap();
     assert_eq!(
-        Vec::from_iter(header.split_whitespace()),
+        header.split_whitespace().collect::<Vec<_>>(),
         ["INSTANCE", "STATE", "ZONE", "ADDRESS", "TOKENS", "OWNS"]
     );
 }
@@ -407,7 +407,7 @@ fn json_run_ends_with_a_summary_and_is_deterministic() {
     let (first, again) = (run("3"), run("3"));
     assert_eq!(first, again);
     assert_ne!(first, run("4"));
-    let events = Vec::from_iter(first.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()));
+    let events: Vec<_> = first.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect();
     let (summary, events) = events.split_last().unwrap();
     assert!(events.iter().all(|event| event["t"].is_f64() && event["kind"].is_string()), "{first}");
     assert!(events.iter().any(|event| event["kind"] == "instance" && event["state"] == "ACTIVE"));
@@ -478,8 +478,8 @@ fn a_swarm_without_failures_exits_0_and_prints_its_scenarios() {
 fn a_page_of_a_run_is_what_loki_would_send() {
     let ring = cli(&["page", "sigkill-one-of-three", "/ring", "--node", "loki-1", "--at", "30s"]);
     assert_eq!(ring.status.code(), Some(0));
-    let states =
-        Vec::from_iter(json(&ring)["shards"].as_array().unwrap().iter().map(|shard| shard["state"].clone()));
+    let states: Vec<_> =
+        json(&ring)["shards"].as_array().unwrap().iter().map(|shard| shard["state"].clone()).collect();
     assert_eq!(states, ["ACTIVE", "ACTIVE", "ACTIVE"]);
 }
 
@@ -512,11 +512,12 @@ fn the_manual_shows_what_decode_prints() {
     let output = cli(&["decode", "--json", "public/samples/doctor/fast-join.log"]);
     let printed = String::from_utf8(output.stdout).unwrap();
     let manual = include_str!("../../docs/command-line.md");
-    let documented = Vec::from_iter(
-        manual.lines().filter(|line| line.contains("fast-join.log\",") || line.starts_with("{\"summary\"")),
-    );
+    let documented: Vec<_> = manual
+        .lines()
+        .filter(|line| line.contains("fast-join.log\",") || line.starts_with("{\"summary\""))
+        .collect();
     assert_eq!(documented.len(), 3);
-    for part in documented.iter().flat_map(|line| line.split('\u{2026}')) {
+    for part in documented.iter().flat_map(|line| line.split('…')) {
         assert!(printed.contains(part), "{part}");
     }
 }
@@ -530,7 +531,7 @@ fn each_line_of_a_log_is_printed_with_its_verdict_and_the_summary_last() {
     let output = cli_with_input(&["decode", "--json", "-"], input);
     assert_eq!(output.status.code(), Some(0));
     let text = String::from_utf8(output.stdout).unwrap();
-    let lines = Vec::from_iter(text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()));
+    let lines: Vec<_> = text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect();
     assert_eq!(
         lines[0],
         serde_json::json!({"file": "standard input", "line": 1, "id": "A01", "verdict": "look"})

@@ -41,9 +41,9 @@ fn the_exit_status_says_whether_to_merge() {
         (
             VALUES.replace("write:\n  replicas: 3", "write:\n  replicas: 2"),
             1,
-            "Don\u{2019}t merge yet: afterwards, losing 1 ingester",
+            "Don’t merge yet: afterwards, losing 1 ingester",
         ),
-        (VALUES.replace("  useTestSchema: true", templated), 3, "Can\u{2019}t tell: a template decides"),
+        (VALUES.replace("  useTestSchema: true", templated), 3, "Can’t tell: a template decides"),
     ] {
         let output = plan(&folder, &["old.yaml", "-"], &new);
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
@@ -102,7 +102,7 @@ fn extract_recipe(after: &str, until: &str, item_prefix: &str) -> String {
     let (_, rest) = MANUAL.split_once(after).unwrap();
     let lines =
         rest.split(until).next().unwrap().lines().map(|line| line.trim().trim_start_matches(item_prefix));
-    Vec::from_iter(lines).join("\n")
+    lines.into_iter().collect::<Vec<_>>().join("\n")
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn the_recipe_for_github_fails_the_job_and_shows_the_plan() {
         run_ci_script(&folder, &steps, &[("GITHUB_BASE_REF", "main"), ("GITHUB_STEP_SUMMARY", "summary.md")]);
     assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stderr));
     let summary = fs::read_to_string(folder.join("summary.md")).unwrap();
-    assert!(summary.starts_with("### Don\u{2019}t merge yet"), "{summary}");
+    assert!(summary.starts_with("### Don’t merge yet"), "{summary}");
 }
 
 #[test]

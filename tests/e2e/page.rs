@@ -149,10 +149,10 @@ impl Page {
     /// Presses a key or a chord, such as `Escape` or `Control+k`, wherever the focus is.
     #[track_caller]
     pub(crate) fn press(&self, chord: &str) {
-        let keys = Vec::from_iter(chord.split('+').map(key_code));
+        let keys: Vec<_> = chord.split('+').map(key_code).collect();
         let down = keys.iter().map(|key| json!({ "type": "keyDown", "value": key }));
         let up = keys.iter().rev().map(|key| json!({ "type": "keyUp", "value": key }));
-        let actions = Vec::from_iter(down.chain(up));
+        let actions: Vec<_> = down.chain(up).collect();
         let body = json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": actions }] });
         expect_ok(self.session.post("/actions", body));
     }
@@ -210,10 +210,13 @@ impl Page {
     #[track_caller]
     pub(crate) fn upload_all(&self, selector: &str, files: &[(&str, &str)]) {
         let folder = artefact_dir("uploads");
-        let paths = Vec::from_iter(files.iter().map(|(name, content)| {
-            fs::write(folder.join(name), content).expect("the file can be written");
-            folder.join(name).to_str().expect("the path is text").to_owned()
-        }));
+        let paths: Vec<_> = files
+            .iter()
+            .map(|(name, content)| {
+                fs::write(folder.join(name), content).expect("the file can be written");
+                folder.join(name).to_str().expect("the path is text").to_owned()
+            })
+            .collect();
         self.type_into(selector, &paths.join("\n"));
     }
 
@@ -251,7 +254,7 @@ impl Page {
     #[track_caller]
     pub(crate) fn assert_console_is_clean(&self) {
         let lines = self.console();
-        let problems = Vec::from_iter(lines.iter().filter(|line| !line.starts_with("INFO")));
+        let problems: Vec<_> = lines.iter().filter(|line| !line.starts_with("INFO")).collect();
         assert!(problems.is_empty(), "the console has {problems:#?}");
     }
 

@@ -146,7 +146,7 @@ fn worker_that_fails_to_load_is_reported_and_retried() {
     page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
     page.navigate("whatif/lose-ingesters.html");
     set_knob(&page, "ingesters", "30");
-    page.wait_for_text("#refused", "The simulator didn\u{2019}t start");
+    page.wait_for_text("#refused", "The simulator didn’t start");
     page.eval("isOffline = false", &[]);
     set_knob(&page, "ingesters", "31");
     page.wait_for_text("#headline", "Lose 2 of 31 ingesters");
@@ -158,10 +158,10 @@ fn arrow_keys_on_the_chart_announce_the_numbers_of_a_group() {
     let page = Page::open(&format!("{}whatif/lose-ingesters.html", site.address), Screen::PHONE);
     page.eval("document.querySelector('#chart').focus()", &[]);
     page.press("ArrowRight");
-    page.wait_for_text("#group", "ingesters lost: 0 \u{b7} failed queries: 0\u{202f}%");
+    page.wait_for_text("#group", "ingesters lost: 0 · failed queries: 0\u{202f}%");
     page.press("ArrowRight");
     page.press("ArrowRight");
-    page.wait_for_text("#group", "ingesters lost: 2 \u{b7} failed queries: 100\u{202f}%");
+    page.wait_for_text("#group", "ingesters lost: 2 · failed queries: 100\u{202f}%");
     // This also works on a chart that the browser has drawn itself.
     set_knob(&page, "ingesters", "30");
     page.wait_for_text("#headline", "Lose 2 of 30 ingesters");

@@ -24,7 +24,7 @@ fn compare(config: &Config, trials: u32) -> Vec<(usize, Metric, Comparison)> {
 fn small_clusters_converge_like_real_ones() {
     let rows = compare(&Config::dskit(), 200);
     assert_eq!(rows.len(), 4 * 5);
-    let mismatches = Vec::from_iter(rows.iter().filter(|(.., comparison)| !comparison.agrees()));
+    let mismatches: Vec<_> = rows.iter().filter(|(.., comparison)| !comparison.agrees()).collect();
     assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 

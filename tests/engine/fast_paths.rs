@@ -12,11 +12,11 @@ fn run_and_dump(scenario: &Scenario, no_fast_path: bool) -> (Vec<JournalEntry>, 
     simulation.world.updates.looks_at_all = no_fast_path;
     simulation.run_until(Instant::START + scenario.until.0);
     let kv_states = simulation.pods.iter().filter_map(|pod| pod.process.as_deref()).map(|process| {
-        let rings = Vec::from_iter(process.kv.store.keys().map(|(_, value)| (value.version, value.desc())));
-        let queued = Vec::from_iter(process.kv.queued());
+        let rings: Vec<_> = process.kv.store.keys().map(|(_, value)| (value.version, value.desc())).collect();
+        let queued: Vec<_> = process.kv.queued().collect();
         format!("{:?} {rings:?} {queued:?}", process.kv.counters)
     });
-    let kv_states = Vec::from_iter(kv_states);
+    let kv_states: Vec<_> = kv_states.into_iter().collect();
     (simulation.world.journal.entries().cloned().collect(), kv_states, simulation.fingerprint())
 }
 

@@ -164,7 +164,7 @@ proptest! {
                 timestamp: 1_000_000 - age,
                 zone: ["", "a", "b", "c"][usize::from(*zone)].into(),
                 addr: format!("10.0.0.{}", index / 2).into(),
-                tokens: Vec::from_iter((0..*tokens).map(|token| (token * 1_000 + index / 2) as u32)).into(),
+                tokens: (0..*tokens).map(|token| (token * 1_000 + index / 2) as u32).collect::<Vec<_>>().into(),
                 ..InstanceDesc::default()
             };
             (Arc::from(format!("{}-{index}", if index == 5 { "mimir" } else { "loki" })), desc)

@@ -85,7 +85,7 @@ fn measure(mut simulation: Simulation, victim: usize) -> Samples {
     }
     let packets_sent = |simulation: &Simulation| {
         let processes = simulation.pods.iter().map(|pod| pod.process.as_ref().unwrap());
-        Vec::from_iter(processes.map(|process| process.writers.counters.packets_sent))
+        processes.map(|process| process.writers.counters.packets_sent).collect::<Vec<_>>()
     };
     let before = packets_sent(&simulation);
     simulation.run_until(now + secs(1));
@@ -136,7 +136,7 @@ fn time_to_detect(simulation: &mut Simulation, pod: usize) -> [Duration; 2] {
             let state =
                 |process: &Process| process.swim.as_ref().unwrap().member(name).map(|member| member.state);
             let states = processes.map(|process| state(process).unwrap_or(MemberState::Dead));
-            if is_reached(&Vec::from_iter(states)) {
+            if is_reached(&states.into_iter().collect::<Vec<_>>()) {
                 return simulation.now().since(killed);
             }
         }
@@ -149,7 +149,7 @@ fn time_to_detect(simulation: &mut Simulation, pod: usize) -> [Duration; 2] {
 
 /// The measurements that differ by more than chance allows.
 fn differences(actual: &Samples, reference: &Samples) -> Vec<String> {
-    assert_eq!(Vec::from_iter(actual.keys()), Vec::from_iter(reference.keys()));
+    assert_eq!(actual.keys().collect::<Vec<_>>(), reference.keys().collect::<Vec<_>>());
     let compared = actual.iter().map(|(name, samples)| (name, Comparison::new(samples, &reference[name])));
     compared
         .filter(|(_, comparison)| !comparison.agrees())
@@ -201,7 +201,7 @@ fn settled_metrics_are_close_to_those_of_a_ten_minute_old_cluster() {
         started.groups[0].count = pods;
         let settled = Options { settled: true, ..started.clone() };
         let (actual, reference) = (mean_metrics(&settled, Duration::ZERO), mean_metrics(&started, secs(660)));
-        assert_eq!(Vec::from_iter(actual.keys()), Vec::from_iter(reference.keys()));
+        assert_eq!(actual.keys().collect::<Vec<_>>(), reference.keys().collect::<Vec<_>>());
         for (name, expected) in reference.iter().filter(|(name, _)| !name.contains("_in_broadcast_queue")) {
             let value = actual[name];
             let differs = (value - expected).abs() > 2.0 && !(0.75..1.33).contains(&(value / expected));
@@ -243,9 +243,8 @@ fn every_process_is_ready_at_once_and_nothing_happens_to_any_of_them() {
             event if event.is_message() => None,
             event => Some(format!("{event:?}")),
         };
-        let notable = Vec::from_iter(
-            simulation.world.journal.entries().filter_map(|entry| describe_notable(&entry.what)),
-        );
+        let notable: Vec<_> =
+            simulation.world.journal.entries().filter_map(|entry| describe_notable(&entry.what)).collect();
         assert!(notable.is_empty(), "{store:?}: {notable:#?}");
         assert_eq!(simulation.check_liveness(), Ok(()));
     }
@@ -258,7 +257,7 @@ fn all_invariants_hold_in_random_clusters_that_begin_settled() {
         scenario.options.settled = true;
         scenario
     });
-    let possible = Vec::from_iter(scenarios.filter(|scenario| scenario.check().is_ok()));
+    let possible: Vec<_> = scenarios.filter(|scenario| scenario.check().is_ok()).collect();
     assert!(possible.len() > 45, "only {} of 90 can begin settled", possible.len());
     for scenario in possible {
         let (outcome, _) = swarm::run_scenario(&scenario).unwrap();

@@ -63,9 +63,9 @@ impl TestCluster {
     /// Single binaries configured as in the captures: every pod knows every pod's address.
     fn new(count: usize, address: &str) -> Self {
         let first: std::net::Ipv4Addr = address.parse().unwrap();
-        let members = Vec::from_iter(
-            (0..count as u32).map(|pod| format!("{}:7946", std::net::Ipv4Addr::from(u32::from(first) + pod))),
-        );
+        let members: Vec<_> = (0..count as u32)
+            .map(|pod| format!("{}:7946", std::net::Ipv4Addr::from(u32::from(first) + pod)))
+            .collect();
         let scenario = serde_json::json!({
             "name": "captured",
             "until": "5m",
@@ -357,7 +357,7 @@ fn a_client_counts_when_its_ring_changes_so_a_lone_querier_never_counts_the_dead
     let cluster = TestCluster::from_scenario(&scenario).run_until(60).kill("ingester-0").kill("ingester-1");
     let mut cluster = cluster.run_until(200);
     let ring = ring::parse(&cluster.get("querier-0", "/ring").body).unwrap();
-    assert_eq!(Vec::from_iter(ring.reported.into_values()), [DisplayedState::Unhealthy; 2]);
+    assert_eq!(ring.reported.into_values().collect::<Vec<_>>(), [DisplayedState::Unhealthy; 2]);
     let metrics = cluster.get("querier-0", "/metrics").body;
     assert_eq!(series_value(&metrics, "loki_ring_members{name=\"ingester\",state=\"ACTIVE\"}"), "2");
     assert_eq!(series_value(&metrics, "loki_ring_members{name=\"ingester\",state=\"Unhealthy\"}"), "0");
@@ -393,7 +393,7 @@ fn a_zone_aware_ring_counts_its_members_by_zone_and_the_members_carry_their_zone
 #[test]
 fn the_services_are_the_captured_ones() {
     let sorted = |text: &str| {
-        let mut lines = Vec::from_iter(text.lines().map(String::from));
+        let mut lines: Vec<_> = text.lines().map(String::from).collect();
         lines.sort();
         lines
     };

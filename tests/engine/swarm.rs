@@ -75,13 +75,13 @@ fn all_invariants_hold_in_random_clusters_and_every_event_is_covered() {
     let (failures, coverage) = results.into_inner().unwrap();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let is_covered = |needle: &str| coverage.keys().any(|label: &String| label.contains(needle));
-    let commands = Vec::from_iter(COMMANDS.iter().map(|name| format!("command {name}")));
+    let commands: Vec<_> = COMMANDS.iter().map(|name| format!("command {name}")).collect();
     let was_logged = |line: &str| {
         coverage.keys().any(|label| label.starts_with("log ") && label.contains(&format!(" {line}")))
     };
-    let unlogged = Vec::from_iter(REQUIRED_LOG_LINES.iter().filter(|line| !was_logged(line)));
+    let unlogged: Vec<_> = REQUIRED_LOG_LINES.iter().filter(|line| !was_logged(line)).collect();
     let required = REQUIRED_COVERAGE.iter().map(ToString::to_string).chain(commands);
-    let uncovered = Vec::from_iter(required.filter(|label| !is_covered(label)));
+    let uncovered: Vec<_> = required.filter(|label| !is_covered(label)).collect();
     assert!(uncovered.is_empty() && unlogged.is_empty(), "never happened: {uncovered:#?}, {unlogged:#?}");
 }
 
@@ -136,7 +136,7 @@ fn count_journal_events(simulation: &Simulation, count_event: &mut impl FnMut(St
 fn every_target_is_generated() {
     use Target::{All, Backend, Compactor, Distributor, Ingester, Querier, Read, Write};
 
-    let groups = Vec::from_iter((0..SEED_COUNT).flat_map(|seed| swarm::scenario(seed).options.groups));
+    let groups: Vec<_> = (0..SEED_COUNT).flat_map(|seed| swarm::scenario(seed).options.groups).collect();
     for target in [
         All,
         Backend,
@@ -174,12 +174,12 @@ fn every_option_is_generated_with_a_non_default_value() {
         out
     };
     let default = leaves_of(&ringside::sim::Options::default());
-    let generated =
-        Vec::from_iter((0..SEED_COUNT).flat_map(|seed| leaves_of(&swarm::scenario(seed).options)));
+    let generated: Vec<_> =
+        (0..SEED_COUNT).flat_map(|seed| leaves_of(&swarm::scenario(seed).options)).collect();
     let varies = |(path, value): &&(String, Value)| {
         generated.iter().any(|(other, other_value)| other == path && other_value != value)
     };
-    let fixed = Vec::from_iter(default.iter().filter(|leaf| !varies(leaf)).map(|(path, _)| path.as_str()));
+    let fixed: Vec<_> = default.iter().filter(|leaf| !varies(leaf)).map(|(path, _)| path.as_str()).collect();
     // Never varied: names, the clock's epoch and minimum latencies. Varying a group's own timeout would
     // change all clusters generated so far.
     assert_eq!(
@@ -220,7 +220,8 @@ fn a_clone_made_mid_run_ends_like_the_original() {
 fn dump_state(simulation: &Simulation) -> Vec<String> {
     let dump_pod = |pod: &Pod| {
         let process = pod.process.as_ref().map(|process| {
-            let rings = Vec::from_iter(process.rings.iter().map(|slot| (slot.kind, process.desc(slot.kind))));
+            let rings: Vec<_> =
+                process.rings.iter().map(|slot| (slot.kind, process.desc(slot.kind))).collect();
             let swim =
                 process.swim.as_ref().map(|swim| (swim.incarnation(), swim.members(), swim.health_score()));
             let (queues, counters) = (process.kv.queued_bytes(), &process.kv.counters);

@@ -154,8 +154,8 @@ fn with_more_survivors_two_confirmations_end_the_suspicion_after_twenty_seconds_
             cluster.run(ms(seed * 333)).kill("loki-1");
             let killed = cluster.now();
             cluster.run(secs(150));
-            let survivors =
-                Vec::from_iter(cluster.pod_names().into_iter().filter(|name| **name != *"loki-1"));
+            let survivors: Vec<_> =
+                cluster.pod_names().into_iter().filter(|name| **name != *"loki-1").collect();
             let earliest = |wanted: MemberState| {
                 let states = survivors.iter().flat_map(|via| cluster.member_states(via, "loki-1-"));
                 states.filter(|(at, state)| *at > killed && *state == wanted).map(|(at, _)| at).min().unwrap()

@@ -2,18 +2,22 @@
 
 use std::fs;
 
+use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{LogEventKind, LogReport, Verdict};
+use ringside::doctor::logs::{LogEventKind, LogReport};
 
 use crate::{fixture_path, line_count, only_incident, read_files};
 
 /// The logs of a capture whose names begin with `prefix`.
 pub(crate) fn capture_files(capture: &str, prefix: &str) -> Vec<(String, Vec<u8>)> {
     let folder = fixture_path("captures").join(capture);
-    let mut files = Vec::from_iter(fs::read_dir(folder).unwrap().map(|entry| {
-        let path = entry.unwrap().path();
-        (path.file_name().unwrap().to_str().unwrap().to_owned(), fs::read(path).unwrap())
-    }));
+    let mut files: Vec<_> = fs::read_dir(folder)
+        .unwrap()
+        .map(|entry| {
+            let path = entry.unwrap().path();
+            (path.file_name().unwrap().to_str().unwrap().to_owned(), fs::read(path).unwrap())
+        })
+        .collect();
     files.retain(|(name, _)| name.starts_with(prefix));
     files.sort();
     assert!(!files.is_empty());
@@ -21,7 +25,7 @@ pub(crate) fn capture_files(capture: &str, prefix: &str) -> Vec<(String, Vec<u8>
 }
 
 fn decode(files: &[(String, Vec<u8>)]) -> LogReport {
-    let files = Vec::from_iter(files.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice())));
+    let files: Vec<_> = files.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice())).collect();
     read_files(&files, usize::MAX).0
 }
 
@@ -37,7 +41,7 @@ fn event_kinds(report: &LogReport, pod: &str) -> Vec<LogEventKind> {
 #[test]
 fn a_single_process_that_joins_itself_is_usually_harmless() {
     let report = decode_capture("01_single_rf1");
-    assert_eq!(report.verdict, Verdict::Look, "{}", report.headline);
+    assert_eq!(report.verdict, Urgency::Look, "{}", report.headline);
     use LogEventKind::{Joined, Start, Stopped, Stopping, Up};
     assert_eq!(event_kinds(&report, "loki-1"), [Start, Joined, Up, Stopping, Stopped]);
 }
@@ -45,18 +49,18 @@ fn a_single_process_that_joins_itself_is_usually_harmless() {
 #[test]
 fn a_healthy_start_and_stop_of_three_pods_only_suggests_a_look_at_the_ring() {
     let report = decode_capture("02_three_rf3_healthy");
-    assert_eq!(report.verdict, Verdict::Look, "{}", report.headline);
-    assert_eq!(only_incident(&report, "E01").verdict, Verdict::Harmless);
+    assert_eq!(report.verdict, Urgency::Look, "{}", report.headline);
+    assert_eq!(only_incident(&report, "E01").verdict, Urgency::Harmless);
     assert_eq!(report.totals.pods, ["igw-4", "loki-1", "loki-2", "loki-3"]);
 }
 
 #[test]
 fn a_dead_join_list_means_act_and_earlier_lines_are_its_symptoms() {
     let report = decode_capture("03_first_pod_alone_dead_join");
-    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, "A11"));
+    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "A11"));
     let gave_up = only_incident(&report, "A11");
-    let symptoms =
-        Vec::from_iter(gave_up.symptoms.iter().map(|symptom| (symptom.id.as_str(), symptom.count)));
+    let symptoms: Vec<_> =
+        gave_up.symptoms.iter().map(|symptom| (symptom.id.as_str(), symptom.count)).collect();
     assert!(symptoms.contains(&("A10", 10)) && symptoms.contains(&("A01", 2)), "{symptoms:?}");
     assert_eq!(gave_up.reasons[0].id, "A18");
     assert_eq!(line_count(&report, "G03"), 4);
@@ -68,7 +72,7 @@ fn names_that_never_resolve_mean_act_with_prefix_and_without() {
     for (name, cause) in [("04a_first_pod_alone_dns_plain", "A17"), ("04b_first_pod_alone_dns_prefix", "A19")]
     {
         let report = decode_capture(name);
-        assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, "A01"), "{name}");
+        assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "A01"), "{name}");
         assert!(report.incidents[0].names_pod && report.headline.starts_with("loki-1 "), "{name}");
         assert!(report.incidents[0].symptoms.iter().any(|symptom| symptom.id == cause), "{name}");
     }
@@ -81,7 +85,7 @@ fn the_first_seconds_of_the_same_log_only_mean_wait() {
         let text = gunzip(compressed);
         let early = text.lines().take(90).collect::<Vec<_>>().join("\n");
         let report = crate::read_log(&early);
-        assert_eq!(report.verdict, Verdict::Wait, "{name}: {} {}", report.headline, report.why);
+        assert_eq!(report.verdict, Urgency::Wait, "{name}: {} {}", report.headline, report.why);
         assert_eq!(report.incidents[0].id, "A01");
         assert!(report.why.contains("`joining memberlist cluster succeeded`"), "{}", report.why);
     }
@@ -90,15 +94,15 @@ fn the_first_seconds_of_the_same_log_only_mean_wait() {
 #[test]
 fn a_single_replica_with_factor_three_cannot_take_pushes() {
     let report = decode_capture("05_single_replica_rf3");
-    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, "few"));
+    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "few"));
     assert!(line_count(&report, "G01") > 0);
-    assert_eq!(only_incident(&report, "G06").verdict, Verdict::Harmless, "the push before the ring existed");
+    assert_eq!(only_incident(&report, "G06").verdict, Urgency::Harmless, "the push before the ring existed");
 }
 
 #[test]
 fn a_killed_process_is_named_with_the_time_and_what_followed_from_it() {
     let report = decode_capture("06_sigkill_one_of_three");
-    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, "lost"));
+    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "lost"));
     assert!(report.headline.contains("10:18:09"), "{}", report.headline);
     assert_eq!(report.incidents[0].pods, ["loki-3"]);
     assert_eq!((line_count(&report, "B02"), line_count(&report, "H08")), (4, 199));
@@ -108,14 +112,14 @@ fn a_killed_process_is_named_with_the_time_and_what_followed_from_it() {
 #[test]
 fn the_log_of_one_survivor_is_enough_to_name_the_dead_pod() {
     let report = decode(&capture_files("06_sigkill_one_of_three", "log-loki-1"));
-    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, "lost"));
+    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "lost"));
     assert_eq!(report.incidents[0].peers[0].name, "loki-3");
 }
 
 #[test]
 fn graceful_shutdowns_only_suggest_a_look_at_the_ring() {
     let report = decode_capture("08_graceful_shutdown");
-    assert_eq!(report.verdict, Verdict::Look, "{}", report.headline);
+    assert_eq!(report.verdict, Urgency::Look, "{}", report.headline);
     let stops =
         event_kinds(&report, "loki-3").into_iter().filter(|kind| *kind == LogEventKind::Stopped).count();
     assert_eq!(stops, 3);
@@ -134,12 +138,12 @@ fn one_survivors_log_shows_that_a_pause_is_over() {
     let recovered = crate::read_log(&lines.join("\n"));
     assert_eq!(
         (recovered.verdict, recovered.incidents[0].id.as_str()),
-        (Verdict::Look, "lost"),
+        (Urgency::Look, "lost"),
         "{}",
         recovered.headline
     );
     let gone = crate::read_log(&[&lines[..3], &lines[4..]].concat().join("\n"));
-    assert_eq!((gone.verdict, gone.incidents[0].id.as_str()), (Verdict::Act, "lost"), "{}", gone.headline);
+    assert_eq!((gone.verdict, gone.incidents[0].id.as_str()), (Urgency::Act, "lost"), "{}", gone.headline);
 }
 
 #[test]
@@ -151,21 +155,21 @@ fn a_wrong_bind_address_is_an_exit_with_its_symptoms_under_it() {
         ("log-loki-1-malformed-ip", "H10"),
     ] {
         let report = decode(&capture_files("10_wrong_bind_addr", prefix));
-        assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, id), "{prefix}");
-        let urgent = report.incidents.iter().filter(|incident| incident.verdict == Verdict::Act);
+        assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, id), "{prefix}");
+        let urgent = report.incidents.iter().filter(|incident| incident.verdict == Urgency::Act);
         assert_eq!(urgent.count(), 1, "{prefix}: {:#?}", report.incidents);
         assert!(report.incidents[0].symptoms.iter().any(|symptom| symptom.id == "A30"), "{prefix}");
     }
     let report = decode(&capture_files("10_wrong_bind_addr", "log-loki-1-bind-other"));
-    assert_eq!(report.verdict, Verdict::Look, "{}", report.headline);
+    assert_eq!(report.verdict, Urgency::Look, "{}", report.headline);
 }
 
 #[test]
 fn the_abort_switches_make_a_failed_join_an_exit() {
     let slow = decode(&capture_files("11_abort_if_join_fails", "log-loki-1"));
-    assert_eq!((slow.verdict, slow.incidents[0].id.as_str()), (Verdict::Act, "A12"));
+    assert_eq!((slow.verdict, slow.incidents[0].id.as_str()), (Urgency::Act, "A12"));
     let fast = decode(&capture_files("11_abort_if_join_fails", "log-loki-2"));
-    assert_eq!((fast.verdict, fast.incidents[0].id.as_str()), (Verdict::Act, "A01"));
+    assert_eq!((fast.verdict, fast.incidents[0].id.as_str()), (Urgency::Act, "A01"));
     for report in [slow, fast] {
         assert!(report.timeline.iter().any(|event| event.kind == LogEventKind::Crashed));
     }
@@ -222,13 +226,13 @@ fn nearly_all_warnings_and_errors_about_rings_and_gossip_are_recognised() {
 #[test]
 fn chunk_size_and_compression_do_not_change_the_report() {
     let compressed = capture_files("06_sigkill_one_of_three", "");
-    let uncompressed =
-        Vec::from_iter(compressed.iter().map(|(name, bytes)| (name.clone(), gunzip(bytes).into_bytes())));
+    let uncompressed: Vec<_> =
+        compressed.iter().map(|(name, bytes)| (name.clone(), gunzip(bytes).into_bytes())).collect();
     let expected = decode(&uncompressed);
     assert_eq!(decode(&compressed), expected);
     for chunk in [1, 7, 1000, 65_537] {
         for files in [&compressed, &uncompressed] {
-            let files = Vec::from_iter(files.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice())));
+            let files: Vec<_> = files.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice())).collect();
             assert!(read_files(&files, chunk).0 == expected, "chunks of {chunk}");
         }
     }

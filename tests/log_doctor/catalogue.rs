@@ -79,7 +79,7 @@ fn user_texts(value: &serde_json::Value) -> Vec<String> {
             .iter()
             .flat_map(|(key, value)| match value.as_str() {
                 Some(text) if KEYS.contains(&key.as_str()) => {
-                    vec![text.split('`').step_by(2).collect::<Vec<_>>().join("\u{2026}")]
+                    vec![text.split('`').step_by(2).collect::<Vec<_>>().join("…")]
                 }
                 _ => user_texts(value),
             })
@@ -112,7 +112,7 @@ fn texts_are_plain_english() {
         assert!(texts.len() > 100);
         for text in texts {
             let lower = text.to_lowercase();
-            let mut words = lower.split(|c: char| !c.is_ascii_alphanumeric() && c != '\u{2019}');
+            let mut words = lower.split(|c: char| !c.is_ascii_alphanumeric() && c != '’');
             let word = words.find(|word| BANNED_WORDS.contains(word));
             let phrase = BANNED_PHRASES.iter().find(|phrase| lower.contains(**phrase));
             assert_eq!((word, phrase), (None, None), "{text}");

@@ -1,7 +1,8 @@
 //! Logs of a few lines, as people paste them: the doctor finds the cause, and gives a different answer for a
 //! similar log.
 
-use ringside::doctor::logs::{LogReport, Verdict};
+use ringside::doctor::finding::Urgency;
+use ringside::doctor::logs::LogReport;
 
 use crate::{assert_report, read_log, summary_text as text};
 
@@ -27,11 +28,11 @@ fn the_list_of_unhealthy_instances_names_them_and_a_missing_one_proves_nothing()
         0,
         &format!("{zones} - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095"),
     )]);
-    assert_report(&listed, Verdict::Act, "lost", &["2 ingesters", "10.0.0.2 and 10.0.0.3", "since 10:00:00"]);
-    assert_report(&read_lines(&[refused_push(0, zones)]), Verdict::Act, "few", &["2 zones"]);
+    assert_report(&listed, Urgency::Act, "lost", &["2 ingesters", "10.0.0.2 and 10.0.0.3", "since 10:00:00"]);
+    assert_report(&read_lines(&[refused_push(0, zones)]), Urgency::Act, "few", &["2 zones"]);
     let too_few = "at least 2 live replicas required, could only find 1";
     let report = read_lines(&[refused_push(0, too_few)]);
-    assert_report(&report, Verdict::Act, "few", &["join_members"]);
+    assert_report(&report, Urgency::Act, "few", &["join_members"]);
     let new_version =
         format!("level=info {} msg=\"Starting Loki\" version=\"(version=3.5.1, branch=x)\"", ts_field(0));
     assert_ne!(
@@ -43,7 +44,7 @@ fn the_list_of_unhealthy_instances_names_them_and_a_missing_one_proves_nothing()
     let truncated = read_lines(&[refused_push(0, &format!("{zones} - unhealthy instances"))]);
     assert!(!truncated.fix().contains("as many zones as replicas"), "{}", truncated.fix());
     let truncated_after_colon = read_lines(&[refused_push(0, &format!("{zones} - unhealthy instances:"))]);
-    assert_eq!((truncated_after_colon.verdict, &truncated_after_colon.why), (Verdict::Act, &truncated.why));
+    assert_eq!((truncated_after_colon.verdict, &truncated_after_colon.why), (Urgency::Act, &truncated.why));
 }
 
 #[test]
@@ -66,7 +67,7 @@ fn the_logs_of_several_pods_give_one_cause() {
         (3518..3540).step_by(3).map(|second| format!("loki-1 loki {}", refused_push(second, listed))),
     );
     let facts = ["2 of 3", "loki-2", "10:57:38", "loki-3", "10:58:02", "LEAVING", "10:58:03"];
-    assert_report(&read_lines(&lines), Verdict::Act, "lost", &facts);
+    assert_report(&read_lines(&lines), Urgency::Act, "lost", &facts);
 }
 
 #[test]
@@ -80,10 +81,10 @@ fn pushes_that_failed_while_a_cluster_grew_are_over() {
         )
     };
     let mut lines = vec![joined(0, 1), format!("loki-0 loki {failed_push}")];
-    assert_eq!(read_lines(&lines).verdict, Verdict::Act, "no other has joined yet");
+    assert_eq!(read_lines(&lines).verdict, Urgency::Act, "no other has joined yet");
     lines.extend([joined(1, 2), joined(2, 3)]);
     lines.push(format!("loki-0 loki level=info {} msg=\"uploading tables\"", ts_field(400)));
-    assert_report(&read_lines(&lines), Verdict::Look, "few", &["loki-0", "10:00:40"]);
+    assert_report(&read_lines(&lines), Urgency::Look, "few", &["loki-0", "10:00:40"]);
 }
 
 #[test]
@@ -99,10 +100,10 @@ fn one_pod_under_several_names_keeps_crashing_and_several_pods_do_not() {
         dead(300, "write-hz7pj-9f3c11aa"),
         dead(600, "write-hz7pj-77ab01cd"),
     ]);
-    assert_report(&same_pod, Verdict::Act, "lost", &["3 times", "kubectl -n loki logs -p write-hz7pj"]);
+    assert_report(&same_pod, Urgency::Act, "lost", &["3 times", "kubectl -n loki logs -p write-hz7pj"]);
     assert!(!same_pod.fix().contains("Forget"), "{}", same_pod.fix());
     let different_pods = read_lines(&[dead(0, "write-0-1a2b3c4d"), dead(300, "write-1-9f3c11aa")]);
-    assert_report(&different_pods, Verdict::Act, "lost", &["2 instances", "write-0", "write-1"]);
+    assert_report(&different_pods, Urgency::Act, "lost", &["2 instances", "write-0", "write-1"]);
 }
 
 #[test]
@@ -118,14 +119,14 @@ fn cascading_module_failures_report_the_innermost_reason() {
             "failed to start store, because it depends on module ring, which has failed: context canceled",
         ),
     ]);
-    assert_report(&report, Verdict::Act, "store", &["Consul", "localhost:8500"]);
-    assert_eq!(report.incidents.iter().filter(|incident| incident.verdict == Verdict::Act).count(), 1);
+    assert_report(&report, Urgency::Act, "store", &["Consul", "localhost:8500"]);
+    assert_eq!(report.incidents.iter().filter(|incident| incident.verdict == Urgency::Act).count(), 1);
     let mkdir = format!(
         "level=error {} msg=\"error running loki\" err=\"mkdir : no such file or directory\\nerror initialising module: compactor\"",
         ts_field(0)
     );
-    assert_report(&read_lines(&[mkdir]), Verdict::Act, "exit", &["(compactor)", "common.path_prefix"]);
-    assert_report(&read_lines(&[failed("store", "context canceled")]), Verdict::Act, "exit", &["logs -p"]);
+    assert_report(&read_lines(&[mkdir]), Urgency::Act, "exit", &["(compactor)", "common.path_prefix"]);
+    assert_report(&read_lines(&[failed("store", "context canceled")]), Urgency::Act, "exit", &["logs -p"]);
 }
 
 #[test]
@@ -138,15 +139,15 @@ fn a_wrong_clock_is_named_and_no_entry_is_to_be_forgotten() {
         )
     };
     let ahead = read_lines(&[start.clone(), forget("loki-1", 15), forget("loki-2", 15)]);
-    assert_report(&ahead, Verdict::Act, "clock", &["Loki", "loki-1 and loki-2", "NTP"]);
+    assert_report(&ahead, Urgency::Act, "clock", &["Loki", "loki-1 and loki-2", "NTP"]);
     // One dead entry, or several long after the start, don't indicate a wrong clock.
-    assert_ne!(read_lines(&[start.clone(), forget("loki-1", 15)]).verdict, Verdict::Act);
-    assert_ne!(read_lines(&[start, forget("loki-1", 3000), forget("loki-2", 3000)]).verdict, Verdict::Act);
+    assert_ne!(read_lines(&[start.clone(), forget("loki-1", 15)]).verdict, Urgency::Act);
+    assert_ne!(read_lines(&[start, forget("loki-1", 3000), forget("loki-2", 3000)]).verdict, Urgency::Act);
     let behind = format!(
         "level=error {} msg=\"lifecycler loop() exited with error\" err=\"failed to join the ring ingester: failed to CAS-update key collectors/ring: no change detected\"",
         ts_field(0)
     );
-    assert_report(&read_lines(&[behind]), Verdict::Act, "clock", &["NTP"]);
+    assert_report(&read_lines(&[behind]), Urgency::Act, "clock", &["NTP"]);
 }
 
 #[test]
@@ -155,23 +156,23 @@ fn the_verdict_depends_on_the_duration_and_on_the_ring() {
     let empty = |second: u32| {
         format!("level=error {} msg=\"error getting ingester clients\" err=\"empty ring\"", ts_field(second))
     };
-    assert_eq!(read_lines(&[started.clone(), empty(900)]).verdict, Verdict::Act);
-    assert_eq!(read_lines(&[started.clone(), empty(1)]).verdict, Verdict::Wait);
+    assert_eq!(read_lines(&[started.clone(), empty(900)]).verdict, Urgency::Act);
+    assert_eq!(read_lines(&[started.clone(), empty(1)]).verdict, Urgency::Wait);
     let compactor = format!(
         "level=error {} msg=\"error asking ring for who should run the compactor, will check again\" err=\"at least 1 healthy replica required, could only find 0 - unhealthy instances: 10.0.1.7:9096\"",
         ts_field(600)
     );
     let report = read_lines(&[started, compactor]);
-    assert_report(&report, Verdict::Act, "compactor", &["10.0.1.7", "/compactor/ring"]);
+    assert_report(&report, Urgency::Act, "compactor", &["10.0.1.7", "/compactor/ring"]);
     let patterns = (0..9).map(|n| format!("level=error {} component=pattern-tee msg=\"failed to send patterns to pattern ingester\" err=\"empty ring\"", ts_field(n * 60)));
     assert_report(
-        &read_lines(&Vec::from_iter(patterns)),
-        Verdict::Look,
+        &read_lines(&patterns.into_iter().collect::<Vec<_>>()),
+        Urgency::Look,
         "H09",
         &["pattern_ingester.enabled"],
     );
-    let pushes = Vec::from_iter((0..9).map(|n| refused_push(n * 60, "empty ring")));
-    assert_report(&read_lines(&pushes), Verdict::Act, "few", &["`recovering from WAL`", "since 10:00:00"]);
+    let pushes: Vec<_> = (0..9).map(|n| refused_push(n * 60, "empty ring")).collect();
+    assert_report(&read_lines(&pushes), Urgency::Act, "few", &["`recovering from WAL`", "since 10:00:00"]);
 }
 
 #[test]
@@ -182,7 +183,7 @@ fn trouble_outside_the_ring_gets_its_details() {
     );
     assert_report(
         &read_lines(&[limit]),
-        Verdict::Act,
+        Urgency::Act,
         "H42",
         &["ingestion rate limit exceeded for user fake"],
     );
@@ -192,9 +193,9 @@ fn trouble_outside_the_ring_gets_its_details() {
             ts_field(0)
         )])
     };
-    assert_eq!(notify("Canceled desc = context canceled").verdict, Verdict::NothingFound);
+    assert_eq!(notify("Canceled desc = context canceled").verdict, Urgency::NothingFound);
     let late = notify("DeadlineExceeded desc = context deadline exceeded");
-    assert_report(&late, Verdict::Act, "H44", &["frontend.address"]);
+    assert_report(&late, Urgency::Act, "H44", &["frontend.address"]);
     let removal_id = |component: &str| {
         read_lines(&[format!(
             "level=warn {} msg=\"removing {component} failing healthcheck\" addr=10.0.0.9:9095",
@@ -222,17 +223,17 @@ fn a_panic_is_a_crash_in_every_wrapper_with_the_first_function_of_loki() {
         "2026-11-22T10:00:09.000Z [loki] ",
     ] {
         let lines = trace.lines().map(|line| format!("{prefix}{line}"));
-        let report = read_lines(&Vec::from_iter(lines));
+        let report = read_lines(&lines.into_iter().collect::<Vec<_>>());
         assert_report(
             &report,
-            Verdict::Act,
+            Urgency::Act,
             "crash",
             &["invalid memory address", "compactor.(*Compactor).loop"],
         );
     }
     let partial_trace = read_log(&trace[trace.find("goroutine").unwrap()..]);
-    assert_report(&partial_trace, Verdict::Act, "crash", &["compactor.(*Compactor).loop"]);
-    assert_ne!(read_log("recovered from panic: x").verdict, Verdict::Act);
+    assert_report(&partial_trace, Urgency::Act, "crash", &["compactor.(*Compactor).loop"]);
+    assert_ne!(read_log("recovered from panic: x").verdict, Urgency::Act);
 }
 
 #[test]
@@ -251,14 +252,14 @@ fn a_refused_configuration_is_named_with_its_line() {
             "invalid pattern_ingester config: heartbeat period must be greater than 0",
         ),
     ] {
-        assert_report(&read_log(text), Verdict::Act, "config", &[part]);
+        assert_report(&read_log(text), Urgency::Act, "config", &[part]);
     }
     let port_in_use = read_log(
         "level=error msg=\"error running loki\" err=\"listen tcp :3100: bind: address already in use\\nerror initialising module: server\"",
     );
     assert_report(
         &port_in_use,
-        Verdict::Act,
+        Urgency::Act,
         "exit",
         &["listen tcp :3100: bind: address already in use (server)"],
     );
@@ -266,11 +267,13 @@ fn a_refused_configuration_is_named_with_its_line() {
 
 #[test]
 fn an_unknown_error_is_not_harmless() {
-    let lines = Vec::from_iter((0..12).map(|n| {
-        format!("level=error {} msg=\"frobnicating failed\" tenant=t{n} err=\"no key\"", ts_field(n))
-    }));
+    let lines: Vec<_> = (0..12)
+        .map(|n| {
+            format!("level=error {} msg=\"frobnicating failed\" tenant=t{n} err=\"no key\"", ts_field(n))
+        })
+        .collect();
     let report = read_lines(&lines);
-    assert_eq!((report.verdict, report.unknown[0].count), (Verdict::Look, 12));
+    assert_eq!((report.verdict, report.unknown[0].count), (Urgency::Look, 12));
     assert!(text(&report).contains("frobnicating failed: no key"), "{}", report.headline);
 }
 
@@ -281,8 +284,8 @@ fn fewer_tokens_on_file_than_configured_are_harmless_and_others_are_not() {
         ts_field(2)
     );
     let file = format!("level=info {} msg=\"adding tokens from file\" num_tokens=128", ts_field(1));
-    assert_eq!(read_lines(&[file, tokens_exist.clone()]).verdict, Verdict::NothingFound);
-    assert_eq!(read_lines(&[tokens_exist]).verdict, Verdict::Act);
+    assert_eq!(read_lines(&[file, tokens_exist.clone()]).verdict, Urgency::NothingFound);
+    assert_eq!(read_lines(&[tokens_exist]).verdict, Urgency::Act);
 }
 
 #[test]
@@ -302,7 +305,7 @@ fn a_pause_that_is_over_says_so_and_its_entry_is_not_to_be_forgotten() {
         format!("loki-1 loki level=info {} msg=\"uploading tables\"", ts_field(400)),
     ];
     let report = read_lines(&lines);
-    assert_report(&report, Verdict::Look, "lost", &["loki-3", "from 10:01:40 to 10:02:40"]);
+    assert_report(&report, Urgency::Look, "lost", &["loki-3", "from 10:01:40 to 10:02:40"]);
     let paused = &report.incidents[0];
     let avoid = paused.avoid.as_deref().unwrap();
     assert_eq!(paused.advice(), format!("{} {avoid}", paused.fix));
@@ -316,9 +319,9 @@ fn a_pod_whose_last_line_refutes_a_suspicion_was_not_killed() {
             ts_field(second)
         )
     };
-    let mut lines = Vec::from_iter(
-        (1..=2).map(|pod| format!("loki-{pod} loki level=info {} msg=\"Loki started\"", ts_field(5))),
-    );
+    let mut lines: Vec<_> = (1..=2)
+        .map(|pod| format!("loki-{pod} loki level=info {} msg=\"Loki started\"", ts_field(5)))
+        .collect();
     lines.push(suspect(60));
     lines.push(format!(
         "loki-2 loki {} level=warn msg=\"Refuting a suspect message (from: loki-1-00112233)\"",
@@ -338,7 +341,7 @@ fn a_full_join_that_is_over_is_not_waited_for() {
     let fast_join = line(1, "\"memberlist fast-join finished\" joined_nodes=0 elapsed_time=1ms");
     let waits = |rest: &[String]| {
         let report = read_lines(&[&[start(0), fast_join.clone()], rest].concat());
-        report.incidents.iter().any(|incident| incident.id == "A07" && incident.verdict == Verdict::Wait)
+        report.incidents.iter().any(|incident| incident.id == "A07" && incident.verdict == Urgency::Wait)
     };
     assert!(waits(&[]));
     assert!(!waits(&[line(3, "\"joining memberlist cluster succeeded\" reached_nodes=5")]));

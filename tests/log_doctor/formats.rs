@@ -2,8 +2,9 @@
 
 use std::fs;
 
+use ringside::doctor::finding::Urgency;
+use ringside::doctor::logs::LogReport;
 use ringside::doctor::logs::report::markdown;
-use ringside::doctor::logs::{LogReport, Verdict};
 use serde_json::json;
 
 use crate::{fixture_path, only_incident, read_files, read_log};
@@ -19,7 +20,7 @@ fn read_wrapped(wrap: impl Fn(&str) -> String) -> LogReport {
 }
 
 fn assert_join_incident(report: &LogReport, pod: &str, format: &str) {
-    assert_eq!(report.verdict, Verdict::Look, "{format}: {}", report.headline);
+    assert_eq!(report.verdict, Urgency::Look, "{format}: {}", report.headline);
     let join = only_incident(report, "A01");
     assert_eq!((join.pods.as_slice(), join.count), (&[pod.to_owned()][..], 1), "{format}");
     assert_eq!(join.first.map(|at| at.time_of_day()).as_deref(), Some("10:00:00"), "{format}");
@@ -70,7 +71,7 @@ fn every_wrapper_gives_the_same_report() {
 #[test]
 fn explore_exports_are_read_in_any_order_and_format() {
     let object = |line: &&str| json!({"line": line, "timestamp": "1795341609000000000", "date": "x", "fields": {"pod": "loki-0"}});
-    let mut objects = Vec::from_iter(LINES.iter().map(object));
+    let mut objects: Vec<_> = LINES.iter().map(object).collect();
     objects.reverse();
     assert_join_incident(&read_log(&serde_json::to_string(&objects).unwrap()), "loki-0", "array");
     assert_join_incident(
@@ -103,7 +104,7 @@ fn json_logs_are_read_like_logfmt() {
 fn lines_that_a_terminal_wrapped_are_put_together_again() {
     for width in [60, 80, 97] {
         let hard_wrap = |line: &str| {
-            let chars = Vec::from_iter(line.chars());
+            let chars: Vec<_> = line.chars().collect();
             let pieces =
                 chars.chunks(width).map(|piece| piece.iter().collect::<String>().trim_end().to_owned());
             pieces.collect::<Vec<_>>().join("\n")
@@ -117,9 +118,10 @@ fn lines_that_a_terminal_wrapped_are_put_together_again() {
 #[test]
 fn utf_16_from_windows_shells_is_read() {
     let text = LINES.join("\r\n");
-    let little =
-        Vec::from_iter([0xff, 0xfe].into_iter().chain(text.encode_utf16().flat_map(u16::to_le_bytes)));
-    let big = Vec::from_iter([0xfe, 0xff].into_iter().chain(text.encode_utf16().flat_map(u16::to_be_bytes)));
+    let little: Vec<_> =
+        [0xff, 0xfe].into_iter().chain(text.encode_utf16().flat_map(u16::to_le_bytes)).collect();
+    let big: Vec<_> =
+        [0xfe, 0xff].into_iter().chain(text.encode_utf16().flat_map(u16::to_be_bytes)).collect();
     for bytes in [&little, &big] {
         for chunk in [1, 3, usize::MAX] {
             assert_join_incident(&read_files(&[("log", bytes)], chunk).0, "log", "UTF-16");
@@ -130,14 +132,14 @@ fn utf_16_from_windows_shells_is_read() {
 #[test]
 fn several_pods_in_one_stream_are_told_apart() {
     let lines = ["loki-0", "loki-1"].map(|pod| LINES.map(|line| format!("[pod/{pod}/loki] {line}")));
-    let mixed = Vec::from_iter((0..3).flat_map(|n| [lines[0][n].clone(), lines[1][n].clone()]));
+    let mixed: Vec<_> = (0..3).flat_map(|n| [lines[0][n].clone(), lines[1][n].clone()]).collect();
     let without_success =
         mixed.iter().filter(|line| !(line.contains("loki-1") && line.contains("succeeded")));
     let report = read_log(&without_success.cloned().collect::<Vec<_>>().join("\n"));
-    assert_eq!(report.verdict, Verdict::Wait);
+    assert_eq!(report.verdict, Urgency::Wait);
     let join_incidents = report.incidents.iter().filter(|incident| incident.id == "A01");
-    let actual = Vec::from_iter(join_incidents.map(|incident| (incident.verdict, incident.pods.join(","))));
-    assert_eq!(actual, [(Verdict::Wait, "loki-1".to_owned()), (Verdict::Look, "loki-0".to_owned())]);
+    let actual: Vec<_> = join_incidents.map(|incident| (incident.verdict, incident.pods.join(","))).collect();
+    assert_eq!(actual, [(Urgency::Wait, "loki-1".to_owned()), (Urgency::Look, "loki-0".to_owned())]);
 }
 
 #[test]
@@ -147,7 +149,7 @@ fn other_languages_and_broken_text_around_a_line_do_not_hide_it() {
     bytes.extend(LINES.join("\n").bytes());
     bytes.extend(b"\n\xc3\x28 level=error msg=\"caf\xe9\"\n");
     let report = read_files(&[("log", &bytes)], usize::MAX).0;
-    assert_eq!(only_incident(&report, "A01").verdict, Verdict::Look);
+    assert_eq!(only_incident(&report, "A01").verdict, Urgency::Look);
     assert_eq!((report.unknown.len(), report.unknown[0].text.as_str()), (1, "caf\u{fffd}"));
 }
 
@@ -161,7 +163,7 @@ fn the_markdown_report_escapes_log_content() {
     ));
     let markdown = markdown::markdown(&report);
     assert!(markdown.starts_with("## Wait: "), "{markdown}");
-    let outside_code = Vec::from_iter(markdown.lines().map(|line| line.split("` ").next().unwrap()));
+    let outside_code: Vec<_> = markdown.lines().map(|line| line.split("` ").next().unwrap()).collect();
     assert!(
         outside_code.iter().all(|line| !line.contains("<script>") && !line.contains("<b>")),
         "{markdown}"

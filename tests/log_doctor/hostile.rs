@@ -2,8 +2,8 @@
 
 use std::io::Read;
 
-use ringside::doctor::finding::prose;
-use ringside::doctor::logs::{LogDecoder, LogReport, Verdict};
+use ringside::doctor::finding::{Urgency, prose};
+use ringside::doctor::logs::{LogDecoder, LogReport};
 
 use crate::{line_count, read_files, read_log};
 
@@ -98,13 +98,13 @@ fn a_gzip_bomb_is_read_in_chunks() {
 #[test]
 fn unrecognised_lines_are_reported_as_unknown() {
     let report = read_log("hello\nworld\n");
-    assert_eq!((report.verdict, report.incidents.len(), report.totals.lines), (Verdict::Unknown, 0, 2));
+    assert_eq!((report.verdict, report.incidents.len(), report.totals.lines), (Urgency::Unknown, 0, 2));
     let report = read_log("level=error msg=\"the flux capacitor is empty\"\n");
-    assert_eq!((report.verdict, report.unknown[0].count), (Verdict::Look, 1));
+    assert_eq!((report.verdict, report.unknown[0].count), (Urgency::Look, 1));
     assert!(report.headline.contains("the flux capacitor is empty"), "{}", report.headline);
     let warned = read_log("level=warn msg=\"the flux capacitor is empty\"\n");
-    assert_eq!((warned.verdict, warned.unknown[0].count), (Verdict::Unknown, 1));
-    assert_eq!(LogDecoder::new().finish().verdict, Verdict::Unknown);
+    assert_eq!((warned.verdict, warned.unknown[0].count), (Urgency::Unknown, 1));
+    assert_eq!(LogDecoder::new().finish().verdict, Urgency::Unknown);
 }
 
 #[test]

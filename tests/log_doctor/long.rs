@@ -1,7 +1,8 @@
 //! Long logs of many pods: a pod's lifetime is still known from its last line, and the latest events are
 //! kept.
 
-use ringside::doctor::logs::{LogEventKind, LogReport, Verdict};
+use ringside::doctor::finding::Urgency;
+use ringside::doctor::logs::{LogEventKind, LogReport};
 
 use crate::{line_count, read_log};
 
@@ -49,7 +50,7 @@ fn a_pod_that_logs_to_the_end_is_alive_however_long_its_log_is() {
         let mut lines = log_with_refuted_suspicion(seconds);
         for order in ["oldest first", "newest first"] {
             let report = read_lines(&lines);
-            assert_ne!(report.verdict, Verdict::Act, "{seconds} lines, {order}: {}", report.headline);
+            assert_ne!(report.verdict, Urgency::Act, "{seconds} lines, {order}: {}", report.headline);
             lines.reverse();
         }
     }
@@ -96,7 +97,7 @@ fn a_restart_ends_the_previous_run_at_its_last_line() {
         let report = read_lines(&lines);
         let ends = report.timeline.iter().filter(|event| event.kind == LogEventKind::Vanished);
         assert_eq!(
-            Vec::from_iter(ends.map(|end| end.at.time_of_day())),
+            ends.map(|end| end.at.time_of_day()).collect::<Vec<_>>(),
             ["01:23:19"],
             "{order}: {}",
             report.headline
@@ -118,7 +119,7 @@ fn a_day_of_thirty_pods_keeps_its_newest_events_and_says_what_it_leaves_out() {
     lines.push(format!("[pod/loki-1/loki] ts={}Z level=info msg=\"Marking loki-7-4aa6fd89 as failed, suspect timeout reached (2 peer confirmations)\"", timestamp(end)));
     lines.extend((0..30).filter(|pod| *pod != 7).map(|pod| routine_line(pod, end + 60)));
     let report = read_lines(&lines);
-    assert_eq!(report.verdict, Verdict::Act);
+    assert_eq!(report.verdict, Urgency::Act);
     assert_eq!(report.incidents[0].pods, ["loki-7"], "{}", report.headline);
     assert!(report.timeline.iter().any(|event| event.kind == LogEventKind::PeerFailed), "the newest event");
     let left_out = &report.totals.left_out;
@@ -138,8 +139,8 @@ fn a_long_crash_loop_is_reported_with_its_latest_crash() {
             ),
         ]
     };
-    let report = read_lines(&Vec::from_iter((0..1_000).flat_map(crash)));
-    assert_eq!(report.verdict, Verdict::Act);
+    let report = read_lines(&(0..1_000).flat_map(crash).collect::<Vec<_>>());
+    assert_eq!(report.verdict, Urgency::Act);
     let last = report.timeline.iter().rfind(|event| event.kind == LogEventKind::Crashed);
     assert_eq!(last.map(|event| event.at.time_of_day()).as_deref(), Some("16:39:02"));
     assert!(report.timeline.len() <= 400 && report.totals.left_out.moments > 0);

@@ -21,8 +21,9 @@ mod verdicts;
 use std::cell::RefCell;
 use std::path::PathBuf;
 
+use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{Incident, LogDecoder, LogReport, ObservedLine, Verdict};
+use ringside::doctor::logs::{Incident, LogDecoder, LogReport, ObservedLine};
 
 fn fixture_path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor").join(name)
@@ -37,7 +38,7 @@ fn read_log(text: &str) -> LogReport {
 fn read_files(
     files: &[(&str, &[u8])],
     chunk_size: usize,
-) -> (LogReport, Vec<(u64, Option<String>, Verdict)>) {
+) -> (LogReport, Vec<(u64, Option<String>, Urgency)>) {
     let observed = RefCell::new(Vec::<ObservedLine>::new());
     let mut decoder = LogDecoder::with_observer(|line| observed.borrow_mut().push(line));
     for (name, bytes) in files {
@@ -61,7 +62,7 @@ fn summary_text(report: &LogReport) -> String {
 /// Checks the verdict, the most urgent incident, and that the summary mentions `facts`: names, settings,
 /// commands. The golden files check the exact wording.
 #[track_caller]
-fn assert_report(report: &LogReport, verdict: Verdict, id: &str, facts: &[&str]) {
+fn assert_report(report: &LogReport, verdict: Urgency, id: &str, facts: &[&str]) {
     let summary = summary_text(report);
     let first = report.incidents.first().map_or("", |first| first.id.as_str());
     assert_eq!((report.verdict, first), (verdict, id), "{summary}");

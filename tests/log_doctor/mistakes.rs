@@ -1,7 +1,7 @@
 //! Mistakes that don't go away by waiting, and lines that are easily misread. Each takes a line or two, next
 //! to a similar case.
 
-use ringside::doctor::logs::Verdict;
+use ringside::doctor::finding::Urgency;
 
 use crate::{assert_report, read_log, summary_text};
 
@@ -11,13 +11,13 @@ fn log_line(seconds: u32, rest: &str) -> String {
 
 #[track_caller]
 fn assert_needs_action(text: &str, id: &str, facts: &[&str]) {
-    assert_report(&read_log(text), Verdict::Act, id, facts);
+    assert_report(&read_log(text), Urgency::Act, id, facts);
 }
 
 #[track_caller]
 fn assert_needs_no_action(text: &str) {
     let report = read_log(text);
-    assert_ne!(report.verdict, Verdict::Act, "{}", summary_text(&report));
+    assert_ne!(report.verdict, Urgency::Act, "{}", summary_text(&report));
 }
 
 #[test]
@@ -165,8 +165,8 @@ fn a_configured_interface_is_distinguished_from_the_defaults() {
     let line = |name: &str| {
         log_line(0, &format!("level=warn msg=\"no addresses found for interface\" inf={name} err=null"))
     };
-    assert_report(&read_log(&line("bond0")), Verdict::Look, "G32", &["bond0", "-- ip addr`"]);
-    assert_eq!(read_log(&line("en0")).verdict, Verdict::NothingFound);
+    assert_report(&read_log(&line("bond0")), Urgency::Look, "G32", &["bond0", "-- ip addr`"]);
+    assert_eq!(read_log(&line("en0")).verdict, Urgency::NothingFound);
     let exits = log_line(
         1,
         "level=error msg=\"error running loki\" err=\"No address found for [eth0 en0]\nfailed to get frontend address\"",

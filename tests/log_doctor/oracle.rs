@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use std::env;
 use std::net::Ipv4Addr;
 
+use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::catalogue::{Catalogue, LifecycleMark};
-use ringside::doctor::logs::{Incident, LogReport, Verdict};
+use ringside::doctor::logs::{Incident, LogReport};
 use ringside::dskit::lifecycle::RingKind;
 use ringside::sim::experiment::{ScenarioReport, catalog, swarm};
 use ringside::sim::{Command, JournalEvent, MemberlistOptions, Scenario, Simulation, StoreKind};
@@ -110,7 +111,7 @@ impl Culprits {
     fn are_named_by(&self, incident: &Incident) -> bool {
         let id = incident.id.as_str();
         // A process that never joined runs alone.
-        let is_alone = incident.verdict == Verdict::Act && ["A01", "A09"].contains(&id);
+        let is_alone = incident.verdict == Urgency::Act && ["A01", "A09"].contains(&id);
         let is_joining = JOIN_ENTRY_IDS.contains(&id) || is_alone;
         let entry = Catalogue::embedded().index(id).map(|entry| &Catalogue::embedded().entries[entry]);
         let exits = id == "exit" || entry.is_some_and(|entry| entry.mark == Some(LifecycleMark::Crashed));
@@ -171,7 +172,7 @@ fn find_culprits(scenario: &Scenario, simulation: &Simulation, by_settings: bool
 fn score(log_report: &LogReport, culprits: &Culprits) -> Score {
     match log_report.verdict {
         _ if log_report.incidents.first().is_some_and(|first| culprits.are_named_by(first)) => Score::Right,
-        Verdict::Unknown | Verdict::NothingFound => Score::Wrong,
+        Urgency::Unknown | Urgency::NothingFound => Score::Wrong,
         _ => Score::Symptom,
     }
 }
@@ -179,7 +180,7 @@ fn score(log_report: &LogReport, culprits: &Culprits) -> Score {
 /// The pods that the report says have stopped, although their first process is still running.
 fn falsely_reported_dead<'s>(log_report: &LogReport, simulation: &'s Simulation) -> Vec<&'s str> {
     let lost = log_report.incidents.iter().filter(|incident| incident.id == "lost");
-    let titles = String::from_iter(lost.map(|incident| incident.title.as_str()));
+    let titles: String = lost.map(|incident| incident.title.as_str()).collect();
     let alive = simulation.pods.iter().filter(|pod| pod.epoch == 1 && pod.is_up() && !pod.paused);
     let is_reported_dead =
         |name: &&str| ["", "("].iter().any(|gap| titles.contains(&format!("{name} {gap}stopped without")));
@@ -201,9 +202,10 @@ fn run_and_score(mut scenario: Scenario, ends_with_repair: bool) -> Option<(Scor
     let baseline_report = ScenarioReport::run(&baseline).ok()?;
     let (before, after) = (impact(&baseline_report.simulation), impact(&report.simulation));
     // A cluster without faults only counts if it is a built-in scenario about a mistake in the settings.
-    let matters = match has_no_faults {
-        true => !ends_with_repair && after.0 > 0,
-        false => after.0 > before.0 || after.1 > before.1,
+    let matters = if has_no_faults {
+        !ends_with_repair && after.0 > 0
+    } else {
+        after.0 > before.0 || after.1 > before.1
     };
     if !matters {
         return None;
@@ -223,8 +225,8 @@ fn run_and_score(mut scenario: Scenario, ends_with_repair: bool) -> Option<(Scor
         }
         other => other,
     };
-    let steps =
-        Vec::from_iter(scenario.steps.iter().map(|step| format!("{:?} {:?}", step.at.0, step.command)));
+    let steps: Vec<_> =
+        scenario.steps.iter().map(|step| format!("{:?} {:?}", step.at.0, step.command)).collect();
     Some((
         score,
         format!(
@@ -243,11 +245,10 @@ fn the_cause_of_user_visible_failures_is_named() {
         env::var("RINGSIDE_SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(DEFAULT_SEED_COUNT);
     let built_in = catalog::all().map(|scenario| (scenario, false));
     let random = (0..seeds).map(|seed| (swarm::scenario(seed), true));
-    let results = Vec::from_iter(
-        built_in
-            .chain(random)
-            .filter_map(|(scenario, ends_with_repair)| run_and_score(scenario, ends_with_repair)),
-    );
+    let results: Vec<_> = built_in
+        .chain(random)
+        .filter_map(|(scenario, ends_with_repair)| run_and_score(scenario, ends_with_repair))
+        .collect();
     let count = |score: Score| results.iter().filter(|(actual, _)| *actual == score).count();
     let (right, symptom, wrong) = (count(Score::Right), count(Score::Symptom), count(Score::Wrong));
     let scored = right + symptom + wrong;
@@ -291,7 +292,7 @@ fn a_cluster_without_faults_needs_no_action() {
             continue;
         }
         let log_report = read_log(&combined_log(&report.simulation));
-        if log_report.verdict == Verdict::Act {
+        if log_report.verdict == Urgency::Act {
             false_alarms.push(format!("{seed}: {}", log_report.headline));
         }
     }

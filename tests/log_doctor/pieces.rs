@@ -1,7 +1,8 @@
 //! Logs that were saved twice, exported in pieces, or added in another order give the same result as the
 //! whole log.
 
-use ringside::doctor::logs::{LogReport, Verdict};
+use ringside::doctor::finding::Urgency;
+use ringside::doctor::logs::LogReport;
 
 use crate::captures::{capture_files, gunzip};
 use crate::{read_files, read_log};
@@ -9,9 +10,9 @@ use crate::{read_files, read_log};
 /// The content of a report, without file names and line numbers.
 #[derive(Debug, PartialEq)]
 struct ReportDigest {
-    verdict: Verdict,
+    verdict: Urgency,
     headline: String,
-    incidents: Vec<(String, Verdict, u64, Vec<String>)>,
+    incidents: Vec<(String, Urgency, u64, Vec<String>)>,
     /// The numbers of recognised lines, errors, warnings, and unrecognised errors and warnings.
     counts: [u64; 4],
     pods: Vec<String>,
@@ -33,7 +34,7 @@ fn digest(report: &LogReport) -> ReportDigest {
 }
 
 fn read_texts(texts: &[(&str, &str)]) -> LogReport {
-    read_files(&Vec::from_iter(texts.iter().map(|(name, text)| (*name, text.as_bytes()))), usize::MAX).0
+    read_files(&texts.iter().map(|(name, text)| (*name, text.as_bytes())).collect::<Vec<_>>(), usize::MAX).0
 }
 
 /// The log of a recorded process, with all its runs.
@@ -44,13 +45,12 @@ fn log_of(capture: &str, prefix: &str) -> String {
 #[test]
 fn the_same_log_twice_is_one_process() {
     for capture in ["02_three_rf3_healthy", "06_sigkill_one_of_three", "08_graceful_shutdown"] {
-        let texts = Vec::from_iter(
-            capture_files(capture, "").iter().map(|(name, bytes)| (name.clone(), gunzip(bytes))),
-        );
-        let once = Vec::from_iter(texts.iter().map(|(name, text)| (name.as_str(), text.as_str())));
-        let names = Vec::from_iter(texts.iter().map(|(name, _)| format!("{name} (1).log")));
+        let texts: Vec<_> =
+            capture_files(capture, "").iter().map(|(name, bytes)| (name.clone(), gunzip(bytes))).collect();
+        let once: Vec<_> = texts.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+        let names: Vec<_> = texts.iter().map(|(name, _)| format!("{name} (1).log")).collect();
         let duplicates = names.iter().zip(&texts).map(|(name, (_, text))| (name.as_str(), text.as_str()));
-        let twice = Vec::from_iter(once.iter().copied().chain(duplicates));
+        let twice: Vec<_> = once.iter().copied().chain(duplicates).collect();
         let (once, twice) = (read_texts(&once), read_texts(&twice));
         assert_eq!(digest(&once), digest(&twice), "{capture}");
         assert_eq!((once.totals.left_out.repeated, twice.totals.left_out.repeated > 20), (0, true));
@@ -63,7 +63,7 @@ fn overlapping_pieces_in_any_order_give_the_same_report_as_the_whole_log() {
         [("06_sigkill_one_of_three", "log-loki-1"), ("06_sigkill_one_of_three", "log-loki-3")]
     {
         let text = log_of(capture, pod);
-        let lines = Vec::from_iter(text.lines());
+        let lines: Vec<_> = text.lines().collect();
         let part =
             |from: usize, to: usize| lines[lines.len() * from / 10..lines.len() * to / 10].join("\n") + "\n";
         let (early, late) = (part(0, 7), part(4, 10));

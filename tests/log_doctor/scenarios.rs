@@ -3,8 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside::doctor::finding::Urgency;
+use ringside::doctor::logs::LogReport;
 use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{LogReport, Verdict};
 use ringside::sim::JournalEvent;
 use ringside::sim::experiment::{ScenarioReport, catalog};
 
@@ -55,15 +56,14 @@ fn every_linked_scenario_produces_its_entry() {
             .entries
             .iter()
             .filter(|entry| entry.same_as.as_ref().is_some_and(|id| found.contains(id)));
-        let wordings = Vec::from_iter(
-            wordings
-                .filter(|entry| {
-                    let literal_prefix = entry.patterns[0].split('{').next().unwrap();
-                    log.contains(literal_prefix)
-                        || responses.iter().any(|response| response.contains(literal_prefix))
-                })
-                .map(|entry| entry.id.clone()),
-        );
+        let wordings: Vec<_> = wordings
+            .filter(|entry| {
+                let literal_prefix = entry.patterns[0].split('{').next().unwrap();
+                log.contains(literal_prefix)
+                    || responses.iter().any(|response| response.contains(literal_prefix))
+            })
+            .map(|entry| entry.id.clone())
+            .collect();
         found.extend(wordings);
         ids_by_scenario.insert(name, found);
     }
@@ -71,30 +71,30 @@ fn every_linked_scenario_produces_its_entry() {
         Catalogue::embedded().entries.iter().filter_map(|entry| Some((entry, entry.scenario.as_deref()?)));
     let missing =
         linked.filter(|(entry, name)| !ids_by_scenario.get(name).is_some_and(|ids| ids.contains(&entry.id)));
-    let missing = Vec::from_iter(missing.map(|(entry, name)| format!("{}: {name}", entry.id)));
+    let missing: Vec<_> = missing.map(|(entry, name)| format!("{}: {name}", entry.id)).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]
 fn verdicts_on_simulated_clusters_fit_what_was_done_to_them() {
     for (name, verdict, first_id) in [
-        ("healthy-3", Verdict::Look, Some("A01")),
-        ("healthy-30-3-zones", Verdict::Look, Some("A01")),
-        ("all-at-once-late-dns", Verdict::Look, Some("few")),
-        ("scale-3-to-6", Verdict::Look, Some("A01")),
-        ("rolling-restart", Verdict::Look, Some("lost")),
-        ("graceful-shutdown", Verdict::Look, Some("lost")),
-        ("fast-join-first-pod", Verdict::Act, Some("A11")),
-        ("fast-join-unresolvable-name", Verdict::Act, Some("A11")),
-        ("fast-join-dns-prefix", Verdict::Act, Some("A11")),
-        ("wrong-join-list", Verdict::Act, Some("A11")),
-        ("sigkill-one-of-three", Verdict::Act, Some("lost")),
-        ("second-ghost", Verdict::Act, Some("lost")),
-        ("port-7946-blocked", Verdict::Act, Some("A01")),
-        ("single-replica-rf3", Verdict::Act, Some("few")),
-        ("abort-if-join-fails", Verdict::Act, Some("A12")),
-        ("wrong-bind-address", Verdict::Act, Some("A23")),
-        ("consul-outage", Verdict::Act, Some("store")),
+        ("healthy-3", Urgency::Look, Some("A01")),
+        ("healthy-30-3-zones", Urgency::Look, Some("A01")),
+        ("all-at-once-late-dns", Urgency::Look, Some("few")),
+        ("scale-3-to-6", Urgency::Look, Some("A01")),
+        ("rolling-restart", Urgency::Look, Some("lost")),
+        ("graceful-shutdown", Urgency::Look, Some("lost")),
+        ("fast-join-first-pod", Urgency::Act, Some("A11")),
+        ("fast-join-unresolvable-name", Urgency::Act, Some("A11")),
+        ("fast-join-dns-prefix", Urgency::Act, Some("A11")),
+        ("wrong-join-list", Urgency::Act, Some("A11")),
+        ("sigkill-one-of-three", Urgency::Act, Some("lost")),
+        ("second-ghost", Urgency::Act, Some("lost")),
+        ("port-7946-blocked", Urgency::Act, Some("A01")),
+        ("single-replica-rf3", Urgency::Act, Some("few")),
+        ("abort-if-join-fails", Urgency::Act, Some("A12")),
+        ("wrong-bind-address", Urgency::Act, Some("A23")),
+        ("consul-outage", Urgency::Act, Some("store")),
     ] {
         let log_report = read_log(&run_scenario(name).0);
         assert_eq!(log_report.verdict, verdict, "{name}: {} {}", log_report.headline, log_report.why);
@@ -108,5 +108,5 @@ fn verdicts_on_simulated_clusters_fit_what_was_done_to_them() {
 fn a_failed_first_join_that_recovered_within_a_minute_is_over_and_the_ring_confirms_it() {
     let log_report = read_log(&run_scenario("all-at-once-late-dns").0);
     let first = &log_report.incidents[0];
-    assert_eq!((log_report.verdict, first.id.as_str(), first.asks_rings), (Verdict::Look, "few", true));
+    assert_eq!((log_report.verdict, first.id.as_str(), first.asks_rings), (Urgency::Look, "few", true));
 }

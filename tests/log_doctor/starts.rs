@@ -1,26 +1,26 @@
 //! Processes that exit at startup, storage that can't be written, and lines of other programs: the headline
 //! names the reason, the first step is actionable, and a similar line gets a different answer.
 
-use ringside::doctor::logs::Verdict;
+use ringside::doctor::finding::Urgency;
 
 use crate::{assert_report, read_log, summary_text};
 
 /// Each case is a log text, the ID of its most urgent incident, and the facts that the summary must mention.
 #[track_caller]
-fn assert_cases(verdict: Verdict, cases: &[(&str, &str, &[&str])]) {
+fn assert_cases(verdict: Urgency, cases: &[(&str, &str, &[&str])]) {
     for (text, id, facts) in cases {
         assert_report(&read_log(text), verdict, id, facts);
     }
 }
 
-fn verdict_of(text: &str) -> Verdict {
+fn verdict_of(text: &str) -> Urgency {
     read_log(text).verdict
 }
 
 #[test]
 fn a_process_that_exits_at_its_start_gets_its_reason_and_a_first_step() {
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[
             ("flag provided but not defined: -a.b\nRun with -help", "config", &["Remove -a.b"]),
             (
@@ -36,7 +36,7 @@ fn a_process_that_exits_at_its_start_gets_its_reason_and_a_first_step() {
             (
                 "failed parsing config: /etc/loki/c.yaml: not a valid duration string: \"7\"",
                 "config",
-                &["\u{201c}7\u{201d}", "30m"],
+                &["“7”", "30m"],
             ),
             (
                 "level=error msg=\"error running application\" err=\"open ./metrics-activity.log: read-only file system\"",
@@ -60,7 +60,7 @@ fn a_process_that_exits_at_its_start_gets_its_reason_and_a_first_step() {
             ),
         ],
     );
-    assert_ne!(verdict_of("level=info msg=\"flag provided\""), Verdict::Act);
+    assert_ne!(verdict_of("level=info msg=\"flag provided\""), Urgency::Act);
 }
 
 #[test]
@@ -70,7 +70,7 @@ fn a_key_of_another_loki_version_is_named_with_that_version() {
     };
     let field = |line: u32, field: &str| format!("loki-1  |   line {line}: field {field}\n");
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[
             (
                 &refused(&field(21, "shared_store not found in type compactor.Config")),
@@ -91,7 +91,7 @@ fn a_key_of_another_loki_version_is_named_with_that_version() {
     );
     let many = ["enforce_metric_name", "a", "b", "c"]
         .map(|key| field(9, &format!("{key} not found in type validation.plain")));
-    assert_cases(Verdict::Act, &[(&refused(&many.concat()), "config", &["4 keys", "2.9"])]);
+    assert_cases(Urgency::Act, &[(&refused(&many.concat()), "config", &["4 keys", "2.9"])]);
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn storage_that_cannot_be_written_needs_action() {
         )
     };
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[
             (&flush("mkdir fake: permission denied"), "H60", &["common.storage.filesystem.chunks_directory"]),
             (&flush("AccessDenied: Access Denied"), "H60", &["credentials"]),
@@ -113,7 +113,7 @@ fn storage_that_cannot_be_written_needs_action() {
             ),
         ],
     );
-    assert_ne!(verdict_of("level=info msg=\"flushing stream\" user=fake"), Verdict::Act);
+    assert_ne!(verdict_of("level=info msg=\"flushing stream\" user=fake"), Urgency::Act);
 }
 
 #[test]
@@ -123,14 +123,14 @@ fn a_long_replay_needs_action_and_a_short_one_does_not() {
             "level=info msg=\"recovered WAL checkpoint recovery finished\" elapsed={elapsed} errors=false"
         )
     };
-    assert_cases(Verdict::Act, &[(&replay("1h25m27.6s"), "H65", &["startupProbe"])]);
-    assert_ne!(verdict_of(&replay("4m59s")), Verdict::Act);
+    assert_cases(Urgency::Act, &[(&replay("1h25m27.6s"), "H65", &["startupProbe"])]);
+    assert_ne!(verdict_of(&replay("4m59s")), Urgency::Act);
 }
 
 #[test]
 fn each_ring_and_each_program_has_its_own_message() {
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[
             (
                 "Error finding generators in Querier.queryRangeRecent: empty ring",
@@ -167,20 +167,19 @@ fn each_ring_and_each_program_has_its_own_message() {
     let client = read_log(
         "promtail_1  | level=warn component=client msg=\"error sending batch, will retry\" status=500 error=\"server returned HTTP status 500 Internal Server Error (500): empty ring\"",
     );
-    assert_report(&client, Verdict::Wait, "H71", &["recovering from WAL"]);
+    assert_report(&client, Urgency::Wait, "H71", &["recovering from WAL"]);
     let docker = read_log(
         "Mar 09 17:22:29 node-6 dockerd[1310]: time=\"2018-03-09T17:22:29Z\" level=error msg=\"2018/03/09 17:22:29 [ERR] memberlist: Failed fallback ping: read tcp 10.0.1.26:50300->10.0.1.29:7946: i/o timeout\"",
     );
-    assert_report(&docker, Verdict::Act, "other", &["Docker Swarm"]);
+    assert_report(&docker, Urgency::Act, "other", &["Docker Swarm"]);
 }
 
 #[test]
 fn helm_names_the_value_that_is_missing() {
-    let refused = |message: &str| {
-        format!("\u{2502} Error: execution error at (loki/templates/validate.yaml:40:4): {message}")
-    };
+    let refused =
+        |message: &str| format!("│ Error: execution error at (loki/templates/validate.yaml:40:4): {message}");
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[
             (
                 &refused("You must provide a schema_config for Loki, one is not provided"),
@@ -200,7 +199,7 @@ fn helm_names_the_value_that_is_missing() {
 #[test]
 fn an_error_behind_a_message_gives_the_first_step() {
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[(
             "querier-1 querier level=error ts=2019-07-10T13:41:51Z caller=pool.go:170 msg=\"error removing stale clients\" err=\"too many failed ingesters\"",
             "G01",
@@ -209,12 +208,12 @@ fn an_error_behind_a_message_gives_the_first_step() {
     );
     let foreign =
         "level=error msg=\"discarding stream with unacceptable label \\\"dev\\\": from=10.0.0.9:51420\"";
-    assert_report(&read_log(foreign), Verdict::Wait, "B21", &["10.0.0.9:51420"]);
+    assert_report(&read_log(foreign), Urgency::Wait, "B21", &["10.0.0.9:51420"]);
     let not_ready = "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved";
-    assert_cases(Verdict::Act, &[(not_ready, "E01", &["ingester.autoforget_unhealthy"])]);
+    assert_cases(Urgency::Act, &[(not_ready, "E01", &["ingester.autoforget_unhealthy"])]);
     let timestamped =
         format!("level=warn ts=2026-11-22T10:00:00Z msg=\"{not_ready}\" err=\"instance a in state PENDING\"");
-    assert_eq!(verdict_of(&timestamped), Verdict::Wait);
+    assert_eq!(verdict_of(&timestamped), Urgency::Wait);
 }
 
 #[test]
@@ -233,7 +232,7 @@ fn a_process_that_sees_its_own_entry_as_unhealthy_has_a_short_timeout() {
     };
     let own_entry_unhealthy =
         start.clone() + &push(20, "10.0.0.3:9095") + &push(90, "10.0.0.1:9095,10.0.0.3:9095");
-    assert_cases(Verdict::Act, &[(&own_entry_unhealthy, "time-out", &["loki-3", "heartbeat_timeout"])]);
+    assert_cases(Urgency::Act, &[(&own_entry_unhealthy, "time-out", &["loki-3", "heartbeat_timeout"])]);
     let other_entry_unhealthy = start + &push(20, "10.0.0.1:9095") + &push(90, "10.0.0.1:9095");
     assert!(read_log(&other_entry_unhealthy).incidents.iter().all(|incident| incident.id != "time-out"));
 }
@@ -245,7 +244,7 @@ fn a_crash_gets_the_step_for_its_error_and_a_requested_stop_is_no_crash() {
     let requested_stop =
         format!("level=info msg=\"=== received SIGINT/SIGTERM ===\\n*** exiting\"\n{stopped}");
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[
             ("panic: remove /loki/wal/01: permission denied", "crash", &["fsGroup: 10001"]),
             ("panic: runtime error: index out of range", "crash", &["kubectl -n loki get pods"]),
@@ -261,10 +260,10 @@ fn rings_of_rulers_and_compactors_say_nothing_about_pushes() {
     let ruler = format!(
         "level=error msg=\"failed to check if the ruler replica owns the rule group\" user=a {too_few}"
     );
-    assert_cases(Verdict::Act, &[(&ruler, "H97", &["/ruler/ring"])]);
+    assert_cases(Urgency::Act, &[(&ruler, "H97", &["/ruler/ring"])]);
     assert!(!summary_text(&read_log(&ruler)).contains("pushes"));
     let push = format!("level=warn msg=\"POST /loki/api/v1/push (500) 1ms\" {too_few}");
-    assert_cases(Verdict::Act, &[(&push, "few", &["pushes fail"])]);
+    assert_cases(Urgency::Act, &[(&push, "few", &["pushes fail"])]);
 }
 
 #[test]
@@ -276,7 +275,7 @@ fn a_stop_in_the_middle_of_a_replay_points_at_the_liveness_probe() {
              ts=2026-11-22T10:01:40Z level=error msg=\"error running loki\" err=\"failed services\"\n"
         )
     };
-    assert_cases(Verdict::Look, &[(&log(""), "stopped", &["10:01:12", "startupProbe"])]);
+    assert_cases(Urgency::Look, &[(&log(""), "stopped", &["10:01:12", "startupProbe"])]);
     let finished = "ts=2026-11-22T10:00:02Z level=info msg=\"WAL segment recovery finished\" elapsed=2s\n";
     assert!(!summary_text(&read_log(&log(finished))).contains("startupProbe"));
 }
@@ -295,7 +294,7 @@ fn similar_lines_are_told_apart() {
                    msg=\"skipped broadcasting CAS update because memberlist KV is shutting down\" key=a";
     let disallowed = "level=error msg=\"module failed\" module=ingester err=\"Changing instance state from JOINING -> JOINING is disallowed\"";
     assert_cases(
-        Verdict::Act,
+        Urgency::Act,
         &[
             (broken, "G66", &["10.8.0.17:9095", "sidecar"]),
             (&removed("tempo-ingester-2"), "G26", &["tempo-ingester-2", "memberlist.cluster_label"]),
@@ -303,8 +302,8 @@ fn similar_lines_are_told_apart() {
             (disallowed, "exit", &["Consul"]),
         ],
     );
-    assert_eq!(verdict_of(&removed("loki-ingester-2")), Verdict::NothingFound);
+    assert_eq!(verdict_of(&removed("loki-ingester-2")), Urgency::NothingFound);
     let collided = "level=debug msg=\"error CASing, trying again\" key=ring\n";
-    assert_cases(Verdict::Look, &[(&collided.repeat(3), "D51", &["/ring"])]);
-    assert_eq!(verdict_of(collided), Verdict::NothingFound);
+    assert_cases(Urgency::Look, &[(&collided.repeat(3), "D51", &["/ring"])]);
+    assert_eq!(verdict_of(collided), Urgency::NothingFound);
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside::doctor::logs::Verdict;
+use ringside::doctor::finding::Urgency;
 use ringside::dskit::lifecycle::RingKind;
 use ringside::sim::experiment::{ScenarioReport, catalog};
 use ringside::sim::{JournalEvent, Simulation};
@@ -25,15 +25,15 @@ fn ground_truth(simulation: &Simulation) -> GroundTruth {
             trouble.push(format!("{count} {label}"));
         }
     }
-    let live = Vec::from_iter(simulation.pods.iter().filter_map(|pod| Some((pod, pod.process.as_ref()?))));
+    let live: Vec<_> = simulation.pods.iter().filter_map(|pod| Some((pod, pod.process.as_ref()?))).collect();
     let is_ingester = |name: &str| live.iter().any(|(pod, _)| *pod.name == *name);
     let alone = live.iter().filter(|(pod, process)| {
         let ring = process.view(RingKind::Ingester);
         let ids = ring.iter().flat_map(|ring| ring.iter().map(|(id, _)| id.to_string()));
-        let ids = Vec::from_iter(ids);
+        let ids: Vec<_> = ids.into_iter().collect();
         live.len() > 1 && ids.len() == 1 && ids[0] == *pod.name && is_ingester(&ids[0])
     });
-    let alone = Vec::from_iter(alone.map(|(pod, _)| format!("{} is alone", pod.name)));
+    let alone: Vec<_> = alone.map(|(pod, _)| format!("{} is alone", pod.name)).collect();
     let (mut failing_since, mut longest) = (None, Duration::ZERO);
     for entry in simulation.world.journal.entries() {
         match &entry.what {
@@ -52,8 +52,8 @@ fn ground_truth(simulation: &Simulation) -> GroundTruth {
 /// The combined log of all pods, called `all`, and then each pod's own log.
 fn named_logs(simulation: &Simulation) -> Vec<(String, String)> {
     let names = simulation.pods.iter().map(|pod| pod.name.to_string());
-    let mut logs =
-        Vec::from_iter(["all".to_owned()].into_iter().chain(names).map(|name| (name, String::new())));
+    let mut logs: Vec<_> =
+        ["all".to_owned()].into_iter().chain(names).map(|name| (name, String::new())).collect();
     for entry in simulation.world.journal.entries() {
         if let (JournalEvent::Log { line, clock }, Some(pod)) = (&entry.what, entry.pod) {
             let text =
@@ -77,8 +77,8 @@ fn no_log_of_a_cluster_in_which_something_failed_is_called_harmless() {
         for (name, log) in named_logs(&report.simulation) {
             let log_report = read_log(&log);
             let text = format!("{} {}", log_report.headline, log_report.why).to_lowercase();
-            let is_played_down = log_report.verdict == Verdict::Harmless || text.contains("nothing to do");
-            let is_missed = truth.is_lasting && name == "all" && log_report.verdict != Verdict::Act;
+            let is_played_down = log_report.verdict == Urgency::Harmless || text.contains("nothing to do");
+            let is_missed = truth.is_lasting && name == "all" && log_report.verdict != Urgency::Act;
             if !truth.trouble.is_empty() && is_played_down || is_missed {
                 let trouble = truth.trouble.join(", ");
                 failures

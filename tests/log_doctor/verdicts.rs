@@ -1,7 +1,8 @@
 //! Verdicts depend on context: the same line can mean harmless, wait or act, depending on the lines around
 //! it.
 
-use ringside::doctor::logs::{LogReport, Verdict};
+use ringside::doctor::finding::Urgency;
+use ringside::doctor::logs::LogReport;
 
 use crate::{line_count, only_incident, read_files, read_log};
 
@@ -25,18 +26,18 @@ fn read_timed(lines: &[(u32, &str)]) -> LogReport {
 fn the_verdict_on_a_failed_fast_join_depends_on_what_follows() {
     let attempt = "level=warn msg=\"joining memberlist cluster\" attempts=3 err=\"found no nodes to join\"";
     for (lines, verdict) in [
-        (vec![(0, FAST_JOIN_FAILED)], Verdict::Wait),
-        (vec![(0, FAST_JOIN_FAILED), (20, JOINED)], Verdict::Look),
-        (vec![(0, FAST_JOIN_FAILED), (20, attempt), (160, attempt)], Verdict::Act),
-        (vec![(0, FAST_JOIN_FAILED), (20, attempt), (400, ROUTINE)], Verdict::Look),
-        (vec![(0, FAST_JOIN_FAILED), (2, "level=error msg=\"error running loki\" err=x")], Verdict::Act),
+        (vec![(0, FAST_JOIN_FAILED)], Urgency::Wait),
+        (vec![(0, FAST_JOIN_FAILED), (20, JOINED)], Urgency::Look),
+        (vec![(0, FAST_JOIN_FAILED), (20, attempt), (160, attempt)], Urgency::Act),
+        (vec![(0, FAST_JOIN_FAILED), (20, attempt), (400, ROUTINE)], Urgency::Look),
+        (vec![(0, FAST_JOIN_FAILED), (2, "level=error msg=\"error running loki\" err=x")], Urgency::Act),
         (
             vec![
                 (0, FAST_JOIN_FAILED),
                 (60, "level=error msg=\"joining memberlist cluster failed\" err=x"),
                 (600, ROUTINE),
             ],
-            Verdict::Act,
+            Urgency::Act,
         ),
     ] {
         let report = read_timed(&lines);
@@ -50,43 +51,44 @@ fn a_join_that_reached_one_address_is_only_right_for_a_pod_that_is_meant_to_be_a
         let line = format!("level=info msg=\"joining memberlist cluster succeeded\" reached_nodes={nodes}");
         format!("[pod/loki-{pod}/loki] {}", log_line(pod, &line))
     };
-    assert_eq!(read_log(&joined(0, 1)).verdict, Verdict::Look);
-    assert_eq!(read_log(&joined(0, 2)).verdict, Verdict::NothingFound);
-    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 2))).verdict, Verdict::Look);
+    assert_eq!(read_log(&joined(0, 1)).verdict, Urgency::Look);
+    assert_eq!(read_log(&joined(0, 2)).verdict, Urgency::NothingFound);
+    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 2))).verdict, Urgency::Look);
     // The second pod may have reached the first. If it finds no ring after that, it has reached only itself.
-    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1))).verdict, Verdict::Look);
+    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1))).verdict, Urgency::Look);
     let no_ring = |pod: u32| {
         let line = log_line(pod + 2, "level=info msg=\"ring doesn't exist in KV store yet\"");
         format!("[pod/loki-{pod}/loki] {line}")
     };
-    assert_ne!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0))).verdict, Verdict::Act);
-    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict, Verdict::Act);
+    assert_ne!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0))).verdict, Urgency::Act);
+    assert_eq!(read_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict, Urgency::Act);
 }
 
 #[test]
 fn pushes_that_are_refused_after_the_join_make_it_something_to_act_on() {
     let refused = "level=warn msg=\"POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find 1\\n\"";
-    let lines = Vec::from_iter(
-        [(0, FAST_JOIN_FAILED), (20, JOINED)].into_iter().chain((0..9).map(|n| (25 + n * 10, refused))),
-    );
+    let lines: Vec<_> = [(0, FAST_JOIN_FAILED), (20, JOINED)]
+        .into_iter()
+        .chain((0..9).map(|n| (25 + n * 10, refused)))
+        .collect();
     let report = read_timed(&lines);
-    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Verdict::Act, "A01"));
+    assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "A01"));
     let over = read_timed(&[(0, FAST_JOIN_FAILED), (5, refused), (20, JOINED)]);
-    assert_eq!((over.verdict, over.incidents[0].id.as_str()), (Verdict::Look, "few"));
+    assert_eq!((over.verdict, over.incidents[0].id.as_str()), (Urgency::Look, "few"));
 }
 
 #[test]
 fn lines_without_timestamps_are_evaluated_in_order() {
     let text = |lines: [&str; 2]| lines.join("\n");
-    assert_eq!(read_log(&text([FAST_JOIN_FAILED, JOINED])).verdict, Verdict::Look);
-    assert_eq!(read_log(&text([JOINED, FAST_JOIN_FAILED])).verdict, Verdict::Wait);
+    assert_eq!(read_log(&text([FAST_JOIN_FAILED, JOINED])).verdict, Urgency::Look);
+    assert_eq!(read_log(&text([JOINED, FAST_JOIN_FAILED])).verdict, Urgency::Wait);
 }
 
 #[test]
 fn a_success_of_another_process_does_not_count() {
     let (a, b) = (log_line(0, FAST_JOIN_FAILED), log_line(20, JOINED));
     let report = read_files(&[("a.log", a.as_bytes()), ("b.log", b.as_bytes())], usize::MAX).0;
-    assert_eq!(report.verdict, Verdict::Wait);
+    assert_eq!(report.verdict, Urgency::Wait);
 }
 
 #[test]
@@ -94,11 +96,11 @@ fn an_empty_ring_is_harmless_at_the_start_and_not_minutes_later() {
     let empty = "level=error msg=\"error getting ingester clients\" err=\"empty ring\"";
     assert_eq!(
         only_incident(&read_timed(&[(0, START), (1, empty), (40, ROUTINE)]), "G07").verdict,
-        Verdict::Harmless
+        Urgency::Harmless
     );
-    assert_eq!(only_incident(&read_timed(&[(0, START), (1, empty)]), "G07").verdict, Verdict::Wait);
-    let long = Vec::from_iter([(0, START)].into_iter().chain((0..20).map(|n| (600 + n * 10, empty))));
-    assert_eq!(only_incident(&read_timed(&long), "G07").verdict, Verdict::Act);
+    assert_eq!(only_incident(&read_timed(&[(0, START), (1, empty)]), "G07").verdict, Urgency::Wait);
+    let long: Vec<_> = [(0, START)].into_iter().chain((0..20).map(|n| (600 + n * 10, empty))).collect();
+    assert_eq!(only_incident(&read_timed(&long), "G07").verdict, Urgency::Act);
 }
 
 #[test]
@@ -106,21 +108,21 @@ fn refuting_once_is_harmless_and_all_the_time_is_not() {
     let refuting = "level=warn msg=\"Refuting a suspect message (from: loki-1-aabbccdd)\"";
     assert_eq!(
         only_incident(&read_timed(&[(100, refuting), (400, ROUTINE)]), "B03").verdict,
-        Verdict::Harmless
+        Urgency::Harmless
     );
-    let often = Vec::from_iter((0..12).map(|n| (n * 40, refuting)));
+    let often: Vec<_> = (0..12).map(|n| (n * 40, refuting)).collect();
     let report = read_timed(&often);
-    assert_eq!((report.verdict, report.incidents[0].count), (Verdict::Act, 12));
+    assert_eq!((report.verdict, report.incidents[0].count), (Urgency::Act, 12));
     assert_eq!(report.incidents[0].peers[0].name, "loki-1");
 }
 
 #[test]
 fn an_address_that_does_not_answer_is_harmless_when_it_ends_and_act_when_it_goes_on() {
     let failed = "level=warn component=\"memberlist TCPTransport\" msg=\"WriteTo failed\" addr=10.0.0.5:7946 err=\"dial tcp 10.0.0.5:7946: i/o timeout\"";
-    let short = Vec::from_iter((0..5).map(|n| (n * 10, failed)).chain([(200, ROUTINE)]));
-    assert_eq!(only_incident(&read_timed(&short), "C01").verdict, Verdict::Harmless);
-    let long = Vec::from_iter((0..40).map(|n| (n * 10, failed)));
-    assert_eq!(read_timed(&long).verdict, Verdict::Act);
+    let short: Vec<_> = (0..5).map(|n| (n * 10, failed)).chain([(200, ROUTINE)]).collect();
+    assert_eq!(only_incident(&read_timed(&short), "C01").verdict, Urgency::Harmless);
+    let long: Vec<_> = (0..40).map(|n| (n * 10, failed)).collect();
+    assert_eq!(read_timed(&long).verdict, Urgency::Act);
 }
 
 #[test]
@@ -142,9 +144,9 @@ fn an_ingester_waits_for_a_starting_neighbour_but_not_for_a_stale_entry() {
     };
     let starting = blocked("instance 10.0.0.2:9095 in state PENDING");
     let stale = blocked("instance 10.0.0.2:9095 past heartbeat timeout");
-    assert_eq!(read_timed(&[(0, START), (2, &starting), (60, ROUTINE)]).verdict, Verdict::NothingFound);
-    assert_eq!(read_timed(&[(0, START), (2, &starting)]).verdict, Verdict::Wait);
-    assert_eq!(read_timed(&[(0, START), (2, &stale)]).verdict, Verdict::Act);
+    assert_eq!(read_timed(&[(0, START), (2, &starting), (60, ROUTINE)]).verdict, Urgency::NothingFound);
+    assert_eq!(read_timed(&[(0, START), (2, &starting)]).verdict, Urgency::Wait);
+    assert_eq!(read_timed(&[(0, START), (2, &stale)]).verdict, Urgency::Act);
 }
 
 #[test]
@@ -154,8 +156,8 @@ fn auto_forget_on_a_single_ingester_is_noise_and_on_two_it_is_not() {
             "level=warn msg=\"autoforget have seen {unhealthy} unhealthy ingesters out of {total}, network may be partioned, skip forgeting ingesters this round\""
         )
     };
-    assert_eq!(read_timed(&[(0, &line(0, 1)), (15, &line(0, 1))]).verdict, Verdict::NothingFound);
-    assert_eq!(read_timed(&[(0, &line(1, 2)), (15, &line(1, 2))]).verdict, Verdict::Act);
+    assert_eq!(read_timed(&[(0, &line(0, 1)), (15, &line(0, 1))]).verdict, Urgency::NothingFound);
+    assert_eq!(read_timed(&[(0, &line(1, 2)), (15, &line(1, 2))]).verdict, Urgency::Act);
 }
 
 #[test]
@@ -168,17 +170,16 @@ fn a_process_that_is_killed_again_and_again_needs_action() {
         (99, "level=info msg=\"Loki started\""),
     ];
     let over = read_timed(&once);
-    assert_eq!(over.verdict, Verdict::Look);
+    assert_eq!(over.verdict, Urgency::Look);
     assert!(over.headline.contains("10:01:30") && over.headline.contains("10:01:39"), "{}", over.headline);
-    let twice = Vec::from_iter(once.into_iter().chain([
-        (200, ROUTINE),
-        (210, START),
-        (215, "level=info msg=\"Loki started\""),
-    ]));
+    let twice: Vec<_> = once
+        .into_iter()
+        .chain([(200, ROUTINE), (210, START), (215, "level=info msg=\"Loki started\"")])
+        .collect();
     let report = read_timed(&twice);
     assert_eq!(
         (report.verdict, report.incidents[0].id.as_str(), report.incidents[0].peers.len()),
-        (Verdict::Act, "lost", 2)
+        (Urgency::Act, "lost", 2)
     );
     assert_eq!(report.totals.versions, ["3.1.0"]);
 }
@@ -194,8 +195,8 @@ fn every_line_has_the_verdict_of_its_time() {
     ]
     .concat();
     let (_, lines) = read_files(&[("log", text.as_bytes())], usize::MAX);
-    let actual = Vec::from_iter(lines.iter().map(|(line, id, verdict)| (*line, id.as_deref(), *verdict)));
-    use Verdict::{Harmless, Look, Unknown, Wait};
+    let actual: Vec<_> = lines.iter().map(|(line, id, verdict)| (*line, id.as_deref(), *verdict)).collect();
+    use Urgency::{Harmless, Look, Unknown, Wait};
     assert_eq!(
         actual,
         [

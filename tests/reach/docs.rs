@@ -31,8 +31,8 @@ fn config_blocks() -> Vec<String> {
 fn the_manual_shows_every_configuration_as_it_is_and_no_other() {
     let (origin, upstream) = example_origins();
     let snippets = cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm(&origin, true)]);
-    let expected =
-        Vec::from_iter(snippets.map(|snippet| format!("```{}\n{}```\n", snippet.language, snippet.text)));
+    let expected: Vec<_> =
+        snippets.map(|snippet| format!("```{}\n{}```\n", snippet.language, snippet.text)).collect();
     let blocks = config_blocks();
     for block in &expected {
         assert!(blocks.contains(block), "docs/connecting.md has to show this:\n{block}");
@@ -48,7 +48,7 @@ fn traefik_gets_one_router_for_get_of_the_ring_pages() {
     for with_auth in [false, true] {
         let http = parse_yaml(&cors::traefik(&origin, &upstream, with_auth))["http"].clone();
         let rule = http["routers"]["ringside"]["rule"].as_str().unwrap();
-        let paths = Vec::from_iter(rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)));
+        let paths: Vec<_> = rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)).collect();
         let (head, tail) = rule.split_once(" && ( ").unwrap();
         assert_eq!(
             head,
@@ -87,8 +87,8 @@ fn envoy_gets_a_host_that_routes_only_get_of_the_ring_pages() {
             assert_eq!(route["direct_response"]["status"], status);
         }
         let proxied = routes[2..].iter().map(|route| (&route["match"]["path"], &route["route"]["cluster"]));
-        let proxied = Vec::from_iter(proxied.map(|(path, cluster)| (path.clone(), cluster.clone())));
+        let proxied: Vec<_> = proxied.map(|(path, cluster)| (path.clone(), cluster.clone())).collect();
         let pages = rings_and_memberlist().map(|page| (json!(page.path), json!("loki")));
-        assert_eq!(proxied, Vec::from_iter(pages));
+        assert_eq!(proxied, pages.into_iter().collect::<Vec<_>>());
     }
 }

@@ -74,7 +74,7 @@ fn only_accept_tenant_and_authorization_headers_reach_loki() {
     ];
     relay.send("GET /ring", &[&forwarded[..], &dropped[..]].concat());
     let request = upstream.requests().remove(0);
-    let mut names = Vec::from_iter(request.lines().skip(1).map(|line| line.split(':').next().unwrap()));
+    let mut names: Vec<_> = request.lines().skip(1).map(|line| line.split(':').next().unwrap()).collect();
     names.sort_unstable();
     assert_eq!(names, ["accept", "authorization", "host", "user-agent", "x-scope-orgid"]);
     assert!(
@@ -176,7 +176,7 @@ fn stalled_clients_hold_at_most_four_responses() {
         stream.read_exact(&mut start).unwrap();
         (stream, String::from_utf8(start.to_vec()).unwrap())
     };
-    let mut held = Vec::from_iter((0..4).map(|_| open()));
+    let mut held: Vec<_> = (0..4).map(|_| open()).collect();
     assert!(held.iter().all(|(_, start)| start == "HTTP/1.1 200"), "{held:?}");
     assert_eq!(open().1, "HTTP/1.1 503");
     assert_eq!(upstream.requests().len(), 4, "Loki isn't asked for what there is no room for");

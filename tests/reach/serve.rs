@@ -93,7 +93,7 @@ fn the_page_finds_each_loki_on_its_own_server_and_reads_it_without_cors() {
     let link = send_request(&server.address, "GET /cluster", &[host]);
     let (page, pairs) = link.header("location").unwrap().split_once('?').unwrap();
     assert_eq!((link.status, page), (307, "./#/cluster"));
-    let rings = Vec::from_iter(query::decode(pairs).map(|(_, ring)| ring.unwrap()));
+    let rings: Vec<_> = query::decode(pairs).map(|(_, ring)| ring.unwrap()).collect();
     assert_eq!(rings.len(), 2, "{rings:?}");
     for (ring, upstream) in rings.iter().zip(&upstreams) {
         assert!(ringside::cluster::access::address::is_relayed(ring), "{ring}");
@@ -164,7 +164,7 @@ fn a_server_without_a_site_or_with_unsafe_arguments_does_not_start() {
         assert_refuses_to_start(&[&["serve", "--listen", &used_address], arguments].concat(), message);
     }
     assert_refuses_to_start(&["serve", "--site", &site, "--listen", "0.0.0.0:0", loki], "add --expose");
-    let many = Vec::from_iter((0..17).map(|pod| format!("http://loki-{pod}:3100")));
-    let many = Vec::from_iter(many.iter().map(String::as_str));
+    let many: Vec<_> = (0..17).map(|pod| format!("http://loki-{pod}:3100")).collect();
+    let many: Vec<_> = many.iter().map(String::as_str).collect();
     assert_refuses_to_start(&[&["serve", "--site", &site], &many[..]].concat(), "17 are too many");
 }

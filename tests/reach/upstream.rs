@@ -124,7 +124,7 @@ impl RawResponse {
     /// The names of all headers, sorted.
     pub(crate) fn header_names(&self) -> Vec<String> {
         let lines = self.head.lines().skip(1).filter_map(|line| line.split_once(": "));
-        let mut names = Vec::from_iter(lines.map(|(name, _)| name.to_ascii_lowercase()));
+        let mut names: Vec<_> = lines.map(|(name, _)| name.to_ascii_lowercase()).collect();
         names.sort();
         names
     }

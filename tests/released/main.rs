@@ -3,6 +3,7 @@
 
 #![allow(deprecated, reason = "the old names are what is tested")]
 
+#[allow(clippy::too_many_lines, reason = "it is one generated list")]
 mod api;
 
 use std::collections::BTreeSet;

@@ -6,8 +6,8 @@ const NANOS_PER_SECOND: u128 = 1_000_000_000;
 const UNITS: [(&str, u128); 8] = [
     ("ns", 1),
     ("us", 1_000),
-    ("\u{b5}s", 1_000),
-    ("\u{3bc}s", 1_000),
+    ("µs", 1_000),
+    ("μs", 1_000),
     ("ms", 1_000_000),
     ("s", NANOS_PER_SECOND),
     ("m", 60 * NANOS_PER_SECOND),
@@ -71,7 +71,7 @@ pub fn format(duration: Duration) -> String {
     let (unit, name) = match nanos {
         0 => return "0s".to_owned(),
         1..1_000 => (1, "ns"),
-        1_000..1_000_000 => (1_000, "\u{b5}s"),
+        1_000..1_000_000 => (1_000, "µs"),
         1_000_000..NANOS_PER_SECOND => (1_000_000, "ms"),
         _ => (NANOS_PER_SECOND, "s"),
     };

@@ -74,9 +74,12 @@ pub fn format_3g(value: f64) -> String {
     let scientific = format!("{value:.2e}");
     let Some((mantissa, exponent)) = scientific.split_once('e') else { return scientific };
     let exponent: i32 = exponent.parse().unwrap_or(0);
-    let trim = |number: &str| match number.contains('.') {
-        true => number.trim_end_matches('0').trim_end_matches('.').to_owned(),
-        false => number.to_owned(),
+    let trim = |number: &str| {
+        if number.contains('.') {
+            number.trim_end_matches('0').trim_end_matches('.').to_owned()
+        } else {
+            number.to_owned()
+        }
     };
     if !(-4..3).contains(&exponent) {
         let sign = if exponent < 0 { '-' } else { '+' };
@@ -92,11 +95,8 @@ mod tests {
 
     #[test]
     fn quoting_escapes_what_go_escapes() {
-        assert_eq!(quote("a\"b\n\u{e9}\u{1}\\\u{7f}\u{200b}"), r#""a\"b\né\x01\\\x7f\u200b""#);
-        assert_eq!(
-            quote("\u{a0}\u{feff}\u{e000}\u{1f680}\u{301}"),
-            "\"\\u00a0\\ufeff\\ue000\u{1f680}\u{301}\""
-        );
+        assert_eq!(quote("a\"b\né\u{1}\\\u{7f}\u{200b}"), r#""a\"b\né\x01\\\x7f\u200b""#);
+        assert_eq!(quote("\u{a0}\u{feff}\u{e000}🚀\u{301}"), "\"\\u00a0\\ufeff\\ue000🚀\u{301}\"");
         let mut out = String::new();
         append_quote(&mut out, b"\xff\xfeok");
         assert_eq!(out, r#""\xff\xfeok""#);

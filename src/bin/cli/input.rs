@@ -135,10 +135,12 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
         let mut paths = entries.collect::<std::io::Result<Vec<PathBuf>>>()?;
         paths.sort();
         for path in paths {
-            match path.is_dir() {
-                true if depth < MAX_DEPTH => collect_files(&path, depth + 1, files)?,
-                true => {}
-                false => files.push(path),
+            if path.is_dir() {
+                if depth < MAX_DEPTH {
+                    collect_files(&path, depth + 1, files)?
+                }
+            } else {
+                files.push(path)
             }
         }
         Ok(())

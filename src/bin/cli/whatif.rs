@@ -51,9 +51,8 @@ impl WhatifCommand {
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let Some(question) = &self.question else {
             let line = |question: &&ringside::whatif::Question| {
-                let knobs = Vec::from_iter(
-                    question.knobs.iter().map(|knob| format!("{}={}", knob.name, knob.default)),
-                );
+                let knobs: Vec<_> =
+                    question.knobs.iter().map(|knob| format!("{}={}", knob.name, knob.default)).collect();
                 format!("{:20} What if {}\n{:20}   {}\n", question.name, question.title, "", knobs.join(" "))
             };
             return Ok((QUESTIONS.iter().map(line).collect(), CommandOutcome::Healthy));
@@ -83,7 +82,12 @@ impl WhatifCommand {
             for point in &answer.points {
                 let metrics =
                     point.metrics.iter().map(|(name, estimate)| format!("{name} {:.4}", estimate.value));
-                text += &format!("{} {:>6}  {}\n", answer.axis, point.at, Vec::from_iter(metrics).join("  "));
+                text += &format!(
+                    "{} {:>6}  {}\n",
+                    answer.axis,
+                    point.at,
+                    metrics.into_iter().collect::<Vec<_>>().join("  ")
+                );
             }
             format!("{text}\n{}\n", answer.method)
         };
@@ -131,7 +135,7 @@ impl WhatifCommand {
         let threads =
             self.threads.or_else(|| std::thread::available_parallelism().ok()).map_or(1, NonZero::get);
         let result = std::thread::scope(|scope| {
-            let handles = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
+            let handles: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
             handles
                 .into_iter()
                 .try_for_each(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))

@@ -80,8 +80,8 @@ mod tests {
             hash_file_names(&folder).unwrap();
             hash_file_names(&folder).unwrap();
             let names = fs::read_to_string(folder.join("ringside.js")).unwrap();
-            let referenced =
-                Vec::from_iter(names.split([' ', ',']).filter(|word| is_hashed(word)).map(str::to_owned));
+            let referenced: Vec<_> =
+                names.split([' ', ',']).filter(|word| is_hashed(word)).map(str::to_owned).collect();
             assert_eq!(referenced.len(), 2, "{names}");
             assert!(referenced.iter().all(|name| folder.join(name).exists()), "{names}");
             (folder, referenced)

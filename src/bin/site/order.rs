@@ -52,7 +52,7 @@ fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
         }
     }
     let order = order_by_similarity(&bodies);
-    let mut new_indices = Vec::from_iter(0..imported + order.len() as u32);
+    let mut new_indices: Vec<_> = (0..imported + order.len() as u32).collect();
     for (new_index, function) in (imported..).zip(&order) {
         new_indices[imported as usize + function] = new_index;
     }
@@ -74,14 +74,14 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
     let shared = ngrams
         .chunk_by(|a, b| a.0 == b.0)
         .filter(|occurrences| (2..=MAX_NGRAM_FUNCTIONS).contains(&occurrences.len()));
-    let shared = Vec::from_iter(shared);
+    let shared: Vec<_> = shared.into_iter().collect();
     let mut ngrams_of = vec![Vec::new(); bodies.len()];
     for (ngram, occurrences) in shared.iter().enumerate() {
         occurrences.iter().for_each(|(_, function)| ngrams_of[*function].push(ngram));
     }
     // A long function has something in common with everything, so it gets a lower weight.
-    let weights = Vec::from_iter(bodies.iter().map(|body| inverse_power(body.len(), 29)));
-    let (mut scores, mut remaining) = (vec![0.0; bodies.len()], Vec::from_iter(0..bodies.len()));
+    let weights: Vec<_> = bodies.iter().map(|body| inverse_power(body.len(), 29)).collect();
+    let (mut scores, mut remaining) = (vec![0.0; bodies.len()], (0..bodies.len()).collect::<Vec<_>>());
     let (mut order, mut best) = (Vec::new(), 0);
     let (mut position, mut last_seen) = (0.0, vec![f32::MIN; shared.len()]);
     while best < remaining.len() {

@@ -32,7 +32,7 @@ pub(crate) fn pack(dist: &Path) -> Result<(), PackError> {
     let files = list_files(dist)?;
     thread::scope(|scope| {
         let others = files.iter().filter(|file| is_compressible(file) && **file != index);
-        let threads = Vec::from_iter(others.map(|file| scope.spawn(|| compress(file))));
+        let threads: Vec<_> = others.map(|file| scope.spawn(|| compress(file))).collect();
         threads.into_iter().try_for_each(|thread| match thread.join() {
             Ok(result) => result,
             Err(panic) => std::panic::resume_unwind(panic),

@@ -92,7 +92,7 @@ mod tests {
         let (element, types) = (include_str!("../../../public/ringside.js"), STATIC_FILES[1].1);
         let (_, attributes) = element.split_once("observedAttributes = [").unwrap();
         let attributes = attributes.split_once(']').unwrap().0;
-        let attributes = Vec::from_iter(attributes.split('"').skip(1).step_by(2));
+        let attributes: Vec<_> = attributes.split('"').skip(1).step_by(2).collect();
         assert!(attributes.len() > 10, "{attributes:?}");
         for name in attributes {
             assert!(types.contains(&format!("\n  {name}?:")), "no type for the attribute {name}");

@@ -92,7 +92,7 @@ fn find_quote(figure: &Figure, words: &str) -> Option<String> {
     let log = log.view(&LogFilter { text: words.to_owned(), ..LogFilter::default() });
     let lines = (0..log.len()).rev().filter_map(|row| log.line(row)).flat_map(|line| {
         let values = line.line.fields.iter().map(|(_, value)| value);
-        Vec::from_iter(iter::once(&line.line.message).chain(values).map(ToString::to_string))
+        iter::once(&line.line.message).chain(values).map(ToString::to_string).collect::<Vec<_>>()
     });
     let milestones = record.history.milestones.iter().rev().map(|milestone| milestone.text.to_string());
     client_errors.chain(lines).chain(milestones).find(|text| text.contains(words))

@@ -35,7 +35,7 @@ fn render_page(layout: &PageLayout, program: &str, new_values: &str, answer: &Va
     let main = format!(
         "<main class=\"upgrade\" id=\"main\" tabindex=\"-1\" data-site=\"{SITE_PLACEHOLDER}\"{program}>\
          <section class=\"asked\" aria-label=\"Your files\">\
-         <nav class=\"note\" aria-label=\"Questions\"><a href=\"index.html\">What if\u{2026}</a> Before you merge</nav>\
+         <nav class=\"note\" aria-label=\"Questions\"><a href=\"index.html\">What if…</a> Before you merge</nav>\
          <p class=\"lead\">Your values file, and what it is to become</p>\
          {old}{new}\
          <div class=\"part\"><p class=\"assumed\" id=\"assumed\">{assumed}</p><p class=\"error\" role=\"alert\"></p></div>\
@@ -70,7 +70,7 @@ fn render_page(layout: &PageLayout, program: &str, new_values: &str, answer: &Va
         found = part("found"),
     );
     let headline = answer["headline"].as_str().unwrap_or_default();
-    let headline = format!("For example: \u{201c}{headline}\u{201d}");
+    let headline = format!("For example: “{headline}”");
     let head = PageHead {
         file: "plan.html",
         title: "Before you merge: what will this change do to my Loki cluster?",

@@ -48,8 +48,7 @@ pub(crate) fn sidebar_links(current: &str) -> String {
 
 /// The page at `whatif/`: each question with the answer that its page opens with.
 pub(crate) fn index_page(layout: &PageLayout, answers: &BTreeMap<&str, String>) -> String {
-    let mut main =
-        "<main class=\"questions\" id=\"main\" tabindex=\"-1\"><h1>What if\u{2026}</h1>".to_owned();
+    let mut main = "<main class=\"questions\" id=\"main\" tabindex=\"-1\"><h1>What if…</h1>".to_owned();
     for (group, names) in GROUPS {
         let _ = write!(main, "<section><h2>{group}</h2><ul>");
         for name in names {
@@ -79,8 +78,8 @@ mod tests {
 
     #[test]
     fn every_question_is_in_one_group() {
-        let mut grouped = Vec::from_iter(names());
-        let mut all = Vec::from_iter(QUESTIONS.iter().map(|question| question.name).chain([plan::NAME]));
+        let mut grouped: Vec<_> = names().into_iter().collect();
+        let mut all: Vec<_> = QUESTIONS.iter().map(|question| question.name).chain([plan::NAME]).collect();
         grouped.sort_unstable();
         all.sort_unstable();
         assert_eq!(grouped, all);

@@ -109,7 +109,7 @@ fn render_page(
         .map_or(" hidden".to_owned(), |link| format!(" href=\"../#/simulate?{}\"", escape_xml(link)));
     let main = format!(
         "<main class=\"whatif\" id=\"main\" tabindex=\"-1\" data-question=\"{}\" data-site=\"{SITE_PLACEHOLDER}\"{wasm_attrs}>\
-         <nav aria-label=\"Questions\"><h2><a href=\"index.html\">What if\u{2026}</a></h2><ul>{question_links}</ul>\
+         <nav aria-label=\"Questions\"><h2><a href=\"index.html\">What if…</a></h2><ul>{question_links}</ul>\
          <details><summary>What if {}</summary><ul>{question_links}</ul></details></nav>\
          <section><h1 id=\"headline\" aria-live=\"polite\">{}</h1><p class=\"lead\" id=\"detail\">{}</p>\
          <form id=\"knobs\" class=\"knobs\">{knobs}</form><p class=\"error\" role=\"alert\" id=\"refused\"></p>\
@@ -117,7 +117,7 @@ fn render_page(
          aria-label=\"Chart: arrow keys go from group to group\">{}{narrow_svg}</div>\
          <p class=\"note\" id=\"group\" aria-live=\"polite\">{}</p>\
          <p class=\"row actions\"><a class=\"button primary\" id=\"watch\"{link_attribute}>Watch it happen</a>\
-         <button type=\"button\" id=\"keep\">Compare</button><button type=\"button\" id=\"open-share\">Share\u{2026}</button>\
+         <button type=\"button\" id=\"keep\">Compare</button><button type=\"button\" id=\"open-share\">Share…</button>\
          <a class=\"button\" id=\"whole\" href=\"{}.html\">Open in Ringside</a><span class=\"note\" id=\"method\">{}</span></p>\
          <p class=\"row\"><span class=\"note\" role=\"status\" id=\"progress\"></span><button type=\"button\" id=\"stop\" hidden>Stop</button></p>\
          <figure id=\"kept\" hidden></figure>\
@@ -159,7 +159,7 @@ fn render_share_dialog(snippets: &Value) -> String {
         "<dialog id=\"share\" aria-labelledby=\"share-title\" closedby=\"any\">\
          <div class=\"row spread\"><h2 id=\"share-title\">Share this answer</h2><button type=\"button\" value=\"close\">Close</button></div>{}\
          <div class=\"field\"><label for=\"share-theme\">Colours of the frame</label><select id=\"share-theme\"><option value=\"light\">Light</option>\
-         <option value=\"dark\">Dark</option><option value=\"\">As the reader\u{2019}s system</option></select></div>\
+         <option value=\"dark\">Dark</option><option value=\"\">As the reader’s system</option></select></div>\
          <p class=\"note\">The element works where this site lets others read its files (Access-Control-Allow-Origin). The frame always does.</p>\
          <p class=\"row\"><button type=\"button\" value=\"svg\">Save the SVG</button><span class=\"note\" role=\"status\" id=\"shared\"></span></p></dialog>",
         SHARE_FORMATS.map(field).concat()

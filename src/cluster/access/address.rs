@@ -12,7 +12,7 @@ pub enum EndpointError {
     /// can't leak.
     #[error(
         "remove the credentials (a user and password before the @, or a token after the ?): they would end up in \
-         links and recordings. In My cluster, enter them under \u{201c}Options\u{201d}"
+         links and recordings. In My cluster, enter them under “Options”"
     )]
     User,
     /// A scheme other than `http` or `https`.

@@ -148,13 +148,14 @@ pub fn caddy(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippe
 /// A new router in Traefik's dynamic configuration, version 2 or 3.
 pub fn traefik(origin: &Origin, upstream: &Origin, with_auth: bool) -> ProxySnippet {
     let hosts = ALLOWED_HOSTS.map(|host| format!("Host(`{host}`)")).join(" || ");
-    let paths = Vec::from_iter(rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)));
+    let paths: Vec<_> = rings_and_memberlist().map(|page| format!("Path(`{}`)", page.path)).collect();
     let paths = paths.join(" ||\n        ");
-    let headers = match with_auth {
-        true => format!(
+    let headers = if with_auth {
+        format!(
             "        accessControlAllowHeaders: [{ALLOWED_HEADERS}]\n        accessControlMaxAge: {MAX_AGE_SECONDS}\n"
-        ),
-        false => String::new(),
+        )
+    } else {
+        String::new()
     };
     let text = format!(
         "http:\n  routers:\n    ringside:\n      rule: >-\n        ({hosts}) &&\n        (Method(`GET`) || \
@@ -283,15 +284,15 @@ fn nginx_headers(with_auth: bool) -> String {
 /// A regular expression for the allowed request targets: each path in its exact spelling, followed by
 /// `query_regex`.
 fn target_regex() -> String {
-    let paths = Vec::from_iter(rings_and_memberlist().map(|page| page.path)).join("|");
+    let paths = rings_and_memberlist().map(|page| page.path).collect::<Vec<_>>().join("|");
     format!("^({paths}){}$", query_regex())
 }
 
 /// A regular expression for an empty query, or one with harmless parameters (`deleteMessages` is not). Nothing in it
 /// needs escaping inside quotes.
 fn query_regex() -> String {
-    let names = BTreeSet::from_iter(rings_and_memberlist().flat_map(RingPath::parameters).copied());
-    let names = Vec::from_iter(names).join("|");
+    let names: BTreeSet<_> = rings_and_memberlist().flat_map(RingPath::parameters).copied().collect();
+    let names = names.into_iter().collect::<Vec<_>>().join("|");
     format!(r"(\?(({names})=[A-Za-z0-9/%._-]*(&|$))*)?")
 }
 

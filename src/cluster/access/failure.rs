@@ -131,8 +131,7 @@ impl FetchFailure {
         match self {
             Self::Unreachable => "Nothing answers at this address.".to_owned(),
             Self::CorsMissing => {
-                "The server answers, but the browser doesn\u{2019}t let this page read the response."
-                    .to_owned()
+                "The server answers, but the browser doesn’t let this page read the response.".to_owned()
             }
             Self::PreflightRefused => {
                 "The server allows this page to read, but not with the headers you entered.".to_owned()
@@ -141,9 +140,7 @@ impl FetchFailure {
                 "This page was loaded over https, so the browser blocks requests to plain http addresses."
                     .to_owned()
             }
-            Self::LocalNetwork => {
-                "The browser doesn\u{2019}t let this page reach your local network.".to_owned()
-            }
+            Self::LocalNetwork => "The browser doesn’t let this page reach your local network.".to_owned(),
             Self::Login(status) => format!("The server requires a login ({status})."),
             Self::NotFound => "There is no ring page at this path (404).".to_owned(),
             Self::Server(status @ 502..=504) => {
@@ -172,7 +169,7 @@ impl FetchFailure {
         let is_local = is_local_address(&request.address);
         match self {
             Self::Unreachable if is_local => {
-                "Nothing listens there, a firewall is in the way, or the browser doesn\u{2019}t let this page reach private \
+                "Nothing listens there, a firewall is in the way, or the browser doesn’t let this page reach private \
                  addresses. Does curl work from a terminal on this machine?"
                     .to_owned()
             }
@@ -200,12 +197,12 @@ impl FetchFailure {
             }
             Self::LocalNetwork => {
                 "Browsers ask for permission before a public page may reach private addresses. Allow it in the \
-                 site's settings (\u{201c}local network access\u{201d}), or host this page inside your network."
+                 site's settings (“local network access”), or host this page inside your network."
                     .to_owned()
             }
             Self::Login(_) => {
                 "A gateway or proxy in front of Loki requires a user or a token. Enter it under \
-                 \u{201c}Options\u{201d}; it is kept only in this page's memory. Loki itself never requires one for a ring \
+                 “Options”; it is kept only in this page's memory. Loki itself never requires one for a ring \
                  page."
                     .to_owned()
             }

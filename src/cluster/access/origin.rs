@@ -186,7 +186,7 @@ mod tests {
             ("https://docs..example", Host(text("docs..example"))),
             ("https://-docs.example", Host(text("-docs.example"))),
             ("https://*.example", Host(text("*.example"))),
-            ("https://b\u{fc}cher.example", Host(text("b\u{fc}cher.example"))),
+            ("https://bücher.example", Host(text("bücher.example"))),
             ("https://127.1", Host(text("127.1"))),
             ("https://0x7f000001", Host(text("0x7f000001"))),
             ("https://::1", Host(text(""))),

@@ -18,7 +18,7 @@ pub(crate) fn rendered_text(page: &str) -> Cow<'_, str> {
 /// The rows of the table whose first column is `first_header`, and the text after the table.
 pub(crate) fn parse_table<'t>(text: &'t str, first_header: &str) -> Option<(Vec<TableRow<'t>>, &'t str)> {
     let (headers, mut rest) = find_header_line(text, first_header)?;
-    let headers = Vec::from_iter(headers.split('\t').map(str::trim));
+    let headers: Vec<_> = headers.split('\t').map(str::trim).collect();
     let mut rows = Vec::new();
     while let Some((row, after)) = rest.split_once('\n').or((!rest.is_empty()).then_some((rest, "")))
         && row.contains('\t')

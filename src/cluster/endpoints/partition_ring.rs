@@ -30,9 +30,10 @@ pub fn try_parse(text: &str) -> Option<Result<Vec<Partition>, PageError>> {
         // A quick check, so that large rings are not parsed twice.
         let start = text.get(..64).unwrap_or(text);
         let (_, after) = start.split_once("\"partitions\"")?;
-        let parsed = match after.trim_start_matches([':', ' ', '\n', '\r', '\t']).starts_with('{') {
-            true => json::parse::<StoredRing>(text).map(StoredRing::into_partitions),
-            false => json::parse::<PageJson>(text).map(|page| page.partitions.0),
+        let parsed = if after.trim_start_matches([':', ' ', '\n', '\r', '\t']).starts_with('{') {
+            json::parse::<StoredRing>(text).map(StoredRing::into_partitions)
+        } else {
+            json::parse::<PageJson>(text).map(|page| page.partitions.0)
         };
         parsed.map_err(|error| to_page_error(text, error))
     } else {
@@ -55,7 +56,7 @@ struct UniquePartitions(Vec<Partition>);
 impl<'de> Deserialize<'de> for UniquePartitions {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let OrNull(partitions) = OrNull::<Vec<Partition>>::deserialize(deserializer)?;
-        let mut ids = Vec::from_iter(partitions.iter().map(|partition| partition.id));
+        let mut ids: Vec<_> = partitions.iter().map(|partition| partition.id).collect();
         ids.sort_unstable();
         match ids.windows(2).find(|pair| pair[0] == pair[1]) {
             Some(pair) => Err(D::Error::custom(format!("partition {} is in the list twice", pair[0]))),
@@ -199,7 +200,7 @@ impl StoredRing {
             };
             (id, partition)
         };
-        let mut partitions = BTreeMap::from_iter(self.partitions.into_iter().map(to_partition));
+        let mut partitions: BTreeMap<_, _> = self.partitions.into_iter().map(to_partition).collect();
         partitions.retain(|_, partition| partition.state != PartitionState::Deleted);
         for (name, StoredOwner { owned_partition: id, .. }) in
             self.owners.0.into_iter().filter(|(_, owner)| owner.state != OWNER_DELETED)
@@ -214,7 +215,7 @@ impl StoredRing {
 /// Parses the page's text as a browser shows it. Each owner is on its own line.
 fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
     let (headers, rest) = page_text::find_header_line(text, "Partition ID")?;
-    let headers = Vec::from_iter(headers.split('\t').map(str::trim));
+    let headers: Vec<_> = headers.split('\t').map(str::trim).collect();
     let tokens = page_text::parse_tokens(rest, &["Partition: ", "Instance: "]);
     let starts_row = |line: &str| {
         let mut cells = line.split('\t').map(str::trim);
@@ -232,7 +233,7 @@ fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
     let parse_row = |row: &String| {
         let cells = TableRow::from_iter(headers.iter().copied().zip(row.split('\t').map(str::trim)));
         let cell = |name: &str| cells.get(name).copied().unwrap_or_default();
-        let owners = Vec::from_iter(cell("Owners").split_whitespace().map(str::to_owned));
+        let owners: Vec<_> = cell("Owners").split_whitespace().map(str::to_owned).collect();
         Some(Partition {
             id: cell("Partition ID").parse().ok()?,
             state: state_from_name(cell("State"))?,
@@ -297,7 +298,7 @@ mod tests {
             )
         });
         assert_eq!(
-            Vec::from_iter(summaries),
+            summaries.into_iter().collect::<Vec<_>>(),
             [
                 (0, "Active", 1_787_205_613, false, 2),
                 (1, "Pending", 1_787_391_002, false, 1),
@@ -323,7 +324,7 @@ mod tests {
         assert_eq!(partitions[0].owners(), ["ingester-zone-a-0", "ingester-zone-b-0"]);
         assert_eq!(partitions[1].owner_ids, None);
         let tokens = partitions.iter().map(|partition| (partition.tokens.len(), partition.tokens[1]));
-        assert_eq!(Vec::from_iter(tokens), [(512, 8_388_608), (512, 12_582_912)]);
+        assert_eq!(tokens.into_iter().collect::<Vec<_>>(), [(512, 8_388_608), (512, 12_582_912)]);
     }
 
     #[test]
@@ -337,7 +338,7 @@ mod tests {
     fn the_first_releases_wrote_states_by_name() {
         let page = r#"{"partitions":[{"id":0,"state":"PartitionActive","owner_ids":["ingester-0"]},{"id":1,"state":"PartitionInactive","owner_ids":null}]}"#;
         let partitions = parse(page).unwrap();
-        assert_eq!(Vec::from_iter(partitions.iter().map(Partition::is_active)), [true, false]);
+        assert_eq!(partitions.iter().map(Partition::is_active).collect::<Vec<_>>(), [true, false]);
         assert_eq!(partitions[0].owner_ids.as_deref(), Some(&["ingester-0".to_owned()][..]));
     }
 

@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn no_path_is_listed_twice_and_none_needs_quoting() {
-        let paths = Vec::from_iter(all().map(|page| page.path));
+        let paths: Vec<_> = all().map(|page| page.path).into_iter().collect();
         for (index, path) in paths.iter().enumerate() {
             assert!(!paths[..index].contains(path), "{path}");
             assert!(path.starts_with('/') && path.bytes().all(|b| matches!(b, b'a'..=b'z' | b'/' | b'-')));

@@ -83,13 +83,15 @@ impl<'t> SavedResponse<'t> {
             let status = text.lines().next().filter(|line| line.starts_with(KUBECTL_ERROR_PREFIX));
             Self { name, request: None, host: None, status, body: strip_prompt(text), headers: "" }
         };
-        let offset = match text.starts_with("HTTP/") {
-            true => 0,
-            false if text.starts_with('#') => match text.find("\nHTTP/") {
+        let offset = if text.starts_with("HTTP/") {
+            0
+        } else if text.starts_with('#') {
+            match text.find("\nHTTP/") {
                 Some(offset) => offset + 1,
                 None => return body_only(),
-            },
-            false => return body_only(),
+            }
+        } else {
+            return body_only();
         };
         let (before, response) = text.split_at(offset);
         let parts = response.split_once("\n\n").or_else(|| response.split_once("\r\n\r\n"));
@@ -162,9 +164,14 @@ mod tests {
         assert_eq!(count(&with_request.repeat(3)), 3);
         let curl = "HTTP/1.1 200 OK\r\nDate: x\r\n\r\n{\"a\":{\"b\":1}}";
         let ready = "HTTP/1.1 503 Service Unavailable\r\n\r\nIngester not ready: x\n";
-        assert_eq!(Vec::from_iter(split_responses(&format!("{curl}{ready}{curl}"))), [curl, ready, curl]);
         assert_eq!(
-            Vec::from_iter(split_responses("{\"a\":[{},{}]}\n{\"b\":1}# HELP x\nx{a=\"b\"} 1\n# HELP y\n"))
+            split_responses(&format!("{curl}{ready}{curl}")).into_iter().collect::<Vec<_>>(),
+            [curl, ready, curl]
+        );
+        assert_eq!(
+            split_responses("{\"a\":[{},{}]}\n{\"b\":1}# HELP x\nx{a=\"b\"} 1\n# HELP y\n")
+                .into_iter()
+                .collect::<Vec<_>>()
                 .len(),
             3
         );
@@ -194,7 +201,8 @@ mod tests {
         assert_eq!((named.name, named.body, named.is_ok()), (Some("loki-1"), "{\"a\":1}", true));
         for heading in ["== loki-1 ==", "# loki-1", "loki-1:", "--- loki-1"] {
             let pages = format!("{heading}\n{{\"a\":1}}{heading}\n{{\"a\":2}}\n");
-            let names = Vec::from_iter(split_responses(&pages).map(|page| SavedResponse::parse(page).name));
+            let names: Vec<_> =
+                split_responses(&pages).map(|page| SavedResponse::parse(page).name).into_iter().collect();
             assert_eq!(names, [Some("loki-1"); 2], "{heading}");
         }
         let failed = SavedResponse::parse(

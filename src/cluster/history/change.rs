@@ -81,13 +81,13 @@ impl fmt::Display for ChangeKind {
         match self {
             Self::Joined(state) => write!(f, "joined the ring as {state}"),
             Self::Left(state) => write!(f, "left the ring; it was {state}"),
-            Self::State { from, to } => write!(f, "{from} \u{2192} {to}"),
+            Self::State { from, to } => write!(f, "{from} → {to}"),
             Self::Tokens { from: 0, to, .. } => write!(f, "has {to} tokens"),
             Self::Tokens { from, to, kept } => {
                 write!(f, "tokens: {from} before, {to} now, {kept} of them the same")
             }
-            Self::Address { from, to } => write!(f, "address {from} \u{2192} {to}"),
-            Self::Zone { from, to } => write!(f, "zone \"{from}\" \u{2192} \"{to}\""),
+            Self::Address { from, to } => write!(f, "address {from} → {to}"),
+            Self::Zone { from, to } => write!(f, "zone \"{from}\" → \"{to}\""),
             Self::Registered => f.write_str("registered again"),
             Self::ReadOnly(true) => f.write_str("is read-only now"),
             Self::ReadOnly(false) => f.write_str("is no longer read-only"),

@@ -90,7 +90,7 @@ fn polling_a_large_ring_costs_no_tokens_and_stays_bounded() {
     for second in 0..2_000 {
         let entries = ids.iter().map(|id| (&**id, "ACTIVE", 1000 + second, &*tokens));
         let page = if second < 3 {
-            page(1000 + second, &Vec::from_iter(entries))
+            page(1000 + second, &entries.into_iter().collect::<Vec<_>>())
         } else {
             let mut page = history.latest().unwrap().to_page();
             page.desc.ingesters.values_mut().for_each(|instance| instance.timestamp += 1);

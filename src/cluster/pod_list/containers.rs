@@ -24,7 +24,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     };
     // The name is the last column, or the first one with Compose.
     let is_name_last = headers.last().is_some_and(|header| *header == "NAMES");
-    let rows = Vec::from_iter(lines.map_while(|line| parse_row(line, is_name_last)));
+    let rows: Vec<_> = lines.map_while(|line| parse_row(line, is_name_last)).collect();
     // Podman shows fully qualified image names.
     let is_podman = || rows.iter().any(|(image, _)| image.starts_with("docker.io/"));
     let tool =

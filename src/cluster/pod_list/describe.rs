@@ -109,7 +109,7 @@ impl DescribeParser {
         // An init container that has completed is both terminated and ready.
         let containers =
             containers.into_iter().filter(|container| !(container.is_down && container.is_ready));
-        let containers = Vec::from_iter(containers);
+        let containers: Vec<_> = containers.into_iter().collect();
         termination::apply_container_states(pod, &containers);
     }
 }
@@ -137,7 +137,7 @@ mod tests {
             pod("loki-3", "Running", killed),
         ];
         let pods = parse(&descriptions.concat()).unwrap();
-        let summaries = Vec::from_iter(pods.iter().map(|pod| (&*pod.name, pod.is_down.as_deref())));
+        let summaries: Vec<_> = pods.iter().map(|pod| (&*pod.name, pod.is_down.as_deref())).collect();
         assert_eq!(
             summaries,
             [("loki-1", Some("OOMKilled")), ("loki-2", Some("Error with exit code 1")), ("loki-3", None)]

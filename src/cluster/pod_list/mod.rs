@@ -10,10 +10,6 @@ mod termination;
 
 pub use pod::ListedPod;
 
-/// The suffix that version 0.1.0 appended to the reason for a pod that isn't running.
-#[deprecated = "a `ListedPod` says whether it is down"]
-pub const NOT_RUNNING: &str = ", says Kubernetes";
-
 /// A list or a description must begin within this many lines. The command may precede it.
 const MAX_PREAMBLE_LINES: usize = 5;
 

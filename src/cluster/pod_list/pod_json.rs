@@ -108,7 +108,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 
 fn to_listed_pod(Pod { metadata, status, .. }: Pod) -> ListedPod {
     let unfinished_init = status.init_container_statuses.into_iter().filter(|init| !init.ready);
-    let containers = Vec::from_iter(unfinished_init.chain(status.container_statuses).map(to_container));
+    let containers: Vec<_> = unfinished_init.chain(status.container_statuses).map(to_container).collect();
     let phase = if status.reason.is_empty() { status.phase } else { status.reason };
     let mut pod = ListedPod {
         name: metadata.name,

@@ -17,7 +17,7 @@ struct Columns {
 
 impl Columns {
     fn from_header(line: &str) -> Option<Self> {
-        let headers = Vec::from_iter(line.split_whitespace());
+        let headers: Vec<_> = line.split_whitespace().collect();
         let index_of = |title: &str| headers.iter().position(|header| *header == title);
         let (name, ready) = (index_of("NAME")?, index_of("READY")?);
         // Deployments and other resources also have READY, but not followed by STATUS.
@@ -30,7 +30,7 @@ impl Columns {
 
     /// Infers the columns from a row when there is no header: `logs loki-0 1/1 Running 0 5d`.
     fn from_row(line: &str) -> Option<Self> {
-        let cells = Vec::from_iter(line.split_whitespace().take(5));
+        let cells: Vec<_> = line.split_whitespace().take(5).collect();
         let ready = cells.iter().position(|cell| parse_ready(cell).is_some())?;
         cells.get(ready + 1)?.chars().next().filter(char::is_ascii_uppercase)?;
         cells.get(ready + 2)?.parse::<u32>().ok()?;
@@ -72,7 +72,7 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 /// Parses a row. `None` if the line isn't a row; `Some(None)` for a pod that has completed its work.
 #[expect(clippy::option_option, reason = "no row, no pod that matters, a pod")]
 fn parse_row(line: &str, columns: Columns, platform: &Platform) -> Option<Option<ListedPod>> {
-    let cells = Vec::from_iter(line.split_whitespace());
+    let cells: Vec<_> = line.split_whitespace().collect();
     let (ready, total) = parse_ready(cells.get(columns.ready)?)?;
     let status = *cells.get(columns.ready + 1)?;
     let restarts = cells.get(columns.ready + 2).copied().unwrap_or_default();
@@ -125,8 +125,8 @@ mod tests {
             ("loki-1", Some("CrashLoopBackOff"), Some("10.0.0.2")),
             ("loki-2", None, None),
         ];
-        assert_eq!(Vec::from_iter(summaries), expected);
-        assert_eq!(Vec::from_iter(pods.iter().map(|pod| pod.is_unready)), [false, false, true]);
+        assert_eq!(summaries.into_iter().collect::<Vec<_>>(), expected);
+        assert_eq!(pods.iter().map(|pod| pod.is_unready).collect::<Vec<_>>(), [false, false, true]);
     }
 
     #[test]
@@ -134,7 +134,10 @@ mod tests {
         let list =
             "$ kubectl get pods | grep loki\nloki-0 0/1 Init:0/1 0 5d\nloki-1 1/2 Running 1 (5m ago) 5d\n";
         let pods = parse(list).unwrap();
-        assert_eq!(Vec::from_iter(pods.iter().map(|pod| pod.is_down.as_deref())), [Some("Init:0/1"), None]);
+        assert_eq!(
+            pods.iter().map(|pod| pod.is_down.as_deref()).collect::<Vec<_>>(),
+            [Some("Init:0/1"), None]
+        );
         assert_eq!(pods[1].restarted.as_deref(), Some("5m"));
         assert_eq!(parse("loki-0 1/1 running well\n"), None);
     }

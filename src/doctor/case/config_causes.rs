@@ -1,8 +1,9 @@
 //! Links the cause of a log incident to the config setting that is responsible for it.
 
 use crate::doctor::config::{ConfigReport, ConfigValue, Severity};
+use crate::doctor::finding::Urgency;
 use crate::doctor::logs::catalogue::Catalogue;
-use crate::doctor::logs::{ConfigClue, Incident, LogReport, Verdict};
+use crate::doctor::logs::{ConfigClue, Incident, LogReport};
 
 /// What a config adds to an incident: the cause, a check and a fix.
 struct ConfigExplanation {
@@ -13,7 +14,7 @@ struct ConfigExplanation {
 
 /// If the log needs action, adds to its first incident where in the configs the cause is.
 pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
-    let needs_action = report.verdict == Verdict::Act;
+    let needs_action = report.verdict == Urgency::Act;
     let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
     let explanation = explain_shared_limit(incident, configs)
         .or_else(|| explain_in_memory_ring(incident, configs))

@@ -9,8 +9,6 @@ use crate::base::go::duration;
 use crate::base::text::plain_plural;
 use crate::base::time::{WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
-/// A contradiction has the same form as a finding in a single config.
-pub use crate::doctor::config::ConfigFinding as Contradiction;
 use crate::doctor::config::{
     ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport, Severity, finding,
 };
@@ -65,7 +63,7 @@ pub(crate) fn comparable_configs(configs: &[NamedConfigReport]) -> Vec<NamedConf
     let is_sibling = |part: &NamedConfigReport| matches!(part.examined.flavour, ConfigFlavour::Sibling(_));
     let are_all_siblings = configs.iter().all(is_sibling);
     let relevant = configs.iter().filter(|part| are_all_siblings || !is_sibling(part));
-    let relevant = Vec::from_iter(relevant.take(MAX_CONFIGS));
+    let relevant: Vec<_> = relevant.take(MAX_CONFIGS).collect();
     relevant.iter().map(|part| (&part.examined, (relevant.len() > 1).then_some(part.name.as_str()))).collect()
 }
 
@@ -200,7 +198,7 @@ fn check_heartbeat_period(
     };
     let active = page.desc.ingesters.iter().filter(|(id, _)| page.shown_state(id) == DisplayedState::ACTIVE);
     let ages = active.filter_map(|(_, instance)| now.since(WallTime::from_unix_secs(instance.timestamp)));
-    let ages = Vec::from_iter(ages);
+    let ages: Vec<_> = ages.into_iter().collect();
     let (oldest, youngest) = (ages.iter().max()?, ages.iter().min()?);
     // Gossip takes a few seconds, and timestamps are whole seconds.
     let slack = Duration::from_secs(5);
@@ -247,7 +245,7 @@ fn check_joined_pods(
     RingObservation { page, .. }: RingObservation<'_>,
     log: &LogFacts,
 ) -> Option<ConfigFinding> {
-    let ids = Vec::from_iter(page.desc.ingesters.iter().map(|(id, _)| &**id));
+    let ids: Vec<_> = page.desc.ingesters.iter().map(|(id, _)| &**id).collect();
     if ids.is_empty() {
         return None;
     }

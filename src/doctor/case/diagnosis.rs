@@ -35,7 +35,7 @@ pub(crate) fn check_all(
     // Differences between config files are findings of their own and affect the verdict. Contradictions with
     // a ring or a log don't: the ring's own findings already use these configs, and a log may be older than a
     // label.
-    let named = Vec::from_iter(configs.iter().map(|part| (part.name.as_str(), &part.examined)));
+    let named: Vec<_> = configs.iter().map(|part| (part.name.as_str(), &part.examined)).collect();
     let mut contradictions = config::compare(&named);
     // If configs are the only input, findings that only need a check also affect the verdict.
     let min_severity = if processes.is_empty() && log.is_none() { Severity::Look } else { Severity::Act };

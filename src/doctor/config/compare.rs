@@ -29,7 +29,7 @@ const UNIQUE_SETTINGS: [(&str, &str, bool); 6] = [
 /// compares all pairs, because there may be hundreds of files.
 pub fn compare(files: &[(&str, &ConfigReport)]) -> Vec<ConfigFinding> {
     let files = files.iter().filter(|(_, report)| !matches!(report.flavour, ConfigFlavour::Sibling(_)));
-    let files = Vec::from_iter(files.copied());
+    let files: Vec<_> = files.copied().collect();
     let mut findings = Vec::<ConfigFinding>::new();
     let mismatches = cross_file_rules().map(|rule| find_mismatch(rule, &files));
     for finding in mismatches
@@ -116,10 +116,13 @@ fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> 
         let host = member.rsplit('+').next().unwrap_or_default().split(':').next().unwrap_or_default();
         host.trim_matches('"').replace(|c: char| c.is_ascii_digit(), "")
     };
-    let lists = Vec::from_iter(files.iter().filter_map(|(name, file)| {
-        let list = &file.get(JOIN_MEMBERS_KEY).filter(|setting| setting.is_explicit())?.value;
-        Some((name, list, list.as_list().filter(|members| !members.is_empty())?))
-    }));
+    let lists: Vec<_> = files
+        .iter()
+        .filter_map(|(name, file)| {
+            let list = &file.get(JOIN_MEMBERS_KEY).filter(|setting| setting.is_explicit())?.value;
+            Some((name, list, list.as_list().filter(|members| !members.is_empty())?))
+        })
+        .collect();
     let mut lists_by_pattern = BTreeMap::<String, Vec<usize>>::new();
     for (index, (.., members)) in lists.iter().enumerate() {
         members
@@ -149,7 +152,7 @@ fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     let timings = files
         .iter()
         .filter_map(|(name, file)| Some((name, duration(file, PERIOD_KEY), duration(file, TIMEOUT_KEY)?)));
-    let timings = Vec::from_iter(timings);
+    let timings: Vec<_> = timings.into_iter().collect();
     // Compares the longest period with the shortest timeout. If both come from one file, uses the second
     // shortest timeout.
     let shortest = timings.iter().min_by_key(|(.., timeout)| *timeout)?;
@@ -173,8 +176,8 @@ mod tests {
     use crate::doctor::config::examine;
 
     fn triggered_rules(texts: &[&str]) -> Vec<&'static str> {
-        let files = Vec::from_iter(texts.iter().map(|text| examine(text).unwrap()));
-        let named = Vec::from_iter(files.iter().map(|file| ("a.yaml", file)));
+        let files: Vec<_> = texts.iter().map(|text| examine(text).unwrap()).collect();
+        let named: Vec<_> = files.iter().map(|file| ("a.yaml", file)).collect();
         compare(&named).into_iter().map(|finding| finding.rule).collect()
     }
 

@@ -156,9 +156,10 @@ impl Resolver<'_, '_> {
         self.push("deploymentMode", mode, origin(topology.mode_line), "from the chart");
         for pods in &topology.pods {
             let count = pods.count.map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64));
-            let note = match pods.name == "ingester" && topology.has_zones {
-                true => "from the chart; a third of them in each of 3 zones",
-                false => "from the chart",
+            let note = if pods.name == "ingester" && topology.has_zones {
+                "from the chart; a third of them in each of 3 zones"
+            } else {
+                "from the chart"
             };
             self.push(&format!("{}.replicas", pods.name), count, origin(pods.line), note);
         }
@@ -218,18 +219,14 @@ impl Resolver<'_, '_> {
         let values = addresses.map(|key| self.get(key).map(|entry| entry.value.clone()));
         let origin =
             ValueOrigin::Derived { from: "no frontend or scheduler address is set".into(), line: None };
-        match () {
-            () if values.contains(&Some(ConfigValue::Unknown)) => {
-                self.override_default(
-                    "query_scheduler.use_scheduler_ring",
-                    ConfigValue::Unknown,
-                    ValueOrigin::Default,
-                );
-            }
-            () if values.iter().flatten().all(ConfigValue::is_empty) => {
-                self.override_default("query_scheduler.use_scheduler_ring", ConfigValue::Bool(true), origin);
-            }
-            () => {}
+        if values.contains(&Some(ConfigValue::Unknown)) {
+            self.override_default(
+                "query_scheduler.use_scheduler_ring",
+                ConfigValue::Unknown,
+                ValueOrigin::Default,
+            );
+        } else if values.iter().flatten().all(ConfigValue::is_empty) {
+            self.override_default("query_scheduler.use_scheduler_ring", ConfigValue::Bool(true), origin);
         }
     }
 
@@ -271,9 +268,8 @@ impl Resolver<'_, '_> {
         let settings = resolve_ring
             .settings()
             .map(|setting| (format!("{}.{}", resolve_ring.path, setting.name), setting));
-        let settings = Vec::from_iter(
-            settings.map(|(key, setting)| (self.explicit_value(&key, setting.kind), key, setting)),
-        );
+        let settings: Vec<_> =
+            settings.map(|(key, setting)| (self.explicit_value(&key, setting.kind), key, setting)).collect();
         let is_unconfigured = settings.iter().all(|(explicit, ..)| explicit.is_none());
         for (explicit, key, setting) in settings {
             let fixed_value = FIXED_RING_VALUES.iter().find(|(fixed_key, _)| *fixed_key == key);

@@ -65,7 +65,7 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
         (findings, result) if findings.is_empty() => result,
         (mut findings, Ok(mut report)) => {
             findings.append(&mut report.findings);
-            Ok(ConfigReport { findings: findings, ..report })
+            Ok(ConfigReport { findings, ..report })
         }
         (findings, Err(_)) => Ok(ConfigReport { findings, ..unknown_config_report()? }),
     }
@@ -76,7 +76,7 @@ pub fn set(text: &str, key: &str, value: &str) -> Option<Fix> {
     let file = ConfigFile::parse(text).ok()?;
     let path = if file.at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
     let editor = Editor { text, tree: &file.tree };
-    let edit = editor.set(file.root, &Vec::from_iter(path.split('.')), value)?;
+    let edit = editor.set(file.root, &path.split('.').collect::<Vec<_>>(), value)?;
     Fix::new(text, vec![edit])
 }
 

@@ -158,7 +158,8 @@ mod tests {
     #[test]
     fn a_built_in_wrong_name_leads_to_a_key_that_exists() {
         let nested = SECTIONS.iter().flat_map(|section| section.names());
-        let valid_keys = BTreeSet::from_iter(nested.chain(KVSTORE_KEYS).chain(KEYS.sections.iter().copied()));
+        let valid_keys: BTreeSet<_> =
+            nested.chain(KVSTORE_KEYS).chain(KEYS.sections.iter().copied()).collect();
         for (wrong_name, key) in &KEYS.misnamed {
             assert!(valid_keys.contains(key), "`misnamed`: {wrong_name} leads to {key}, which is no key");
             assert!(!valid_keys.contains(wrong_name), "`misnamed`: {wrong_name} is a key itself");

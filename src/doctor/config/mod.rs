@@ -56,9 +56,9 @@ pub enum ConfigFlavour {
 impl ConfigFlavour {
     pub fn title(self) -> String {
         match self {
-            Self::Loki => "Loki\u{2019}s configuration".to_owned(),
+            Self::Loki => "Loki’s configuration".to_owned(),
             Self::Helm => "Values of the Helm chart".to_owned(),
-            Self::Sibling(product) => format!("{}\u{2019}s configuration", product.name()),
+            Self::Sibling(product) => format!("{}’s configuration", product.name()),
         }
     }
 }

@@ -60,10 +60,8 @@ pub fn scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsError> {
     options.check()?;
     builder.assumptions.extend(match &builder.defaulted_keys[..] {
         [] => None,
-        [key] => Some(format!("{key} isn\u{2019}t set, so it has its default.")),
-        keys => {
-            Some(format!("These keys aren\u{2019}t set, so they have their defaults: {}.", format_list(keys)))
-        }
+        [key] => Some(format!("{key} isn’t set, so it has its default.")),
+        keys => Some(format!("These keys aren’t set, so they have their defaults: {}.", format_list(keys))),
     });
     let (assumed, left_out) = (builder.assumptions, builder.omissions);
     let scenario = Scenario {
@@ -213,7 +211,7 @@ impl<'a> ScenarioBuilder<'a> {
                     let differs =
                         *value != ConfigValue::Unknown && *value != ConfigValue::from_default(setting);
                     if differs {
-                        self.omissions.push(format!("{key} ({value}) isn\u{2019}t modelled."));
+                        self.omissions.push(format!("{key} ({value}) isn’t modelled."));
                     }
                 }
                 _ => {}
@@ -230,12 +228,12 @@ impl<'a> ScenarioBuilder<'a> {
     fn apply_join_members(&mut self, options: &mut Options) {
         let Some(members) = self.value("memberlist.join_members").as_list() else {
             self.assumptions
-                .push(format!("join_members is dns+{GOSSIP_SERVICE}:7946, because it isn\u{2019}t set."));
+                .push(format!("join_members is dns+{GOSSIP_SERVICE}:7946, because it isn’t set."));
             options.memberlist.join_members = vec![format!("dns+{GOSSIP_SERVICE}:7946")];
             return;
         };
         options.dns.service = GOSSIP_SERVICE.into();
-        let addresses = Vec::from_iter(members.iter().filter_map(|member| member_ip(member)));
+        let addresses: Vec<_> = members.iter().filter_map(|member| member_ip(member)).collect();
         let are_consecutive =
             addresses.windows(2).all(|pair| u32::from(pair[1]) == u32::from(pair[0]).wrapping_add(1));
         let count = options.groups.first().map_or(0, |group| group.count);
@@ -258,7 +256,7 @@ impl<'a> ScenarioBuilder<'a> {
                 member.split_once('+').map_or(("", member.as_str()), |(lookup, rest)| (lookup, rest));
             if lookup.starts_with("dnssrv") {
                 self.omissions.push(format!(
-                    "{}: SRV records aren\u{2019}t modelled, so the addresses of the name are used.",
+                    "{}: SRV records aren’t modelled, so the addresses of the name are used.",
                     display_value(member)
                 ));
             }
@@ -298,8 +296,7 @@ impl<'a> ScenarioBuilder<'a> {
         let others = rings.iter().filter(|ring| self.value(&ring.key("kvstore.store")).as_text() != store);
         let others = others.map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
         if !others.is_empty() {
-            self.omissions
-                .push(format!("Rings in other stores ({others}): all use the ingesters\u{2019} store."));
+            self.omissions.push(format!("Rings in other stores ({others}): all use the ingesters’ store."));
         }
     }
 
@@ -398,7 +395,7 @@ impl<'a> ScenarioBuilder<'a> {
         let configured = self.report.topology.as_ref().and_then(|topology| topology.publish_not_ready);
         configured.unwrap_or_else(|| {
             let assumption =
-                "The service lists pods before they are ready (publishNotReadyAddresses), because it isn\u{2019}t set.";
+                "The service lists pods before they are ready (publishNotReadyAddresses), because it isn’t set.";
             self.assumptions.push(assumption.into());
             true
         })

@@ -158,7 +158,7 @@ impl fmt::Display for ConfigValue {
             Self::Text(text) if text.is_empty() => f.write_str("\"\""),
             Self::Text(text) => f.write_str(&display_value(text)),
             Self::List(items) => {
-                let items = Vec::from_iter(items.iter().map(|item| without_password(item)));
+                let items: Vec<_> = items.iter().map(|item| without_password(item)).collect();
                 write!(f, "[{}]", truncate(&items.join(", ")))
             }
         }

@@ -223,7 +223,7 @@ impl Headline {
     pub(super) fn from_sentences(parts: impl IntoIterator<Item = String>) -> Self {
         let mut parts = parts.into_iter();
         let summary = parts.next().unwrap_or_default();
-        Self::new(summary, &Vec::from_iter(parts).join(" "))
+        Self::new(summary, &parts.collect::<Vec<_>>().join(" "))
     }
 
     /// Splits a headline's text into the summary and the consequences.
@@ -375,7 +375,7 @@ mod tests {
 
     #[test]
     fn headline_splits_after_its_summary_even_if_that_quotes_a_full_stop() {
-        let summary = "loki-1 exits: \u{201c}no disk. No luck\u{201d}.";
+        let summary = "loki-1 exits: “no disk. No luck”.";
         let headline = Headline::new(summary, "Pushes fail.");
         let mut finding = Finding::new("exit", Verdict::Act, headline, "", NextStep::default());
         finding.append_consequence("Queries work.");

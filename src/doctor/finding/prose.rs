@@ -31,7 +31,7 @@ pub fn commands(text: &str) -> Vec<&str> {
         TextSpan::Code(code) => Some(code),
         TextSpan::Words(_) => None,
     });
-    code.filter(|code| !code.contains('\u{2026}') && PROGRAMS.iter().any(|prefix| code.starts_with(prefix)))
+    code.filter(|code| !code.contains('…') && PROGRAMS.iter().any(|prefix| code.starts_with(prefix)))
         .collect()
 }
 
@@ -51,10 +51,8 @@ pub fn passages(text: &str) -> Vec<Passage<'_>> {
         let mut lead_in = before.trim_end_matches([' ', '(']).to_owned();
         let after = after.trim_start_matches(')');
         rest = after.trim_start_matches(['?', '.', ',', ';', ':']).trim_start();
-        match lead_in.ends_with(|last: char| last.is_alphanumeric() || last == '`') {
-            true if after.starts_with('?') => lead_in.push('?'),
-            true => lead_in.push(':'),
-            false => {}
+        if lead_in.ends_with(|last: char| last.is_alphanumeric() || last == '`') {
+            if after.starts_with('?') { lead_in.push('?') } else { lead_in.push(':') }
         }
         passages.push(Passage { words: lead_in, command: Some(command) });
     }
@@ -69,9 +67,12 @@ pub fn passages(text: &str) -> Vec<Passage<'_>> {
 pub fn parse_sources(source: &str) -> Vec<TextSpan<'_>> {
     let parts = source.split("; ").filter(|part| !part.is_empty());
     parts
-        .map(|part| match part.starts_with("https://") && !part.contains(char::is_whitespace) {
-            true => TextSpan::Code(part),
-            false => TextSpan::Words(part),
+        .map(|part| {
+            if part.starts_with("https://") && !part.contains(char::is_whitespace) {
+                TextSpan::Code(part)
+            } else {
+                TextSpan::Words(part)
+            }
         })
         .collect()
 }
@@ -93,7 +94,7 @@ mod tests {
 
     #[test]
     fn only_whole_commands_can_be_run() {
-        let text = "Run `kubectl get pods`, not `joining` or `kubectl exec \u{2026} nslookup`.";
+        let text = "Run `kubectl get pods`, not `joining` or `kubectl exec … nslookup`.";
         assert_eq!(commands(text), ["kubectl get pods"]);
     }
 

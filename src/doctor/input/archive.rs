@@ -94,12 +94,16 @@ pub fn unpack(bytes: &[u8]) -> Result<Vec<ArchivedFile>, UnpackError> {
 
 fn unpack_at_most(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>, UnpackError> {
     let mut files = FileCollector { files: Vec::new(), remaining_bytes: max_bytes };
-    match () {
-        () if bytes.len() > max_bytes => return Err(UnpackError::TooLarge),
-        () if bytes.starts_with(ZIP_MAGIC) => unpack_zip(bytes, &mut files)?,
-        () if is_tar(bytes) => unpack_tar(Cursor::new(bytes), &mut files)?,
-        () if bytes.starts_with(GZIP_MAGIC) => unpack_tar(MultiGzDecoder::new(bytes), &mut files)?,
-        () => unpack_dump(&String::from_utf8_lossy(bytes), &mut files)?,
+    if bytes.len() > max_bytes {
+        return Err(UnpackError::TooLarge);
+    } else if bytes.starts_with(ZIP_MAGIC) {
+        unpack_zip(bytes, &mut files)?
+    } else if is_tar(bytes) {
+        unpack_tar(Cursor::new(bytes), &mut files)?
+    } else if bytes.starts_with(GZIP_MAGIC) {
+        unpack_tar(MultiGzDecoder::new(bytes), &mut files)?
+    } else {
+        unpack_dump(&String::from_utf8_lossy(bytes), &mut files)?
     }
     Ok(files.files)
 }
@@ -160,7 +164,7 @@ fn unpack_zip(bytes: &[u8], files: &mut FileCollector) -> Result<(), UnpackError
         match entry.compression_method() {
             CompressionMethod::STORE => files.add(&name, content.data())?,
             CompressionMethod::DEFLATE => files.add(&name, DeflateDecoder::new(content.data()))?,
-            _ => return Err(damaged(format!("{name} is compressed in a way that I can\u{2019}t read"))),
+            _ => return Err(damaged(format!("{name} is compressed in a way that I can’t read"))),
         }
     }
     Ok(())

@@ -138,11 +138,13 @@ fn identify_text(bytes: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
         // This also catches a config with a mistake, however it is quoted or indented.
         Err(_) => config::has_section(text),
     });
-    Ok(match () {
-        () if is_config => InputKind::Config,
+    Ok(if is_config {
+        InputKind::Config
+    } else if is_non_log_json(head) {
         // The page parser gives the best error message for malformed JSON.
-        () if is_non_log_json(head) => InputKind::Page,
-        () => InputKind::Log,
+        InputKind::Page
+    } else {
+        InputKind::Log
     })
 }
 
@@ -190,10 +192,11 @@ fn is_single_page(head: &str) -> bool {
         let is_log_or_config = has_log_line(saved.body) || has_config_section(saved.body);
         return !saved.is_ok() || !is_log_or_config;
     }
-    match saved.body.starts_with('{') {
+    if saved.body.starts_with('{') {
         // A JSON log has one object per line, and none of them is a page.
-        true => PAGE_KEYS.iter().any(|key| saved.body.contains(key)) && !has_log_line(saved.body),
-        false => metrics::parse(saved.body).is_some(),
+        PAGE_KEYS.iter().any(|key| saved.body.contains(key)) && !has_log_line(saved.body)
+    } else {
+        metrics::parse(saved.body).is_some()
     }
 }
 

@@ -24,7 +24,7 @@ pub enum UnsupportedInput {
     #[error("this is a simulated cluster: open it in the simulator, or with `ringside run`")]
     Simulation,
     /// A saved What if query or its result.
-    #[error("this is a question of \u{201c}What if\u{201d}: `ringside whatif` answers it again")]
+    #[error("this is a question of “What if”: `ringside whatif` answers it again")]
     Whatif,
     /// The exported numbers of a simulated run or of "What if".
     #[error(
@@ -36,7 +36,7 @@ pub enum UnsupportedInput {
     #[error("this is a report that Ringside wrote: give it the logs and pages that the report rests on")]
     Report,
     #[error(
-        "this is a diff: \u{201c}Before you merge\u{201d} in What if, or `ringside plan`, says what the change does to a cluster"
+        "this is a diff: “Before you merge” in What if, or `ringside plan`, says what the change does to a cluster"
     )]
     Diff,
     #[error(
@@ -85,17 +85,22 @@ pub fn detect(text: &[u8], is_whole: bool) -> Option<UnsupportedInput> {
     }
     let first_line = text.lines().next().unwrap_or_default();
     let is_svg = text.starts_with("<svg") || text.starts_with("<?xml") && text.contains("<svg");
-    match () {
-        () if is_svg => Some(UnsupportedInput::Binary("a picture")),
-        () if archive::is_kubernetes_list(text) => Some(UnsupportedInput::Listed),
-        () if text.starts_with('{') => detect_json_object(text),
-        () if text.starts_with("[{\"agreeing\":") || first_line.starts_with("seconds,agreeing,") => {
-            Some(UnsupportedInput::Numbers)
-        }
-        () if first_line.ends_with(",metric,value,low,high,runs") => Some(UnsupportedInput::Numbers),
-        () if is_report_heading(first_line) => Some(UnsupportedInput::Report),
-        () if is_diff(text) => Some(UnsupportedInput::Diff),
-        () => None,
+    if is_svg {
+        Some(UnsupportedInput::Binary("a picture"))
+    } else if archive::is_kubernetes_list(text) {
+        Some(UnsupportedInput::Listed)
+    } else if text.starts_with('{') {
+        detect_json_object(text)
+    } else if text.starts_with("[{\"agreeing\":") || first_line.starts_with("seconds,agreeing,") {
+        Some(UnsupportedInput::Numbers)
+    } else if first_line.ends_with(",metric,value,low,high,runs") {
+        Some(UnsupportedInput::Numbers)
+    } else if is_report_heading(first_line) {
+        Some(UnsupportedInput::Report)
+    } else if is_diff(text) {
+        Some(UnsupportedInput::Diff)
+    } else {
+        None
     }
 }
 
@@ -104,17 +109,14 @@ fn detect_json_object(text: &str) -> Option<UnsupportedInput> {
     let has_key = |key: &str| keys.contains(&key);
     let is_numeric_result =
         || ["\"matrix\"", "\"scalar\"", "\"vector\""].iter().any(|kind| text.contains(kind));
-    match () {
-        () if has_key("ringside") || has_key("name") && has_key("until") => {
-            Some(UnsupportedInput::Simulation)
-        }
-        () if has_key("experiment") || has_key("name") && has_key("settings") => {
-            Some(UnsupportedInput::Whatif)
-        }
-        () if has_key("status") && text.contains("\"resultType\"") && is_numeric_result() => {
-            Some(UnsupportedInput::Query)
-        }
-        () => None,
+    if has_key("ringside") || has_key("name") && has_key("until") {
+        Some(UnsupportedInput::Simulation)
+    } else if has_key("experiment") || has_key("name") && has_key("settings") {
+        Some(UnsupportedInput::Whatif)
+    } else if has_key("status") && text.contains("\"resultType\"") && is_numeric_result() {
+        Some(UnsupportedInput::Query)
+    } else {
+        None
     }
 }
 
@@ -192,17 +194,15 @@ mod tests {
             "whatever its length"
         );
         assert_eq!(detect_whole(b"\x89PNG\r\n\x1a\n\0\0"), Some(UnsupportedInput::Binary("a PNG picture")));
-        let noise =
-            Vec::from_iter((0..4_000_u32).map(|index| (index.wrapping_mul(2_654_435_761) >> 24) as u8));
+        let noise: Vec<_> =
+            (0..4_000_u32).map(|index| (index.wrapping_mul(2_654_435_761) >> 24) as u8).collect();
         assert_eq!(detect_whole(noise), Some(UnsupportedInput::Binary("binary data")));
     }
 
     #[test]
     fn accents_colour_codes_and_leading_zeros_are_still_text() {
         let gap = [&[0; 9_000][..], b"level=info msg=x\n"].concat();
-        for text in
-            [&gap[..], &[0; 9_000], b"\x1b[31mlevel=error\x1b[0m msg=x", "b\u{fc}rgerb\u{fc}ro".as_bytes()]
-        {
+        for text in [&gap[..], &[0; 9_000], b"\x1b[31mlevel=error\x1b[0m msg=x", "bürgerbüro".as_bytes()] {
             assert_eq!(detect_whole(text), None);
         }
         assert_eq!(detect_whole("# Act on this: now\n"), None);

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use super::analysis::{LineObserver, LogAnalysis, ObservedLine};
 use super::catalogue::Catalogue;
-use super::model::{LogReport, Verdict};
+use super::model::LogReport;
 use super::parse::stream::FileStream;
 use super::report::incidents;
 use super::report::incidents::LogSummary;
+use crate::doctor::finding::Urgency;
 
 /// Reads logs as they arrive. Memory use does not grow with the input.
 pub struct LogDecoder<'o> {
@@ -18,15 +19,15 @@ pub struct LogDecoder<'o> {
 /// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LineVerdicts {
-    by_group: BTreeMap<u32, Verdict>,
+    by_group: BTreeMap<u32, Urgency>,
     /// The verdict on each entry's latest group. It is used for duplicate lines, and for lines whose group
     /// was evicted.
-    by_entry: BTreeMap<u32, Verdict>,
+    by_entry: BTreeMap<u32, Urgency>,
 }
 
 impl LineVerdicts {
     /// Returns the verdict on a line, considering everything before and after it.
-    pub fn for_line(&self, line: ObservedLine) -> Verdict {
+    pub fn for_line(&self, line: ObservedLine) -> Urgency {
         let group_verdict = line.group.and_then(|group| self.by_group.get(&group));
         group_verdict.or_else(|| self.by_entry.get(&line.entry?)).copied().unwrap_or_default()
     }

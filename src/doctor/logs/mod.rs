@@ -21,7 +21,7 @@ pub(super) use analysis::process::strip_random_suffix;
 pub use decoder::{LineVerdicts, LogDecoder};
 pub use model::{
     ConfigClue, EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, LogTotals, LoggedFailure,
-    Omissions, PeerCount, RecentFailure, RelatedLines, UnknownLine, Verdict,
+    Omissions, PeerCount, RecentFailure, RelatedLines, UnknownLine,
 };
 pub(super) use parse::fields::cluster_label;
 pub(super) use report::wording::EARLIER_PREFIX;

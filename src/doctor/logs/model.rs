@@ -5,15 +5,13 @@ use serde::{Deserialize, Serialize};
 use super::timestamp::LogTime;
 use crate::base::text;
 use crate::cluster::platform::Platform;
-/// The verdict on a log, an incident or a line.
-pub use crate::doctor::finding::Urgency as Verdict;
-use crate::doctor::finding::{Headline, format_follow_up};
+use crate::doctor::finding::{Headline, Urgency, format_follow_up};
 
 /// The result for one or more logs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct LogReport {
-    /// The verdict of the most urgent incident. If none is worse than harmless, [`Verdict::NothingFound`].
-    pub verdict: Verdict,
+    /// The verdict of the most urgent incident. If none is worse than harmless, [`Urgency::NothingFound`].
+    pub verdict: Urgency,
     /// The result in a sentence.
     pub headline: String,
     /// The length in bytes of the part of `headline` that says what is wrong. The rest describes the
@@ -54,7 +52,7 @@ impl LogReport {
 
     /// Returns what to do after the first step; empty if nothing has to be done.
     pub fn fix(&self) -> &str {
-        self.incidents.first().filter(|_| self.verdict == Verdict::Act).map_or("", |first| &first.fix)
+        self.incidents.first().filter(|_| self.verdict == Urgency::Act).map_or("", |first| &first.fix)
     }
 
     /// Joins the reason, what to do after the first step, and what not to do.
@@ -91,7 +89,7 @@ pub enum LoggedFailure {
 pub struct Incident {
     /// The ID of the catalogue entry or of the inferred cause.
     pub id: String,
-    pub verdict: Verdict,
+    pub verdict: Urgency,
     /// What the lines mean, in a few words. An inferred cause has a whole sentence.
     pub title: String,
     /// Whether the title is a whole sentence that already names the pods and the time.

@@ -86,11 +86,9 @@ pub(super) fn add_log_finding(
     };
     let (explanation, warning, mut repeats) = match (past_verdict, awaiting_rings) {
         (Some(Verdict::Healthy), _) if have_recovered => {
-            ("That\u{2019}s over: these ingesters are back.", None, Vec::new())
+            ("That’s over: these ingesters are back.", None, Vec::new())
         }
-        (Some(Verdict::Healthy), _) => {
-            ("That\u{2019}s over: all ingesters are in one ring now.", None, Vec::new())
-        }
+        (Some(Verdict::Healthy), _) => ("That’s over: all ingesters are in one ring now.", None, Vec::new()),
         (_, Some(incident)) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
         (_, None) => (report.why.as_str(), report.avoid.as_ref(), repeated_parts(report.verdict)),
     };

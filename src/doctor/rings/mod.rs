@@ -203,10 +203,13 @@ impl<'w> RingDiagnosis<'w> {
         }
         let platform = detect_platform(overview.processes, log);
         let sources_text = describe_sources(&overview, &platform, log, config_count);
-        let findings = Vec::from_iter(findings.into_iter().map(|finding| {
-            let scenario = finding.scenario.clone().or_else(|| scenarios::for_finding(&finding));
-            Finding { scenario, ..finding.localize_commands(&platform) }
-        }));
+        let findings: Vec<_> = findings
+            .into_iter()
+            .map(|finding| {
+                let scenario = finding.scenario.clone().or_else(|| scenarios::for_finding(&finding));
+                Finding { scenario, ..finding.localize_commands(&platform) }
+            })
+            .collect();
         let Some(Finding { verdict, what, since, .. }) = findings.first() else {
             return ClusterDiagnosis {
                 verdict: Verdict::CantTell,
@@ -317,7 +320,7 @@ fn describe_sources(
     let (processes, pod_names) = (overview.processes, PodNames::new(overview));
     let list_names = |predicate: &dyn Fn(&ProcessEvidence) -> bool| {
         let matching = processes.iter().filter(|process| predicate(process));
-        format_short_list(&Vec::from_iter(matching.map(|process| pod_names.resolve(&process.name))), 5)
+        format_short_list(&matching.map(|process| pod_names.resolve(&process.name)).collect::<Vec<_>>(), 5)
     };
     let (responding, unresponsive) = (
         list_names(&|process| process.pages().is_some()),
@@ -325,7 +328,7 @@ fn describe_sources(
     );
     let mut sources = Vec::new();
     if !responding.is_empty() {
-        let all_pages = Vec::from_iter(processes.iter().filter_map(ProcessEvidence::pages));
+        let all_pages: Vec<_> = processes.iter().filter_map(ProcessEvidence::pages).collect();
         let are_rings = all_pages.iter().all(|pages| pages.ring.is_some() || !pages.others.is_empty());
         let ring_prefix = if are_rings { "ring " } else { "" };
         let page = if all_pages.len() == 1 { "page" } else { "pages" };
@@ -351,11 +354,11 @@ fn describe_sources(
     // Names come last: "1 log and the ring pages of a and b".
     sources.reverse();
     match (sources.is_empty(), unresponsive.is_empty()) {
-        (true, true) => "This input doesn\u{2019}t show the state of any ingester.".into(),
-        (true, false) => format!("{unresponsive} didn\u{2019}t respond."),
+        (true, true) => "This input doesn’t show the state of any ingester.".into(),
+        (true, false) => format!("{unresponsive} didn’t respond."),
         (false, true) => format!("Based on {}.", format_list(&sources)),
         (false, false) => {
-            format!("Based on {}. {unresponsive} didn\u{2019}t respond.", format_list(&sources))
+            format!("Based on {}. {unresponsive} didn’t respond.", format_list(&sources))
         }
     }
 }

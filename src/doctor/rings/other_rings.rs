@@ -143,10 +143,9 @@ impl<'w> AuxiliaryRingView<'w> {
         let loss = join_sentences([loss.as_str(), if self.is_failing { "" } else { spared.as_str() }]);
         let (healthy, unhealthy) = (self.ids(true), self.ids(false));
         let next_step = match unhealthy.first() {
-            Some(id) => NextStep::with_command(
-                format!("See why {id} isn\u{2019}t coming back"),
-                describe_pod_command(id),
-            ),
+            Some(id) => {
+                NextStep::with_command(format!("See why {id} isn’t coming back"), describe_pod_command(id))
+            }
             None => NextStep::default(),
         };
         let new_finding = |verdict, headline: Headline, explanation: String| {
@@ -168,7 +167,7 @@ impl<'w> AuxiliaryRingView<'w> {
                 None => new_finding(
                     Verdict::Act,
                     format!("No {one} is in the ring, according to {}.", self.process_name).into(),
-                    format!("None has registered, or this process hasn\u{2019}t heard of any. {loss}"),
+                    format!("None has registered, or this process hasn’t heard of any. {loss}"),
                 ),
             };
         }
@@ -279,7 +278,7 @@ impl<'w> AuxiliaryRingView<'w> {
                     || format!("{requirement}, but there {} only {remaining}", is_or_are(remaining));
                 match remaining.checked_sub(needed) {
                     None if affects_some_tenants && factor == 1 => {
-                        let message = "Each tenant has only 1 index gateway. For some tenants it\u{2019}s down, so their queries for \
+                        let message = "Each tenant has only 1 index gateway. For some tenants it’s down, so their queries for \
                                     stored logs fail.";
                         Some((Verdict::Act, message.to_owned()))
                     }
@@ -300,7 +299,7 @@ impl<'w> AuxiliaryRingView<'w> {
             }
             RingKind::Ruler if failing > 0.0 => {
                 let share = format_short_percent(failing);
-                Some((Verdict::Wait, format!("{share} of the rule groups aren\u{2019}t evaluated.")))
+                Some((Verdict::Wait, format!("{share} of the rule groups aren’t evaluated.")))
             }
             RingKind::PatternIngester if failing > 0.0 => Some((
                 Verdict::Act,
@@ -358,7 +357,7 @@ mod tests {
                 token + 2_000_000_000
             )
         };
-        let shards = Vec::from_iter(rows.iter().map(shard)).join(",");
+        let shards = rows.iter().map(shard).collect::<Vec<_>>().join(",");
         format!(
             "### request\nGET {path} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 200 OK\n\n{{\"shards\":[{shards}],\"now\":{now}}}\n"
         )

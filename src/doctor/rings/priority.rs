@@ -12,7 +12,7 @@ pub(super) fn ranked_findings(overview: &ClusterEvidence<'_>) -> Vec<Finding> {
             .into_iter()
             .collect();
     }
-    let mut findings = Vec::from_iter(overview.clock_findings());
+    let mut findings: Vec<_> = overview.clock_findings().collect();
     let duplicate_id = overview.duplicate_instance_id();
     let has_duplicate_id = duplicate_id.is_some();
     findings.extend(duplicate_id);

@@ -36,7 +36,7 @@ impl ClusterEvidence<'_> {
     /// Whether there are several zones, and it isn't known whether zone awareness is on.
     pub(super) fn zones_may_matter(&self) -> bool {
         let zones = self.views.iter().flat_map(|view| view.page.zones());
-        !self.assumptions.is_awareness_known && BTreeSet::from_iter(zones).len() > 1
+        !self.assumptions.is_awareness_known && zones.into_iter().collect::<BTreeSet<_>>().len() > 1
     }
 
     /// Reports losses whose effect depends on zone awareness, if that setting is unknown.
@@ -80,7 +80,7 @@ impl ClusterEvidence<'_> {
                     Availability::Works => format!("Pushes fail for {share}, but queries work."),
                 }
             }
-            _ => format!("If zone awareness is on, {aware_text}. If it\u{2019}s off, {unaware_text}."),
+            _ => format!("If zone awareness is on, {aware_text}. If it’s off, {unaware_text}."),
         };
         let finding = Finding::new(
             "zones-or-not",
@@ -112,12 +112,12 @@ impl ClusterEvidence<'_> {
                 format!("queries fail, and pushes fail for {share}")
             }
             _ => format!(
-                "what works depends on zone awareness. If it\u{2019}s on, {}. If it\u{2019}s off, {}",
+                "what works depends on zone awareness. If it’s on, {}. If it’s off, {}",
                 describe_requests(aware),
                 describe_requests(unaware)
             ),
         };
-        let lost = Vec::from_iter(down.iter().chain(&maybe_down).copied());
+        let lost: Vec<_> = down.iter().chain(&maybe_down).copied().collect();
         let finding = Finding::new(
             "zones-or-not",
             Verdict::Act,
@@ -166,7 +166,7 @@ impl ClusterEvidence<'_> {
             Some((first, last)) if unverified.len() > 1 => {
                 format!("There are no ring pages from {first} or {last}")
             }
-            _ => format!("There\u{2019}s no ring page from {ids}"),
+            _ => format!("There’s no ring page from {ids}"),
         };
         let (down, unresponsive) = missing.into_iter().partition::<Vec<_>, _>(|instance| instance.is_down());
         let leaving_note =
@@ -240,9 +240,9 @@ fn single_ingester_finding(instance: &InstanceEvidence, process: Option<&Process
         Verdict::CantTell,
         Headline::new(
             format!("{} is the only ingester.", instance.id),
-            "That\u{2019}s fine with replication_factor 1. With 3, all pushes and queries fail.",
+            "That’s fine with replication_factor 1. With 3, all pushes and queries fail.",
         ),
-        "A ring page doesn\u{2019}t show the replication factor.",
+        "A ring page doesn’t show the replication factor.",
         NextStep::with_command(
             "See the replication factor",
             format!("{} | grep replication_factor", fetch_page_command(process, "config", "")),

@@ -83,7 +83,7 @@ pub(super) fn requests_at_risk(outcome: &RequestOutcome, both: &'static str) -> 
 
 /// `aren't responding`
 pub(super) const fn not_responding_text(count: usize) -> &'static str {
-    if count == 1 { "isn\u{2019}t responding" } else { "aren\u{2019}t responding" }
+    if count == 1 { "isn’t responding" } else { "aren’t responding" }
 }
 
 /// The caveat that follows a count of live instances. `noun` is the singular for an instance.
@@ -96,7 +96,7 @@ pub(super) fn staleness_caveat(count: usize, noun: &str) -> String {
 }
 
 pub(super) fn format_names(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
-    format_short_list(&Vec::from_iter(names), MAX_NAMES)
+    format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMES)
 }
 
 /// Returns `id` if it is safe in a shell command, and a placeholder otherwise.

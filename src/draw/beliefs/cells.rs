@@ -128,9 +128,10 @@ impl BeliefMatrix {
         let end = Point::new(origin.x + grid.total_width() - 1.5, origin.y + grid.cell_height - 1.5);
         scene.layer_at(hatch_layer).hatch(origin, end, 7.0, false);
         let status = snapshot.nodes.get(observer as usize).map_or("", node_status);
-        let text = match snapshot.beliefs.only_newest {
-            true => "no page yet".to_owned(),
-            false => format!("{status}: no view"),
+        let text = if snapshot.beliefs.only_newest {
+            "no page yet".to_owned()
+        } else {
+            format!("{status}: no view")
         };
         if grid.cell_height >= super::MIN_LABELLED_SIZE
             && grid.total_width() > text.len() as f64 * CHAR_WIDTH + 16.0
@@ -171,9 +172,9 @@ impl BeliefMatrix {
         }
         let member = match belief.member {
             Some(MemberState::Suspect) => "?",
-            Some(MemberState::Dead) => "\u{2715}",
-            Some(MemberState::Left) => "\u{2012}",
-            Some(MemberState::Alive) if is_highlighted(codes[1]) => "\u{25cf}",
+            Some(MemberState::Dead) => "✕",
+            Some(MemberState::Left) => "‒",
+            Some(MemberState::Alive) if is_highlighted(codes[1]) => "●",
             Some(MemberState::Alive) | None => return,
         };
         draw_symbol(Point::new(at.x + width * 0.73, at.y + height * 0.72), codes[1], member);

@@ -224,10 +224,12 @@ impl Grid {
             height.clamp(0.0, MAX_CELL_HEIGHT)
         };
         let has_horizontal_labels = cell_width_for(left) >= name_width + 4.0;
-        let top = match has_horizontal_labels {
-            true => 26.0,
-            false if cell_width_for(left) < MIN_LABELLED_SIZE => 24.0,
-            false => (name_width + 12.0).min(size.height * 0.3),
+        let top = if has_horizontal_labels {
+            26.0
+        } else if cell_width_for(left) < MIN_LABELLED_SIZE {
+            24.0
+        } else {
+            (name_width + 12.0).min(size.height * 0.3)
         };
         let (mut width, mut height) = (cell_width_for(left), cell_height_for(top));
         let has_labels = height >= MIN_LABELLED_SIZE && (width >= MIN_LABELLED_SIZE || is_flat);

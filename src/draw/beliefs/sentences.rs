@@ -88,9 +88,10 @@ pub fn describe(snapshot: &Snapshot, cell: BeliefCell) -> String {
     };
     let subject = snapshot.name(cell.subject);
     let Some(&belief) = row.and_then(|row| row.get(cell.subject as usize)) else {
-        return match snapshot.beliefs.only_newest {
-            true => format!("{observer_name} has not sent its ring yet"),
-            false => format!("{observer_name} is not running, so it has no view"),
+        return if snapshot.beliefs.only_newest {
+            format!("{observer_name} has not sent its ring yet")
+        } else {
+            format!("{observer_name} is not running, so it has no view")
         };
     };
     let ring = match belief.ring {
@@ -108,7 +109,7 @@ pub fn describe(snapshot: &Snapshot, cell: BeliefCell) -> String {
 fn format_observers(snapshot: &Snapshot, observers: &[u32]) -> String {
     match observers.len() {
         0..=MAX_NAMED_OBSERVERS => {
-            format_list(&Vec::from_iter(observers.iter().map(|node| snapshot.name(*node))))
+            format_list(&observers.iter().map(|node| snapshot.name(*node)).collect::<Vec<_>>())
         }
         count => format!("{count} nodes"),
     }

@@ -56,7 +56,7 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
         snapshot.nodes.push(Node::from_name(id.map_or(&source.name, |id| id)));
     }
     let others = newest.iter().filter(|newest| !source_ids.contains(&Some(&newest.id)));
-    let mut others = Vec::from_iter(others.map(|newest| &newest.id));
+    let mut others: Vec<_> = others.map(|newest| &newest.id).collect();
     others.sort_by(|a, b| natural_cmp(a, b));
     snapshot.nodes.extend(others.into_iter().map(Node::from_name));
 
@@ -160,7 +160,7 @@ pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snap
         }
         last = Some(frame);
     }
-    let names = Vec::from_iter(names);
+    let names: Vec<_> = names.into_iter().collect();
     history.lanes = vec![Lane::default(); names.len()];
     let mut has_appeared = vec![false; names.len()];
     for frame in source.history.frames() {
@@ -186,14 +186,19 @@ pub fn timeline(sources: &[&Source], source_index: usize, at: WallTime) -> (Snap
     for name in &names {
         snapshot.nodes.push(Node::from_name(name));
     }
-    let mut milestones =
-        Vec::from_iter(source.history.changes().rev().take(MAX_MILESTONES).map(|change| Milestone {
+    let mut milestones: Vec<_> = source
+        .history
+        .changes()
+        .rev()
+        .take(MAX_MILESTONES)
+        .map(|change| Milestone {
             at: to_instant(start, change.at),
             node: names.binary_search(&&change.id).ok().map(|index| index as u32),
             is_fault: change.what.is_problem(),
             text: milestone_text(&change.id, &change.what).into(),
             ..Milestone::default()
-        }));
+        })
+        .collect();
     milestones.reverse();
     milestones.extend(source.history.failures().map(|miss| Milestone {
         at: to_instant(start, miss.at),
@@ -247,7 +252,12 @@ mod tests {
             source("reader", &[(100, &[("loki-1", "ACTIVE", 99)])]),
         ];
         let mut snapshot = Snapshot::default();
-        fill_beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(100), TIMEOUT, &mut snapshot);
+        fill_beliefs(
+            &sources.iter().collect::<Vec<_>>(),
+            WallTime::from_unix_secs(100),
+            TIMEOUT,
+            &mut snapshot,
+        );
         let names: Vec<&str> = snapshot.nodes.iter().map(|node| &*node.name).collect();
         assert_eq!(names, ["loki-1", "reader", "loki-2"]);
         let ring = |row: &[Belief]| row.iter().map(|belief| belief.ring).collect::<Vec<_>>();
@@ -263,7 +273,12 @@ mod tests {
         let sources =
             [source("a", &[(100, &[("x", "ACTIVE", 50)])]), source("b", &[(115, &[("x", "UNHEALTHY", 50)])])];
         let mut snapshot = Snapshot::default();
-        fill_beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(115), TIMEOUT, &mut snapshot);
+        fill_beliefs(
+            &sources.iter().collect::<Vec<_>>(),
+            WallTime::from_unix_secs(115),
+            TIMEOUT,
+            &mut snapshot,
+        );
         assert_eq!(snapshot.beliefs.row(1).unwrap()[2].ring, Some(DisplayedState::Unhealthy));
     }
 
@@ -271,7 +286,12 @@ mod tests {
     fn a_source_has_no_row_before_its_first_response() {
         let sources = [source("a", &[(100, &[("x", "ACTIVE", 99)])]), source("b", &[(200, &[])])];
         let mut snapshot = Snapshot::default();
-        fill_beliefs(&Vec::from_iter(&sources), WallTime::from_unix_secs(150), TIMEOUT, &mut snapshot);
+        fill_beliefs(
+            &sources.iter().collect::<Vec<_>>(),
+            WallTime::from_unix_secs(150),
+            TIMEOUT,
+            &mut snapshot,
+        );
         assert!(snapshot.beliefs.row(0).is_some() && snapshot.beliefs.row(1).is_none());
     }
 
@@ -283,7 +303,8 @@ mod tests {
             (110, &[("b", "ACTIVE", 109), ("c", "PENDING", 109)]),
         ];
         let sources = [source("pod", &pages)];
-        let (snapshot, history) = timeline(&Vec::from_iter(&sources), 0, WallTime::from_unix_secs(110));
+        let (snapshot, history) =
+            timeline(&sources.iter().collect::<Vec<_>>(), 0, WallTime::from_unix_secs(110));
         assert_eq!(snapshot.nodes.iter().map(|node| &*node.name).collect::<Vec<_>>(), ["a", "b", "c"]);
         let at = |lane: usize, second: u64| {
             history.lanes[lane].phase_at(Instant::from_nanos(second * 1_000_000_000))
@@ -293,6 +314,9 @@ mod tests {
         assert_eq!([at(2, 5), at(2, 10)], [Phase::Waiting, Phase::Pending]);
         let texts: Vec<&str> = history.milestones.iter().map(|milestone| &*milestone.text).collect();
         assert_eq!(texts, ["a UNHEALTHY", "b ACTIVE", "a left", "c joined"]);
-        assert_eq!(timeline(&Vec::from_iter(&sources), 7, WallTime::from_unix_secs(1)).1.lanes.len(), 0);
+        assert_eq!(
+            timeline(&sources.iter().collect::<Vec<_>>(), 7, WallTime::from_unix_secs(1)).1.lanes.len(),
+            0
+        );
     }
 }

@@ -64,7 +64,7 @@ impl PartitionsView {
             .iter()
             .filter(|segment| segment.is_unreadable)
             .map(|segment| segment.id.to_string());
-        let unreadable = Vec::from_iter(unreadable);
+        let unreadable: Vec<_> = unreadable.into_iter().collect();
         let count = plural(self.segments.len() as u64, "partition");
         let mut readers = self.segments.iter().flat_map(|segment| &segment.readers);
         match unreadable.len() {
@@ -84,7 +84,7 @@ impl PartitionsView {
     /// A text alternative for the diagram, with a sentence for each partition.
     pub fn descriptions(&self) -> Vec<String> {
         let describe = |segment: &Segment| {
-            let names = Vec::from_iter(segment.readers.iter().map(PartitionReader::to_string));
+            let names: Vec<_> = segment.readers.iter().map(PartitionReader::to_string).collect();
             let owners = match names.len() {
                 0 => "it has no owner".to_owned(),
                 1 => format!("its owner is {}", names[0]),
@@ -150,9 +150,8 @@ impl PartitionsView {
 
     /// Draws owners that can answer as filled discs, and the others as empty discs with a red rim.
     fn paint_owners(&self, layout: &Layout, scene: &mut Scene) {
-        let names = Vec::from_iter(
-            self.segments.iter().flat_map(|segment| &segment.readers).map(|reader| &*reader.id),
-        );
+        let names: Vec<_> =
+            self.segments.iter().flat_map(|segment| &segment.readers).map(|reader| &*reader.id).collect();
         let mut names = short_names(&names).into_iter();
         for (index, segment) in self.segments.iter().enumerate() {
             let role = self.role(index);
@@ -301,7 +300,7 @@ mod tests {
             (name, InstanceDesc { timestamp, ..InstanceDesc::default() })
         };
         let ring = Ring::new(&(0..count).flat_map(names).map(entry).collect(), RingConfig::default());
-        PartitionsView::new(&Vec::from_iter((0..count).map(partition)), Some((&ring, now)))
+        PartitionsView::new(&(0..count).map(partition).collect::<Vec<_>>(), Some((&ring, now)))
     }
 
     fn render(view: &PartitionsView) -> Scene {

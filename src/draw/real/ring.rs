@@ -85,7 +85,7 @@ impl RealRingDiagram {
 
     fn update_tokens(&mut self) {
         let (instances, topology) = (self.ring.instances(), self.ring.topology());
-        let mut order = Vec::from_iter(0..instances.len() as u32);
+        let mut order: Vec<_> = (0..instances.len() as u32).collect();
         let sort_key = |instance: &u32| (topology.zone_of(*instance), &*instances[*instance as usize].0);
         order.sort_by(|a, b| RingView::cmp_display_order(sort_key(a), sort_key(b)));
         let mut display_indices = vec![0; order.len()];
@@ -105,8 +105,8 @@ impl RealRingDiagram {
     fn assign_colours(&mut self) {
         let instances = self.ring.instances();
         self.colours.retain(|id, _| self.ring.index_of(id).is_some());
-        let used = BTreeSet::from_iter(self.colours.values().copied());
-        let mut new_ids = Vec::from_iter(instances.iter().map(|(id, _)| id));
+        let used: BTreeSet<_> = self.colours.values().copied().collect();
+        let mut new_ids: Vec<_> = instances.iter().map(|(id, _)| id).collect();
         new_ids.retain(|id| !self.colours.contains_key(*id));
         new_ids.sort_by(|a, b| natural_cmp(a, b));
         let free = (0..).filter(|index| !used.contains(index));
@@ -297,7 +297,7 @@ mod tests {
                 zone: Arc::from(if zones > 1 { format!("zone-{}", index % zones) } else { String::new() }),
                 state: InstanceState::Active,
                 timestamp: 1_000,
-                tokens: Vec::from_iter(tokens).into(),
+                tokens: tokens.into_iter().collect::<Vec<_>>().into(),
                 ..Default::default()
             };
             (format!("ingester-{index}"), desc)

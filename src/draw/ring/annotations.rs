@@ -28,9 +28,10 @@ impl TextLine<'_> {
     pub(super) fn width(&self) -> f64 {
         // In common monospaced fonts every character has this width, bold or not.
         const MONO_CHAR_WIDTH: f64 = 0.61;
-        match self.mono {
-            true => self.text.chars().count() as f64 * self.size * MONO_CHAR_WIDTH,
-            false => text_width(self.text, self.size, self.strong),
+        if self.mono {
+            self.text.chars().count() as f64 * self.size * MONO_CHAR_WIDTH
+        } else {
+            text_width(self.text, self.size, self.strong)
         }
     }
 
@@ -59,7 +60,7 @@ fn try_draw_lines(
 fn try_reserve(lines: &[TextLine<'_>], at: Point, anchor: Anchor, space: &mut Occupancy) -> bool {
     let areas = stack_lines(lines, at);
     let areas = areas.map(|(line, middle)| Area::from_text(middle, anchor, line.width(), line.size));
-    let areas = Vec::from_iter(areas);
+    let areas: Vec<_> = areas.into_iter().collect();
     let is_free = areas.iter().all(|area| space.is_free(area));
     if is_free {
         space.texts.extend(areas);
@@ -147,7 +148,7 @@ pub(super) fn label_stream(
     let edge_x = if end.x < center.x { min_x } else { max_x };
     let offset =
         offset.flat_map(|offset| [x, edge_x].map(|x| (Point::new(x, end.y + offset), Anchor::Middle)));
-    let candidates = Vec::from_iter(beside.into_iter().chain(offset));
+    let candidates: Vec<_> = beside.into_iter().chain(offset).collect();
     let _ = candidates.into_iter().any(|(at, anchor)| try_draw_lines(&line, at, anchor, space, scene));
 }
 
@@ -180,7 +181,9 @@ pub(super) fn label_zones(
                 .filter(|distance| *distance >= MIN_CENTER_DISTANCE)
                 .map(move |distance| polar(layout.center, angle, distance))
         });
-        let is_drawn = Vec::from_iter(candidates)
+        let is_drawn = candidates
+            .into_iter()
+            .collect::<Vec<_>>()
             .into_iter()
             .any(|at| try_draw_lines(&line, at, Anchor::Middle, space, scene));
         placed.extend(space.texts.last().filter(|_| is_drawn).map(|area| (*area, sector.zone)));
@@ -199,9 +202,9 @@ pub(super) fn label_process_counts(
         1 => format!("1 {kind}"),
         count => format!("{count} {kind}s"),
     });
-    let texts = Vec::from_iter(texts);
+    let texts: Vec<_> = texts.into_iter().collect();
     let line = |text| TextLine { text, size: 13.0, strong: false, mono: false, role: Role::InkSoft };
-    let lines = Vec::from_iter(texts.iter().map(|text| line(text.as_str())));
+    let lines: Vec<_> = texts.iter().map(|text| line(text.as_str())).collect();
     let spread = layout.radius * 0.3;
     let candidates =
         [(0.0, 0.0), (0.0, -0.5), (0.0, 0.5), (-0.6, 0.0), (0.6, 0.0), (0.0, -1.0), (0.0, 1.0), (-1.0, 0.4)];

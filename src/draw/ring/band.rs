@@ -88,7 +88,7 @@ fn paint_newcomer_slices(
     const MIN_STRENGTH: f64 = 0.4;
 
     let strength = MIN_STRENGTH + (1.0 - MIN_STRENGTH) * pulse(flight);
-    let coloured = Vec::from_iter(view.highlighted(selected));
+    let coloured: Vec<_> = view.highlighted(selected).collect();
     let min_keys = 1.0 / layout.pixels_per_key();
     for newcomer in &view.newcomers {
         let width = layout.rise * strength * newcomer.stands_out;

@@ -29,7 +29,7 @@ impl ButtonPlacer {
         let texts = scene.labels().map(|(label, text)| {
             Area::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
         });
-        let texts = Vec::from_iter(texts);
+        let texts: Vec<_> = texts.into_iter().collect();
         let space = |layout| {
             let mut space = Occupancy::new(layout, canvas);
             space.texts.clone_from(&texts);

@@ -87,7 +87,7 @@ pub(super) fn paint(
 /// The colour of each disc. An owner keeps its colour whether it is dead or alive; in a large cluster, only
 /// highlighted ingesters have one.
 fn disc_roles(view: &RingView, layout: &RingLayout, selected: Option<u32>) -> Vec<Role> {
-    let coloured = Vec::from_iter(view.highlighted(selected));
+    let coloured: Vec<_> = view.highlighted(selected).collect();
     let role = |index: u32| match &view.followed {
         Some(followed) if followed.heard.get(index as usize) == Some(&true) => view.colour(followed.of),
         Some(_) => Role::Mute,
@@ -171,10 +171,7 @@ fn paint_disc_labels(view: &RingView, layout: &RingLayout, roles: &[Role], scene
         let name = &ingester.name[prefix_len..];
         let Some(size) = font_size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
-        let role = match is_filled {
-            true => roles[index].text_role(),
-            false => Role::InkSoft,
-        };
+        let role = if is_filled { roles[index].text_role() } else { Role::InkSoft };
         let center = layout.discs[index];
         let label =
             scene.label(Point::new(center.x, center.y + 1.0), role, Anchor::Middle, format_args!("{name}"));

@@ -77,19 +77,19 @@ fn labelled_ingesters(view: &RingView, layout: &RingLayout, selected: Option<u32
 
     // While a heartbeat is followed, only the selected ingester is labelled.
     if view.followed.is_some() {
-        return Vec::from_iter(selected.map(|index| index as usize));
+        return selected.map(|index| index as usize).into_iter().collect();
     }
     let is_dots = layout.scale == DetailLevel::Dots;
     let troubled = view.ingesters.iter().enumerate().filter(|(_, ingester)| ingester.has_problem());
     let troubled = troubled.map(|(index, _)| index).filter(|index| selected != Some(*index as u32));
     let selected = selected.map(|index| index as usize);
-    let mut indices = Vec::from_iter(selected.into_iter().chain(troubled).take(MAX_LABELS + 1));
+    let mut indices: Vec<_> = selected.into_iter().chain(troubled).take(MAX_LABELS + 1).collect();
     if indices.len() > if is_dots { MAX_DOT_LABELS } else { MAX_LABELS } {
         indices.truncate(usize::from(selected.is_some()));
     }
     if is_dots && layout.radius > MIN_RADIUS_FOR_LABELS {
         let replicas = view.stream.iter().flat_map(|stream| &stream.copies).map(|(index, _)| *index as usize);
-        let replicas = Vec::from_iter(replicas.filter(|index| !indices.contains(index)));
+        let replicas: Vec<_> = replicas.filter(|index| !indices.contains(index)).collect();
         indices.extend(replicas);
     }
     indices

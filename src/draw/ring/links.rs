@@ -34,9 +34,13 @@ pub(super) fn paint_other_processes<'v>(
     let count = view.outsiders.len().min(MAX_OTHER_PROCESSES);
     let orbit = if count > 1 { layout.radius * 0.2 } else { 0.0 };
     let position_of = |index: usize| polar(layout.center, TAU * index as f64 / count as f64, orbit);
-    let placed = Vec::from_iter(
-        view.outsiders.iter().take(count).enumerate().map(|(index, process)| (process, position_of(index))),
-    );
+    let placed: Vec<_> = view
+        .outsiders
+        .iter()
+        .take(count)
+        .enumerate()
+        .map(|(index, process)| (process, position_of(index)))
+        .collect();
     for (process, at) in &placed {
         for (index, fault) in &process.links {
             let disc = (layout.discs[*index as usize], layout.disc + layout.rim_margin() + 2.0);

@@ -39,11 +39,7 @@ use super::camera::Camera;
 use super::geometry::{Point, key_at};
 use super::palette::Role;
 use super::scene::{Scene, Style};
-use super::snapshot::{Message, ProcessState};
-
-/// The state of an ingester's process.
-#[deprecated = "use `draw::snapshot::ProcessState`"]
-pub type Process = ProcessState;
+use super::snapshot::Message;
 
 /// An element of the diagram that can be hovered or selected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

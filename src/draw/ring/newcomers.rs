@@ -58,7 +58,7 @@ mod tests {
         };
         let desc: Desc = registered.iter().enumerate().map(instance).collect();
         let ring = Ring::new(&desc, RingConfig::default());
-        let view_indices = Vec::from_iter(0..registered.len() as u32);
+        let view_indices: Vec<_> = (0..registered.len() as u32).collect();
         let newcomers = Newcomer::find_all(&ring, &view_indices, WallTime::from_unix_secs(now));
         newcomers.iter().map(|newcomer| newcomer.place).collect()
     }

@@ -40,9 +40,10 @@ pub(super) fn paint(
         };
         let lane = 1.0 - (count_beyond(turn.abs()) + 1.0) / (count_beyond(0.0) + 1.0);
         let line = route(layout, space, stream.key, index as usize, lane);
-        let layer = match accepts {
-            true => scene.layer(Role::Ink, Style::Stroke(1.6)),
-            false => scene.layer(Role::Bad, Style::Dashed(1.6)),
+        let layer = if accepts {
+            scene.layer(Role::Ink, Style::Stroke(1.6))
+        } else {
+            scene.layer(Role::Bad, Style::Dashed(1.6))
         };
         polyline(layer, &line);
         space.lines.push(line);

@@ -25,8 +25,8 @@ fn cluster(count: usize, zones: usize, dead: usize, seed: u64) -> RingView {
             entry: Some(RingEntry { state: InstanceState::Active, silent, left }),
         }
     };
-    let mut tokens =
-        Vec::from_iter((0..count as u32 * 16).map(|index| (prng.next_u64() as u32, index % count as u32)));
+    let mut tokens: Vec<_> =
+        (0..count as u32 * 16).map(|index| (prng.next_u64() as u32, index % count as u32)).collect();
     tokens.sort_unstable();
     let key = prng.next_u64() as u32;
     let mut replicas: Vec<(u32, bool)> = Vec::new();

@@ -108,7 +108,7 @@ fn paint_followed_heartbeat(
         .ways
         .iter()
         .map(|hop| Comet::new(hop.message, (endpoint(hop.from), endpoint(hop.to)), hop.done, false));
-    let mut comets = Vec::from_iter(comets);
+    let mut comets: Vec<_> = comets.into_iter().collect();
     let lines =
         scene.layer(role, Style::Stroke(width / 2.0)).with_opacity([0.4, 0.35, 0.25][layout.scale as usize]);
     for comet in &comets {

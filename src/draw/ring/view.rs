@@ -165,11 +165,10 @@ impl RingEntry {
         let instance = ring.instance(instance);
         let heartbeat_age = now.since(WallTime::from_unix_secs(instance.timestamp)).unwrap_or_default();
         let timeout = ring.config().heartbeat_timeout;
-        let remaining = match ring.health_at(now).is_recent(instance.timestamp) {
-            true => {
-                (1.0 - heartbeat_age.as_secs_f64() / timeout.as_secs_f64().max(1e-9)).max(f64::MIN_POSITIVE)
-            }
-            false => 0.0,
+        let remaining = if ring.health_at(now).is_recent(instance.timestamp) {
+            (1.0 - heartbeat_age.as_secs_f64() / timeout.as_secs_f64().max(1e-9)).max(f64::MIN_POSITIVE)
+        } else {
+            0.0
         };
         Self { state: instance.state, silent: heartbeat_age, left: remaining }
     }
@@ -222,7 +221,7 @@ impl RingView {
 
         // While a heartbeat is followed, nothing else has a colour.
         let selected = selected.filter(|_| self.followed.is_none());
-        let mut highlights = Vec::from_iter(selected.map(|index| (index, self.colour(index))));
+        let mut highlights: Vec<_> = selected.map(|index| (index, self.colour(index))).into_iter().collect();
         if selected.is_none() && self.followed.is_none() {
             let replicas = self.stream.iter().flat_map(|stream| &stream.copies).map(|(index, _)| *index);
             let newcomers = self.newcomers.iter().map(|newcomer| newcomer.place);
@@ -282,12 +281,12 @@ impl RingView {
             };
             format!("{} {process}; {entry}; owns {:.1}\u{202f}%.", ingester.name, fraction * 100.0)
         };
-        let mut sentences = Vec::from_iter(self.ingesters.iter().zip(owned).map(describe));
+        let mut sentences: Vec<_> = self.ingesters.iter().zip(owned).map(describe).collect();
         for process in &self.outsiders {
             let cut = process.links.iter().filter(|(_, fault)| *fault == LinkFaultKind::Cut);
-            let cut = Vec::from_iter(cut.map(|(index, _)| &*self.ingesters[*index as usize].name));
+            let cut: Vec<_> = cut.map(|(index, _)| &*self.ingesters[*index as usize].name).collect();
             if !cut.is_empty() {
-                sentences.push(format!("{} can\u{2019}t reach {}.", process.name, format_list(&cut)));
+                sentences.push(format!("{} can’t reach {}.", process.name, format_list(&cut)));
             }
         }
         if let Some(stream) = &self.stream {
@@ -298,7 +297,7 @@ impl RingView {
             sentences.push(format!(
                 "Copies of {} go to {}.",
                 stream.labels,
-                Vec::from_iter(replicas).join(", ")
+                replicas.into_iter().collect::<Vec<_>>().join(", ")
             ));
         }
         sentences

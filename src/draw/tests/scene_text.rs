@@ -59,7 +59,7 @@ fn write_lines(text: &mut String, lines: impl Iterator<Item = String>) {
 /// Run-length encodes one row of an image.
 fn encode_runs(line: &[u8]) -> String {
     let runs = line.chunk_by(|a, b| a == b).map(|run| format!("{}x{}", run.len(), run[0]));
-    Vec::from_iter(runs).join(" ")
+    runs.into_iter().collect::<Vec<_>>().join(" ")
 }
 
 /// Compares a scene with `tests/fixtures/scenes/<name>.txt`; with `RINGSIDE_WRITE_SCENES` set, writes that

@@ -28,10 +28,6 @@ const MAX_LANE_HEIGHT: f64 = 30.0;
 const MIN_LABELLED_HEIGHT: f64 = 14.0;
 const MARGIN: f64 = 6.0;
 
-/// What can be under the pointer.
-#[deprecated = "use `draw::Hover`"]
-pub type TimelineTarget = Hover;
-
 /// Paints the timeline, and keeps its layout for hit testing.
 #[derive(Debug, Clone, Default)]
 pub struct TimelineDiagram {
@@ -189,9 +185,10 @@ impl TimelineDiagram {
     fn assign_colours(&mut self, history: &History) {
         let mut next_indices = 0..;
         let next_colour = |lane: &Lane| lane.has_been_in_ring().then(|| next_indices.next()).flatten();
-        let colour_indices = match self.owners.is_empty() {
-            true => history.lanes.iter().map(next_colour).collect(),
-            false => self.owners.clone(),
+        let colour_indices = if self.owners.is_empty() {
+            history.lanes.iter().map(next_colour).collect()
+        } else {
+            self.owners.clone()
         };
         self.colours.clear();
         if colour_indices.iter().flatten().count() <= ring::MAX_COLOURED {

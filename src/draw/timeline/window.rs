@@ -104,7 +104,7 @@ fn format_tick(at: Instant, step: u64) -> String {
         let rest = at.nanos() % NANOS_PER_MILLI;
         return match (rest, step) {
             (0, _) => at.format_stopwatch(3),
-            (_, 1_000..) => format!("+{}\u{b5}s", rest / 1_000),
+            (_, 1_000..) => format!("+{}µs", rest / 1_000),
             _ => format!("+{}ns", rest),
         };
     }
@@ -165,7 +165,7 @@ mod tests {
         assert_eq!(format_tick(at(7_200 * NANOS_PER_SECOND), 3_600 * NANOS_PER_SECOND), "2:00:00");
         assert_eq!(format_tick(at(42_180_000_000), 20_000_000), "0:42.18");
         assert_eq!(format_tick(at(60_050_000_000), 50_000_000), "1:00.05");
-        assert_eq!(format_tick(at(42_180_250_000), 50_000), "+250\u{b5}s");
+        assert_eq!(format_tick(at(42_180_250_000), 50_000), "+250µs");
         assert_eq!(format_tick(at(42_180_000_000), 50_000), "0:42.180");
         assert_eq!(format_tick(at(42_180_000_200), 200), "+200ns");
     }

@@ -176,9 +176,11 @@ impl MessageRegistry {
         self.free.reverse();
         let mut by_name = LiteMap::new_vec();
         for (&name, &first) in self.by_name.iter() {
-            let same_name = Vec::from_iter(
-                self.same_name_numbers(first).chain([first]).filter(|number| table.get(*number).is_some()),
-            );
+            let same_name: Vec<_> = self
+                .same_name_numbers(first)
+                .chain([first])
+                .filter(|number| table.get(*number).is_some())
+                .collect();
             let Some(mut previous) = same_name.last().copied() else { continue };
             by_name.insert(name, previous);
             for number in same_name {
@@ -236,7 +238,7 @@ mod tests {
     #[test]
     fn a_table_grows_while_all_its_messages_are_needed_and_shrinks_afterwards() {
         let mut registry = MessageRegistry::shared();
-        let numbers = Vec::from_iter((1..500).map(|timestamp| registry.add(message("a", timestamp))));
+        let numbers: Vec<_> = (1..500).map(|timestamp| registry.add(message("a", timestamp))).collect();
         assert!(numbers.iter().map(|number| heartbeat(&registry, *number)).eq((1..500).map(Some)));
         // From here on, only the newest message is needed.
         for timestamp in 500..1_000 {

@@ -209,11 +209,11 @@ impl KvStore {
             }
             // The first value of a key is stored as received, without a merge.
             let value = slot.insert(StoredRing::new(updates));
-            let change = Vec::from_iter((0..updates.len()).map(|index| value.update_at(index)));
+            let change: Vec<_> = (0..updates.len()).map(|index| value.update_at(index)).collect();
             self.transitions.extend(updates.iter().map(|update| StateTransition::from_update(key, update)));
             return self.finish_merge(key, change, now);
         };
-        let new_entries = Vec::from_iter(value.new_updates(updates));
+        let new_entries: Vec<_> = value.new_updates(updates).collect();
         if new_entries.is_empty() {
             return None;
         }
@@ -250,7 +250,7 @@ impl KvStore {
         value.shrink();
         let touched = incoming.ingesters.keys().chain(removed);
         let old_states = touched.map(|id| (Arc::clone(id), desc.ingesters.get(id).map(|entry| entry.state)));
-        let old_states = Vec::from_iter(old_states);
+        let old_states: Vec<_> = old_states.into_iter().collect();
         let change = desc.apply(incoming, removed, contested_in(self.contested.as_ref(), key), now)?.change;
         for (id, old_state) in old_states {
             if let Some(entry) = change.ingesters.get(&id)

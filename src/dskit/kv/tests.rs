@@ -120,8 +120,8 @@ fn random_merges_and_writes_match_whole_ring_merges() {
             let now = WallTime::from_unix_secs(second);
             let (change, expected) = if prng.below(4) == 0 {
                 let put = Some(random_entry(&mut prng, second));
-                let remove =
-                    Vec::from_iter((0..prng.below(4) / 3).map(|_| random_entry(&mut prng, second).0));
+                let remove: Vec<_> =
+                    (0..prng.below(4) / 3).map(|_| random_entry(&mut prng, second).0).collect();
                 let expected = reference.apply(put.clone().into_iter().collect(), &remove, None, now);
                 (actual.edit(KEY, RingEdit { put, remove }, now), expected.map(|applied| applied.change))
             } else {

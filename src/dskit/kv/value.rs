@@ -60,7 +60,7 @@ impl StoredRing {
     pub fn settled(desc: Desc, version: u64) -> Self {
         let entries = desc.ingesters.iter().enumerate();
         let updates = entries.map(|(index, (id, entry))| EntryUpdate::new(id, entry, index));
-        Self { version, ..Self::new(&Vec::from_iter(updates)) }
+        Self { version, ..Self::new(&updates.into_iter().collect::<Vec<_>>()) }
     }
 
     /// The same ring on a node that has missed some heartbeats. Each item is the index of an instance that
@@ -259,7 +259,7 @@ impl StoredRing {
     /// Replaces the ring with `desc`, the result of merging into [`Self::desc`]. Returns the entries of
     /// `change`.
     pub(super) fn replace_with_merged(&mut self, desc: &Desc, change: &Desc) -> Vec<EntryUpdate> {
-        let updates = Vec::from_iter(desc.ingesters.iter().map(|(id, entry)| self.update_for(id, entry)));
+        let updates: Vec<_> = desc.ingesters.iter().map(|(id, entry)| self.update_for(id, entry)).collect();
         let oldest_tombstone = self.oldest_tombstone;
         self.replace(&updates);
         self.oldest_tombstone = self.oldest_tombstone.min(oldest_tombstone);
@@ -287,8 +287,8 @@ impl StoredRing {
             let is_retained = |update: &EntryUpdate| {
                 !update.shared.has_left() || WallTime::from_unix_secs(update.heartbeat) >= limit
             };
-            let updates =
-                Vec::from_iter((0..self.len()).map(|index| self.update_at(index)).filter(is_retained));
+            let updates: Vec<_> =
+                (0..self.len()).map(|index| self.update_at(index)).filter(is_retained).collect();
             self.tombstones_removed += (self.len() - updates.len()) as u64;
             self.replace(&updates);
             change.retain(is_retained);

@@ -16,8 +16,8 @@ mod tests {
         let mut prng = Prng::stream(1, "test", 0);
         assert_eq!(select([(false, 'a'), (false, 'b')], &mut prng), None);
         assert_eq!(select([(false, 'a'), (true, 'b')], &mut prng), Some('b'));
-        let chosen =
-            Vec::from_iter((0..100).map(|_| select([(true, 'a'), (false, 'b'), (true, 'c')], &mut prng)));
+        let chosen: Vec<_> =
+            (0..100).map(|_| select([(true, 'a'), (false, 'b'), (true, 'c')], &mut prng)).collect();
         assert!((30..70).contains(&chosen.iter().filter(|case| **case == Some('a')).count()));
         assert!(!chosen.contains(&Some('b')));
     }

@@ -187,7 +187,7 @@ mod tests {
         queue.push_invalidating("b", 1, |_| false);
         take_messages(&mut queue, 1000);
         queue.push_invalidating("c", 3, |_| false);
-        assert_eq!(Vec::from_iter(queue.iter()), [(&"c", 0), (&"b", 1), (&"a", 2)]);
+        assert_eq!(queue.iter().collect::<Vec<_>>(), [(&"c", 0), (&"b", 1), (&"a", 2)]);
     }
 
     #[test]
@@ -200,7 +200,7 @@ mod tests {
         let messages = [("old", 5, 1, 1), ("short", 3, 2, 0), ("long", 9, 3, 0)];
         let mut prefilled = TransmitLimitedQueue::with_messages(4, messages.into_iter());
         for _ in 0..5 {
-            assert_eq!(Vec::from_iter(prefilled.iter()), Vec::from_iter(filled.iter()));
+            assert_eq!(prefilled.iter().collect::<Vec<_>>(), filled.iter().collect::<Vec<_>>());
             assert_eq!((prefilled.len(), prefilled.bytes()), (filled.len(), filled.bytes()));
             assert_eq!(take_messages(&mut prefilled, 1000), take_messages(&mut filled, 1000));
         }
@@ -259,10 +259,10 @@ mod tests {
     fn a_small_packet_takes_the_largest_that_fits_tier_by_tier() {
         let mut queue = queue(&[("six", 6), ("nine", 9), ("two", 2)]);
         assert_eq!(take_messages(&mut queue, 12), ["nine"]);
-        assert_eq!(Vec::from_iter(queue.iter()), [(&"six", 0), (&"two", 0), (&"nine", 1)]);
+        assert_eq!(queue.iter().collect::<Vec<_>>(), [(&"six", 0), (&"two", 0), (&"nine", 1)]);
         assert_eq!(take_messages(&mut queue, 12), ["six", "two"]);
         assert_eq!(take_messages(&mut queue, 3), [""; 0], "two bytes of overhead leave room for one");
-        assert_eq!(Vec::from_iter(queue.iter()), [(&"nine", 1), (&"six", 1), (&"two", 1)]);
+        assert_eq!(queue.iter().collect::<Vec<_>>(), [(&"nine", 1), (&"six", 1), (&"two", 1)]);
     }
 
     /// A direct translation of ml queue.go:288-373. Each entry is `(transmits, bytes, id)`.

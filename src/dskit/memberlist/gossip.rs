@@ -106,9 +106,10 @@ impl Memberlist {
         let head_bytes = head.size();
         let limit = self.config.udp_buffer_size.saturating_sub(head_bytes + COMPOUND_HEADER_OVERHEAD);
         let mut packet = self.packet_from_queues::<D>(delegate, limit);
-        packet.bytes += match packet.rumours.is_empty() && packet.batch.is_none() {
-            true => head_bytes,
-            false => head_bytes + COMPOUND_OVERHEAD,
+        packet.bytes += if packet.rumours.is_empty() && packet.batch.is_none() {
+            head_bytes
+        } else {
+            head_bytes + COMPOUND_OVERHEAD
         } as u32;
         out.push(NodeOutput::Packet { to, packet: Packet { head: Some(head), ..packet } });
     }

@@ -207,7 +207,7 @@ impl<M: Clone> RetransmitQueue<M> {
         size: impl Fn(&M) -> usize,
     ) -> Vec<M> {
         let max_transmits = retransmit_limit(self.retransmit_mult, nodes);
-        let mut counts = Vec::from_iter(self.transmit_counts().map(Some));
+        let mut counts: Vec<_> = self.transmit_counts().map(Some).collect();
         let (mut taken, mut used) = (Vec::new(), 0);
         for (transmits, bytes, index) in self.order(&size) {
             let free = limit.saturating_sub(used + overhead);
@@ -241,9 +241,8 @@ impl<M: Clone> RetransmitQueue<M> {
     /// The transmissions, size and index of each message, in sending order.
     fn order<S: Fn(&M) -> usize>(&self, size: S) -> impl Iterator<Item = (u32, usize, usize)> + use<M, S> {
         let all = self.transmit_counts().zip(self.messages()).enumerate();
-        let mut keys = Vec::from_iter(
-            all.map(|(index, (transmits, message))| (transmits, Reverse((size(message), index)))),
-        );
+        let mut keys: Vec<_> =
+            all.map(|(index, (transmits, message))| (transmits, Reverse((size(message), index)))).collect();
         sort::by(&mut keys, Ord::cmp);
         keys.into_iter().map(|(transmits, Reverse((bytes, index)))| (transmits, bytes, index))
     }

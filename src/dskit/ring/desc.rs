@@ -84,7 +84,7 @@ impl Desc {
     ) -> Option<MergeResult> {
         let is_live =
             |id: &Arc<str>| self.ingesters.get(id).is_some_and(|entry| entry.state != InstanceState::Left);
-        let missing = Vec::from_iter(removed.iter().filter(|id| is_live(id)).cloned());
+        let missing: Vec<_> = removed.iter().filter(|id| is_live(id)).cloned().collect();
         self.merge_and_remove(written, &missing, contested, now)
     }
 
@@ -194,7 +194,7 @@ impl Desc {
                 |(_, entry): &(usize, &InstanceDesc)| entry.tokens.binary_search(token).is_ok();
             let claimants =
                 self.ingesters.values().enumerate().filter(claims_token).map(|(index, _)| index as u32);
-            self.resolve_token(*token, &Vec::from_iter(claimants), &mut losers);
+            self.resolve_token(*token, &claimants.into_iter().collect::<Vec<_>>(), &mut losers);
         }
         self.remove_lost_tokens(&losers)
     }
@@ -248,9 +248,10 @@ impl Desc {
                 return Err(NotReady::NotActive { addr: Arc::clone(&entry.addr), state: entry.state });
             }
         }
-        match self.ingesters.values().any(|entry| !entry.tokens.is_empty()) {
-            true => Ok(()),
-            false => Err(NotReady::NoTokens),
+        if self.ingesters.values().any(|entry| !entry.tokens.is_empty()) {
+            Ok(())
+        } else {
+            Err(NotReady::NoTokens)
         }
     }
 }

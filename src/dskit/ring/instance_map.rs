@@ -163,7 +163,7 @@ impl Index<&str> for InstanceMap {
 impl FromIterator<(Arc<str>, InstanceDesc)> for InstanceMap {
     /// If an ID occurs several times, the last entry wins.
     fn from_iter<I: IntoIterator<Item = (Arc<str>, InstanceDesc)>>(entries: I) -> Self {
-        Self::from_unsorted(Vec::from_iter(entries))
+        Self::from_unsorted(entries.into_iter().collect::<Vec<_>>())
     }
 }
 

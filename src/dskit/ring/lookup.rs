@@ -387,10 +387,14 @@ fn compare(ours: &[(Arc<str>, InstanceDesc)], theirs: &[(Arc<str>, InstanceDesc)
             && a.read_only == b.read_only
             && a.read_only_updated_timestamp == b.read_only_updated_timestamp;
         let same_tokens = a.tokens.shares_storage(&b.tokens) || a.tokens == b.tokens;
-        match same_location && same_metadata && same_tokens {
-            false => ControlFlow::Break(RingUpdate::Different),
-            true if a.timestamp == b.timestamp && a.state == b.state => ControlFlow::Continue(so_far),
-            true => ControlFlow::Continue(RingUpdate::EqualButStatesAndTimestamps),
+        if same_location && same_metadata && same_tokens {
+            if a.timestamp == b.timestamp && a.state == b.state {
+                ControlFlow::Continue(so_far)
+            } else {
+                ControlFlow::Continue(RingUpdate::EqualButStatesAndTimestamps)
+            }
+        } else {
+            ControlFlow::Break(RingUpdate::Different)
         }
     });
     match compared {

@@ -114,13 +114,13 @@ pub struct NoActivePartition;
 impl PartitionRing {
     /// Builds the ring from `partitions`, leaving out those that don't exist.
     pub fn new(partitions: impl IntoIterator<Item = Partition>) -> Self {
-        let mut partitions = Vec::from_iter(partitions.into_iter().filter(Partition::exists));
+        let mut partitions: Vec<_> = partitions.into_iter().filter(Partition::exists).collect();
         partitions.sort_by_key(|partition| partition.id);
         let claims = partitions
             .iter()
             .zip(0..)
             .flat_map(|(partition, index)| partition.tokens.iter().map(move |token| (*token, index)));
-        let mut tokens = Vec::from_iter(claims);
+        let mut tokens: Vec<_> = claims.into_iter().collect();
         tokens.sort_unstable();
         tokens.dedup_by_key(|(token, _)| *token);
         Self { partitions, tokens }
@@ -221,7 +221,7 @@ mod tests {
             state_timestamp: since.get(id as usize).copied().unwrap_or(100),
             ..Partition::default()
         };
-        let mut partitions = Vec::from_iter((0..).zip(states.chars()).map(partition));
+        let mut partitions: Vec<_> = (0..).zip(states.chars()).map(partition).collect();
         add_missing_tokens(&mut partitions);
         PartitionRing::new(partitions)
     }
@@ -241,7 +241,7 @@ mod tests {
             .iter()
             .map(|partition| (partition.tokens.len(), partition.tokens[1], partition.tokens[511]));
         assert_eq!(
-            Vec::from_iter(ends),
+            ends.into_iter().collect::<Vec<_>>(),
             [
                 (512, 8_388_608, 4_286_578_688),
                 (512, 12_582_912, 4_290_772_992),

@@ -93,9 +93,10 @@ impl Ring {
         // If every instance registered within the period, all of them are in the shard.
         let registered = self.instances.iter().map(|(_, instance)| instance.registered_timestamp);
         let oldest_registered =
-            match self.instances.iter().any(|(_, instance)| instance.registered_timestamp == 0) {
-                true => 0,
-                false => registered.min().unwrap_or(0),
+            if self.instances.iter().any(|(_, instance)| instance.registered_timestamp == 0) {
+                0
+            } else {
+                registered.min().unwrap_or(0)
             };
         if lookback.0.is_some_and(|period_start| oldest_registered > 0 && oldest_registered >= period_start) {
             return Subring::Same;

@@ -97,9 +97,10 @@ impl SpreadMinimizingTokenGenerator {
             return Ok(());
         };
         let id = format!("{}{previous}", self.prefix);
-        match ring.ingesters.get(&id).is_some_and(|entry| !entry.tokens.is_empty()) {
-            true => Ok(()),
-            false => Err(SpreadMinimizingError::MissingPreviousInstance(id)),
+        if ring.ingesters.get(&id).is_some_and(|entry| !entry.tokens.is_empty()) {
+            Ok(())
+        } else {
+            Err(SpreadMinimizingError::MissingPreviousInstance(id))
         }
     }
 }
@@ -156,7 +157,7 @@ pub(super) fn tokens_of_all_instances(
         ranges.push(own_ranges.into());
     }
     let tokens = |own: BinaryHeap<OwnershipItem<TokenRange>>| {
-        Vec::from_iter(own.into_iter().map(|own| own.item.token))
+        own.into_iter().map(|own| own.item.token).collect::<Vec<_>>()
     };
     Ok(ranges.into_iter().map(tokens).collect())
 }

@@ -83,10 +83,7 @@ impl DisplayedState {
 
     /// The state that the ring page would show for `instance`.
     pub fn from_instance(instance: &InstanceDesc, health: HeartbeatHealth) -> Self {
-        match health.is_recent(instance.timestamp) {
-            true => Self::Stated(instance.state),
-            false => Self::Unhealthy,
-        }
+        if health.is_recent(instance.timestamp) { Self::Stated(instance.state) } else { Self::Unhealthy }
     }
 
     /// The name that the ring page prints.

@@ -54,7 +54,7 @@ impl From<Vec<u32>> for Tokens {
 
 impl FromIterator<u32> for Tokens {
     fn from_iter<I: IntoIterator<Item = u32>>(tokens: I) -> Self {
-        Vec::from_iter(tokens).into()
+        tokens.into_iter().collect::<Vec<_>>().into()
     }
 }
 

@@ -117,7 +117,7 @@ impl ConfigSection {
 
     /// The names of the section's keys, sorted and without duplicates.
     pub fn names(&self) -> Vec<&'static str> {
-        let mut names = Vec::from_iter(self.all_names());
+        let mut names: Vec<_> = self.all_names().collect();
         names.sort_unstable();
         names.dedup();
         names

@@ -113,7 +113,7 @@ fn render_advice(fix: &Value, order: &Value) -> String {
             format!("<section class=\"fix\"><h2>What to do, in this order</h2>{steps}</section>")
         };
     }
-    let lines = Vec::from_iter(items(&fix["lines"]).iter().map(escaped_text)).join("\n");
+    let lines = items(&fix["lines"]).iter().map(escaped_text).collect::<Vec<_>>().join("\n");
     format!(
         "<section class=\"fix\"><h2>{}</h2><pre tabindex=\"0\"><code>{lines}</code></pre>{steps}{}</section>",
         escaped_text(&fix["headline"]),
@@ -142,8 +142,8 @@ fn rollout(rollout: &Value) -> String {
     };
     let mut lanes = String::new();
     for requests in ["queries", "pushes"] {
-        let failing =
-            Vec::from_iter(items(&rollout["failing"]).iter().filter(|period| period["what"] == requests));
+        let failing: Vec<_> =
+            items(&rollout["failing"]).iter().filter(|period| period["what"] == requests).collect();
         if !failing.is_empty() {
             let html = format!("<p class=\"bad\">{}</p>", describe_failures(requests, &failing));
             lanes += &(html + &render_bar(total_secs, &failing));
@@ -194,20 +194,20 @@ fn render_table(plan: &Value) -> String {
     let is_empty = |row: &Value| row["now"].is_null() && row["after"].is_null();
     // A preliminary plan keeps the rows that the simulation will fill.
     let is_preliminary = plan["is_first"] == true;
-    let rows = Vec::from_iter(items(&plan["rows"]).iter().filter(|row| is_preliminary || !is_empty(row)));
+    let rows: Vec<_> = items(&plan["rows"]).iter().filter(|row| is_preliminary || !is_empty(row)).collect();
     if rows.is_empty() {
         return String::new();
     }
     // A single file only has one column of values.
     let columns =
         ["now", "after"].map(|name| (name, rows.iter().any(|row| !escaped_text(&row[name]).is_empty())));
-    let columns = Vec::from_iter(columns.into_iter().filter(|(_, is_used)| *is_used).map(|(name, _)| name));
+    let columns: Vec<_> = columns.into_iter().filter(|(_, is_used)| *is_used).map(|(name, _)| name).collect();
     let is_single = items(&plan["files"]).len() == 1;
     let header_cell =
         |name: &&str| format!("<th scope=\"col\">{}</th>", if is_single { "now" } else { name });
     let header = columns.iter().map(header_cell).collect::<String>();
     let row = |row: &&Value| {
-        let placeholder = if is_preliminary && is_empty(row) { "\u{2026}" } else { "\u{2013}" };
+        let placeholder = if is_preliminary && is_empty(row) { "…" } else { "–" };
         let cell = |name: &&str| {
             let class = match *name {
                 "now" => "",
@@ -248,7 +248,7 @@ fn render_source(row: &Value) -> String {
         )
     });
     let parts = [Some(line).filter(|line| !line.is_empty()), watch_link];
-    Vec::from_iter(parts.into_iter().flatten()).join(" \u{b7} ")
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }
 
 /// Renders the assumptions that can be edited in place, followed by the others.
@@ -267,15 +267,15 @@ fn assumptions(assumptions: &Value) -> String {
         let html = if is_number { format!("{field} {label}") } else { format!("{label} {field}") };
         format!("<label>{html}</label>")
     };
-    let inputs = Vec::from_iter(editable.iter().map(render_input)).join(", ");
+    let inputs = editable.iter().map(render_input).collect::<Vec<_>>().join(", ");
     let others = others.iter().map(|assumption| escaped_text(&assumption["label"]));
     let inputs = Some(inputs).filter(|inputs| !inputs.is_empty()).map(|inputs| format!("{inputs}."));
-    let html = Vec::from_iter(inputs.into_iter().chain(others)).join(" ");
+    let html = inputs.into_iter().chain(others).collect::<Vec<_>>().join(" ");
     if html.is_empty() { html } else { format!("Assumed: {html}") }
 }
 
 fn unknowns(unknowns: &Value) -> String {
-    let html = Vec::from_iter(items(unknowns).iter().map(escaped_text)).join(" ");
+    let html = items(unknowns).iter().map(escaped_text).collect::<Vec<_>>().join(" ");
     if html.is_empty() { html } else { format!("<p class=\"note\">{html}</p>") }
 }
 
@@ -312,8 +312,8 @@ mod tests {
             "headline": "Don't merge yet: this upgrade stops all queries for 76 seconds.",
             "reason": "One ingester of each zone restarts at the same time.",
             "files": [
-                { "name": "values.yaml", "what": "Distributed \u{b7} 6 ingesters", "changes": [] },
-                { "name": "new.yaml", "what": "Distributed \u{b7} 6 ingesters",
+                { "name": "values.yaml", "what": "Distributed · 6 ingesters", "changes": [] },
+                { "name": "new.yaml", "what": "Distributed · 6 ingesters",
                   "changes": [{ "key": "loki.image.tag", "was": "3.7.2", "is": "3.7.6", "line": 4 }] },
             ],
             "fix": { "headline": "With this line nothing fails.", "lines": ["a: <b>"], "patch": "-a\n+\"b\"" },
@@ -356,8 +356,8 @@ mod tests {
         for text in [
             "Queries fail 2 times, 76\u{a0}s in all.",
             "Pushes fail for 38\u{a0}s.",
-            "<td>\u{2013}</td><td class=\"bad\">76 s</td>",
-            "title=\"enabled: false\">line 7</button> \u{b7} <a href=\"../#/simulate?s=abc\"",
+            "<td>–</td><td class=\"bad\">76 s</td>",
+            "title=\"enabled: false\">line 7</button> · <a href=\"../#/simulate?s=abc\"",
             "<td><span title=\"heartbeat_timeout: 1m0s, by default\">default</span></td>",
             "<span>2:08</span>",
             "value=\"https://x.example/whatif/plan.html#eJx\"",
@@ -397,7 +397,7 @@ mod tests {
         plan["rows"][0]["after"] = Value::Null;
         assert!(!fragment(&plan, "found").contains("Failing during"));
         plan["is_first"] = true.into();
-        assert!(fragment(&plan, "found").contains("Failing during the rollout</th><td>\u{2026}</td>"));
+        assert!(fragment(&plan, "found").contains("Failing during the rollout</th><td>…</td>"));
         assert!(
             !fragment(&plan, "found").contains("Copy as Markdown"),
             "a first answer is not for a pull request"

@@ -109,7 +109,7 @@ impl Plan {
         let simulation_failed =
             !is_preliminary && restarts && can_simulate && comparison.simulation.is_none();
         let simulation_note =
-            "The simulator can\u{2019}t run this cluster, so nothing tells how long the upgrade takes.";
+            "The simulator can’t run this cluster, so nothing tells how long the upgrade takes.";
         let simulation_note = simulation_failed.then(|| simulation_note.to_owned());
         Self {
             verdict,
@@ -169,8 +169,8 @@ impl Plan {
         }
         if let Some(file) = self.files.last().filter(|file| self.files.len() > 1 && !file.changes.is_empty())
         {
-            let changes =
-                Vec::from_iter(file.changes.iter().map(|change| markdown::inline_code(&change.describe())));
+            let changes: Vec<_> =
+                file.changes.iter().map(|change| markdown::inline_code(&change.describe())).collect();
             let _ = write!(text, "Changed: {}.\n\n", format_short_list(&changes, MAX_LISTED_CHANGES));
         }
         let _ = writeln!(text, "Assumed: {}", markdown::escape(&self.format_assumptions()));
@@ -182,16 +182,16 @@ impl Plan {
 
     fn markdown_table(&self, rows: &[&PlanRow], site_url: &str) -> String {
         let is_single = self.files.len() == 1;
-        let mut text = match is_single {
-            true => "| | now | because |\n| --- | --- | --- |\n".to_owned(),
-            false => "| | now | after | because |\n| --- | --- | --- | --- |\n".to_owned(),
+        let mut text = if is_single {
+            "| | now | because |\n| --- | --- | --- |\n".to_owned()
+        } else {
+            "| | now | after | because |\n| --- | --- | --- | --- |\n".to_owned()
         };
         let watch_link = |query: &Option<String>| match query {
-            Some(query) if !site_url.is_empty() => format!(" \u{b7} [watch]({site_url}#/simulate?{query})"),
+            Some(query) if !site_url.is_empty() => format!(" · [watch]({site_url}#/simulate?{query})"),
             _ => String::new(),
         };
-        let cell =
-            |value: &Option<String>| value.as_deref().map_or_else(|| "\u{2013}".to_owned(), markdown::escape);
+        let cell = |value: &Option<String>| value.as_deref().map_or_else(|| "–".to_owned(), markdown::escape);
         for row in rows {
             let after = if row.is_worse { format!("**{}**", cell(&row.after)) } else { cell(&row.after) };
             let values = if is_single { after } else { format!("{} | {after}", cell(&row.now)) };
@@ -199,7 +199,7 @@ impl Plan {
             // Only this row gets a link, because more links would make the comment too long for some sites.
             let link = if row.key == "failing" { watch_link(&row.watch) } else { String::new() };
             let because =
-                if row.because.is_empty() { "\u{2013}".to_owned() } else { markdown::escape(&row.because) };
+                if row.because.is_empty() { "–".to_owned() } else { markdown::escape(&row.because) };
             let _ = writeln!(text, "| {} | {values} | {because}{line}{link} |", row.what);
         }
         text
@@ -274,7 +274,7 @@ impl Plan {
             .iter()
             .filter(|assumption| assumption.key.is_none())
             .map(|assumption| format!(" {}", assumption.label));
-        format!("{}.{}", Vec::from_iter(values).join(", "), others.collect::<String>())
+        format!("{}.{}", values.into_iter().collect::<Vec<_>>().join(", "), others.collect::<String>())
     }
 }
 

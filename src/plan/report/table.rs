@@ -66,9 +66,8 @@ pub(crate) fn describe_loss(
     LossImpact { unwritable_share: streams, queries_fail: queries }: LossImpact,
 ) -> Option<String> {
     let queries = queries.then(|| "all queries".to_owned());
-    let parts = Vec::from_iter(
-        queries.into_iter().chain((streams > 0.0).then(|| describe_share(streams, "streams"))),
-    );
+    let parts: Vec<_> =
+        queries.into_iter().chain((streams > 0.0).then(|| describe_share(streams, "streams"))).collect();
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 
@@ -188,7 +187,7 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
             (share > 0.0).then(|| format!("{}: {}", format_short_duration(time), describe_share(share, noun)))
         };
         let parts = [describe(RequestKind::Queries, "queries"), describe(RequestKind::Pushes, "streams")];
-        let parts = Vec::from_iter(parts.into_iter().flatten());
+        let parts: Vec<_> = parts.into_iter().flatten().collect();
         if parts.is_empty() { "nothing".to_owned() } else { parts.join("; ") }
     });
     let failing =

@@ -29,9 +29,9 @@ pub(crate) fn evaluate(
         );
     };
     let prefix = match main_concern.verdict {
-        PlanVerdict::Unknown => "Can\u{2019}t tell",
+        PlanVerdict::Unknown => "Can’t tell",
         _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
-        _ => "Don\u{2019}t merge yet",
+        _ => "Don’t merge yet",
     };
     let others = concerns.iter().filter(|other| *other != main_concern).take(2);
     let others = others.map(|other| format!(" Also, {}.", other.summary));
@@ -111,7 +111,7 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> String {
             if old_store.as_ref() == Some(&effective) && *requested != effective =>
         {
             format!(
-                "But the ring stays in {effective}: {key}: {requested} is Loki\u{2019}s default, so join_members decides. Set the address of \
+                "But the ring stays in {effective}: {key}: {requested} is Loki’s default, so join_members decides. Set the address of \
              the store as well."
             )
         }
@@ -123,13 +123,17 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> String {
 fn describe_improvement(comparison: &ClusterComparison) -> String {
     let (current, new) = (comparison.current(), &comparison.new);
     let (before, after) = (comparison.before.query_tolerance(), comparison.after.query_tolerance());
-    match table::tolerance_rank(after, new) > table::tolerance_rank(before, current) {
-        true if new.is_zoned() => "Afterwards, you may lose a whole zone and nothing fails.".into(),
-        true => format!(
-            "Afterwards, you may lose {} and nothing fails.",
-            plain_plural(after.unwrap_or(0), "ingester")
-        ),
-        false => String::new(),
+    if table::tolerance_rank(after, new) > table::tolerance_rank(before, current) {
+        if new.is_zoned() {
+            "Afterwards, you may lose a whole zone and nothing fails.".into()
+        } else {
+            format!(
+                "Afterwards, you may lose {} and nothing fails.",
+                plain_plural(after.unwrap_or(0), "ingester")
+            )
+        }
+    } else {
+        String::new()
     }
 }
 
@@ -151,7 +155,7 @@ fn evaluate_single_file(
     let headline = format!("{ingesters}{zones}. {tolerance_text}.");
     let summaries =
         concerns.iter().map(|concern| format!("{}.", capitalize(concern.summary.trim_end_matches('.'))));
-    let reason = Vec::from_iter(summaries.take(2)).join(" ");
+    let reason = summaries.take(2).collect::<Vec<_>>().join(" ");
     let has_blocking_finding = new.report.max_severity() == Some(crate::doctor::config::Severity::Act);
     (if has_blocking_finding { PlanVerdict::Worse } else { PlanVerdict::Safe }, headline, reason)
 }

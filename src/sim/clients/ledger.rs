@@ -119,9 +119,10 @@ impl Ledger {
         }
         let lost =
             self.records.iter().filter(|entry| entry.lost).map(|entry| u64::from(entry.lines)).sum::<u64>();
-        match lost == self.tally.lines_lost && lost <= self.tally.lines_accepted {
-            true => Ok(()),
-            false => Err(format!("{lost} lines are lost, {:?}", self.tally)),
+        if lost == self.tally.lines_lost && lost <= self.tally.lines_accepted {
+            Ok(())
+        } else {
+            Err(format!("{lost} lines are lost, {:?}", self.tally))
         }
     }
 

@@ -93,9 +93,8 @@ impl PendingQuery {
         responses: &[(usize, Option<bool>)],
         matches: fn(&Option<bool>) -> bool,
     ) -> usize {
-        let mut groups = Vec::from_iter(
-            responses.iter().filter(|(_, response)| matches(response)).map(|(group, _)| *group),
-        );
+        let mut groups: Vec<_> =
+            responses.iter().filter(|(_, response)| matches(response)).map(|(group, _)| *group).collect();
         groups.sort_unstable();
         groups.dedup();
         groups.len()

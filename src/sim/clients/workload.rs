@@ -271,7 +271,7 @@ impl Process {
                         let group = if is_zone_aware { ring.topology().zone_of(*instance) } else { index };
                         (group, Arc::clone(&ring.instance(*instance).addr))
                     };
-                    let ingesters = Vec::from_iter(set.instances.iter().enumerate().map(group));
+                    let ingesters: Vec<_> = set.instances.iter().enumerate().map(group).collect();
                     (ingesters, if is_zone_aware { set.max_unavailable_zones } else { set.max_errors })
                 })
                 .map_err(|error| error.to_string()),
@@ -290,7 +290,7 @@ impl Process {
             let on_error = |_| EventKind::QueryBack { query: id, instance, ok: false };
             self.call_grpc(addr, timeout, request, on_error, world);
         }
-        let responses = Vec::from_iter(targets.iter().map(|(group, _)| (*group, None)));
+        let responses: Vec<_> = targets.iter().map(|(group, _)| (*group, None)).collect();
         let group_count = PendingQuery::count_groups(&responses, |_| true);
         self.requests.queries.push(PendingQuery { id, responses, group_count, max_errors });
     }

@@ -148,13 +148,13 @@ impl Process {
     ) -> StatusPageData<'a> {
         let routing = swim.config().zone_aware_routing;
         let live_nodes = swim.members().iter().filter(|node| !node.dead_or_left());
-        let mut sorted_members =
-            Vec::from_iter(live_nodes.map(|node| member_json(node, routing.is_some(), world)));
+        let mut sorted_members: Vec<_> =
+            live_nodes.map(|node| member_json(node, routing.is_some(), world)).collect();
         sorted_members.sort_by_key(|member| member.name);
         let values = || self.kv.store.keys().map(|(key, value)| (world.key_name(key), value));
-        let store_sizes = BTreeMap::from_iter(
-            values().filter_map(|(name, value)| Some((name, wire::encode(value.desc()).ok()?.len()))),
-        );
+        let store_sizes: BTreeMap<_, _> = values()
+            .filter_map(|(name, value)| Some((name, wire::encode(value.desc()).ok()?.len())))
+            .collect();
         StatusPageData {
             now: self.wall_time(world).to_rfc3339(),
             memberlist: EmptyObject {},

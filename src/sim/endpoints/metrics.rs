@@ -271,7 +271,7 @@ fn zone_metrics(name: &str, view: DescView<'_>, health: HeartbeatHealth, out: &m
     for (_, instance) in view.iter().filter(|(_, instance)| !instance.tokens.is_empty()) {
         zones.insert(&*instance.zone, STATES.map(|state| (state, 0_usize)));
     }
-    let mut zones = BTreeMap::from_iter(zones.into_iter().take(MAX_ZONES));
+    let mut zones: BTreeMap<_, _> = zones.into_iter().take(MAX_ZONES).collect();
     for (_, instance) in view.iter() {
         let state = state_name(instance, health);
         let counts = zones.get_mut(&*instance.zone).into_iter().flatten();

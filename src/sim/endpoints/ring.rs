@@ -119,7 +119,7 @@ const fn reads_store(kind: RingKind) -> bool {
 
 fn render(desc: &Desc, health: HeartbeatHealth, now: WallTime) -> Response {
     let shard = |(id, instance): (_, _)| shard(id, instance, health);
-    let shards = Vec::from_iter(DescView::new(desc).iter().map(shard));
+    let shards: Vec<_> = DescView::new(desc).iter().map(shard).collect();
     let page = RingResponse { shards: (!shards.is_empty()).then_some(shards), now: now.to_rfc3339() };
     match json::encode(&page, false) {
         Ok(body) => Response::ok(JSON_CONTENT_TYPE, body),

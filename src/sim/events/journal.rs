@@ -248,12 +248,12 @@ mod tests {
             journal.write(Instant::START, Some(pod), JournalEvent::Started { run: 1 })
         };
         (0..2000).for_each(|pod| write(&mut journal, pod));
-        let retained = Vec::from_iter(journal.entries().filter_map(|entry| entry.pod));
+        let retained: Vec<_> = journal.entries().filter_map(|entry| entry.pod).collect();
         assert!((300..300 + 2 * ENTRIES_PER_PAGE).contains(&retained.len()), "{}", retained.len());
         assert_eq!(retained.last(), Some(&1999));
         assert!(retained.windows(2).all(|pair| pair[0] + 1 == pair[1]));
         assert_eq!(journal.total_written(), 2000);
-        assert_eq!(Vec::from_iter(journal.since(1997).filter_map(|entry| entry.pod)), [1997, 1998, 1999]);
+        assert_eq!(journal.since(1997).filter_map(|entry| entry.pod).collect::<Vec<_>>(), [1997, 1998, 1999]);
         assert_eq!(journal.since(0).count(), retained.len());
         let later = Instant::START + Duration::from_secs(1);
         journal.write(later, None, JournalEvent::Started { run: 1 });

@@ -144,12 +144,13 @@ mod tests {
 
     #[test]
     fn every_file_is_in_one_group_once() {
-        let mut listed =
-            Vec::from_iter(groups().flat_map(|(_, scenarios)| scenarios).map(|scenario| scenario.name));
+        let mut listed: Vec<_> =
+            groups().flat_map(|(_, scenarios)| scenarios).map(|scenario| scenario.name).collect();
         listed.sort_unstable();
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/public/scenarios");
         let names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
-        let mut names = Vec::from_iter(names.map(|name| name.to_str().unwrap().replace(".json", "")));
+        let mut names: Vec<_> =
+            names.map(|name| name.to_str().unwrap().replace(".json", "")).into_iter().collect();
         names.sort_unstable();
         assert_eq!(listed, names);
     }

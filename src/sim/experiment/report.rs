@@ -34,7 +34,7 @@ impl ScenarioReport {
     /// Runs a scenario to its end, and checks its expectations on the way.
     pub fn run(scenario: &Scenario) -> Result<Self, SimulationError> {
         let mut simulation = Simulation::from_scenario(scenario)?;
-        let mut expectations = Vec::from_iter(scenario.expect.iter());
+        let mut expectations: Vec<_> = scenario.expect.iter().collect();
         expectations.sort_by_key(|expectation| expectation.at.unwrap_or(scenario.until));
         let mut results = Vec::new();
         for Expectation { at, condition } in expectations {
@@ -68,22 +68,22 @@ impl ScenarioReport {
             "until": self.until,
             "events": self.simulation.steps(),
             "fingerprint": format!("{:016x}", self.simulation.fingerprint()),
-            "pods": Vec::from_iter(self.simulation.pods.iter().map(|pod| json!({
+            "pods": self.simulation.pods.iter().map(|pod| json!({
                 "name": &*pod.name,
                 "up": pod.is_up(),
                 "paused": pod.paused,
                 "ready": pod.ready,
                 "runs": pod.epoch,
                 "ring": self.state_counts(pod.index),
-            }))),
+            })).collect::<Vec<_>>(),
             "tally": tally,
             "errors": self.simulation.world.ledger.errors,
-            "expectations": Vec::from_iter(self.checked.iter().map(|checked| json!({
+            "expectations": self.checked.iter().map(|checked| json!({
                 "at": checked.at,
                 "that": checked.condition,
                 "held": checked.failure.is_none(),
                 "found": checked.failure,
-            }))),
+            })).collect::<Vec<_>>(),
         })
     }
 
@@ -153,7 +153,7 @@ impl ScenarioReport {
             }
         }
         counts.sort_unstable();
-        let parts = Vec::from_iter(counts.iter().map(|(state, count)| format!("{count} {state}")));
+        let parts: Vec<_> = counts.iter().map(|(state, count)| format!("{count} {state}")).collect();
         if parts.is_empty() { "empty ring".into() } else { parts.join(", ") }
     }
 }

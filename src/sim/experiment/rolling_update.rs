@@ -272,13 +272,14 @@ mod tests {
     #[test]
     fn a_short_gap_does_not_end_a_failure_period() {
         let seconds = |failed: &[u64]| {
-            Vec::from_iter(failed.iter().map(|failed| RequestCounts { failed: *failed, total: 10 }))
+            failed.iter().map(|failed| RequestCounts { failed: *failed, total: 10 }).collect::<Vec<_>>()
         };
         let periods_for = |failed: &[u64]| {
             let periods = failure_periods(RequestKind::Pushes, seconds(failed).into_iter());
-            Vec::from_iter(
-                periods.iter().map(|period| (period.from.as_secs(), period.to.as_secs(), period.share)),
-            )
+            periods
+                .iter()
+                .map(|period| (period.from.as_secs(), period.to.as_secs(), period.share))
+                .collect::<Vec<_>>()
         };
         assert_eq!(periods_for(&[0, 2, 0, 0, 2, 0, 0, 0, 4]), [(1, 5, 0.1), (8, 9, 0.4)]);
         assert_eq!(periods_for(&[0, 0]), []);

@@ -6,7 +6,7 @@ impl Simulation {
     pub fn find_pod(&self, name: &str) -> Result<u32, CommandError> {
         let found = self.pods.iter().rev().find(|pod| *pod.name == *name).map(|pod| pod.index);
         found.ok_or_else(|| {
-            let mut examples = Vec::from_iter(self.pods.iter().take(5).map(|pod| pod.name.to_string()));
+            let mut examples: Vec<_> = self.pods.iter().take(5).map(|pod| pod.name.to_string()).collect();
             if self.pods.len() > examples.len() {
                 examples.push(format!("{} more", self.pods.len() - examples.len()));
             }
@@ -40,7 +40,7 @@ impl Simulation {
         let groups = &self.world.options.groups;
         groups.iter().position(|group| group.name == name).ok_or_else(|| CommandError::UnknownGroup {
             name: name.into(),
-            known: Vec::from_iter(groups.iter().map(|group| group.name.clone())).join(", "),
+            known: groups.iter().map(|group| group.name.clone()).collect::<Vec<_>>().join(", "),
         })
     }
 
@@ -63,7 +63,7 @@ impl Simulation {
         let rings = &self.world.rings;
         rings.iter().copied().find(|ring| ring.name() == name).ok_or_else(|| CommandError::UnknownRing {
             name: name.into(),
-            known: Vec::from_iter(rings.iter().map(|ring| ring.name())).join(", "),
+            known: rings.iter().map(|ring| ring.name()).collect::<Vec<_>>().join(", "),
         })
     }
 

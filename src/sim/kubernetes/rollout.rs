@@ -98,7 +98,7 @@ impl Simulation {
         let is_unavailable = |set: &OperatorSet, pod: u32| set.stopping.contains(&pod) || !self.is_ready(pod);
         let count_unavailable =
             |set: &OperatorSet| set.pods.iter().filter(|pod| is_unavailable(set, **pod)).count();
-        let unavailable = Vec::from_iter(sets.iter().map(count_unavailable));
+        let unavailable: Vec<_> = sets.iter().map(count_unavailable).collect();
         let mut unready = (0..sets.len()).filter(|set| unavailable[*set] > 0);
         let next = match (unready.next(), unready.next()) {
             // The operator first finishes the StatefulSet that has unready pods, and waits if several have some.
@@ -111,7 +111,7 @@ impl Simulation {
         };
         let set = &mut sets[next];
         let budget = set.max_unavailable.saturating_sub(unavailable[next]).min(set.remaining.len());
-        let deleted = Vec::from_iter(set.remaining.drain(..budget));
+        let deleted: Vec<_> = set.remaining.drain(..budget).collect();
         set.stopping.extend(&deleted);
         deleted.into_iter().for_each(|pod| self.terminate(pod));
         Rollout::Operator(sets)

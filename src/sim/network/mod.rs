@@ -428,7 +428,7 @@ mod tests {
     fn loss_causes_timeouts_until_healed() {
         let mut network = network(2);
         network.set_loss(Ratio::from_millionths(300_000));
-        let dials = Vec::from_iter((0..1000).map(|_| network.dial(0, 1, true, Duration::from_secs(2))));
+        let dials: Vec<_> = (0..1000).map(|_| network.dial(0, 1, true, Duration::from_secs(2))).collect();
         let timeouts = dials.iter().filter(|dial| **dial == DialResult::Silence).count();
         assert!((150..400).contains(&timeouts), "{timeouts}");
         network.heal();

@@ -580,10 +580,13 @@ mod tests {
         joiner.fast_join(&mut ctx);
         joiner
             .on_exchange_done(Err("dial tcp 127.0.0.99:7946: connect: connection refused".into()), &mut ctx);
-        let lines = Vec::from_iter(out.iter().map(|output| match output {
-            JoinOutput::Log(line) => line.to_string(),
-            other => format!("{other:?}"),
-        }));
+        let lines: Vec<_> = out
+            .iter()
+            .map(|output| match output {
+                JoinOutput::Log(line) => line.to_string(),
+                other => format!("{other:?}"),
+            })
+            .collect();
         assert_eq!(lines[0], "info memberlist fast-join starting nodes_found=1 to_join=4");
         assert!(lines[1].starts_with("Exchange("), "{lines:?}");
         assert_eq!(

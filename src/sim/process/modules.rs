@@ -247,9 +247,8 @@ impl ModuleInstance {
     /// The dependency that blocks this module's start. dskit checks dependencies in the random order of a Go
     /// map, and waits for the first one that is not running.
     pub(crate) fn blocked_by(&self, all: &[Self], prng: &mut Prng) -> Option<usize> {
-        let pending = Vec::from_iter(
-            self.dependency_indices(all).filter(|index| all[*index].state != ServiceState::Running),
-        );
+        let pending: Vec<_> =
+            self.dependency_indices(all).filter(|index| all[*index].state != ServiceState::Running).collect();
         (!pending.is_empty()).then(|| pending[prng.index(pending.len())])
     }
 
@@ -274,8 +273,8 @@ mod tests {
 
     #[test]
     fn a_single_binary_has_the_services_that_its_page_shows() {
-        let names =
-            Vec::from_iter(modules_for(Target::All, &RINGS).iter().map(|instance| instance.module.name));
+        let names: Vec<_> =
+            modules_for(Target::All, &RINGS).iter().map(|instance| instance.module.name).collect();
         assert_eq!(names.len(), 20, "{names:?}");
         assert!(!names.contains(&"index-gateway"));
     }
@@ -296,9 +295,8 @@ mod tests {
     #[test]
     fn a_querier_watches_the_ingesters_and_joins_no_ring() {
         let modules = modules_for(Target::Querier, &RINGS);
-        let roles = Vec::from_iter(
-            modules.iter().map(|instance| instance.work).filter(|work| *work != RingRole::None),
-        );
+        let roles: Vec<_> =
+            modules.iter().map(|instance| instance.work).filter(|work| *work != RingRole::None).collect();
         assert_eq!(
             roles,
             [
@@ -316,7 +314,11 @@ mod tests {
         let dependency_names = |target, name: &str| {
             let all = modules_for(target, &RINGS);
             let instance = all.iter().find(|instance| instance.module.name == name).unwrap();
-            Vec::from_iter(instance.dependency_indices(&all).map(|index| all[index].module.name))
+            instance
+                .dependency_indices(&all)
+                .map(|index| all[index].module.name)
+                .into_iter()
+                .collect::<Vec<_>>()
         };
         assert_eq!(dependency_names(Target::Compactor, "compactor"), ["server", "memberlist-kv"]);
         assert_eq!(dependency_names(Target::All, "compactor"), ["server", "memberlist-kv", "ring"]);

@@ -47,7 +47,7 @@ impl Command {
                 format!("the clock of {pod} steps ahead by {}", step_span(step_ms))
             }
             Self::Partition { parts } => {
-                let parts = Vec::from_iter(parts.iter().map(|part| part.join(" ")));
+                let parts: Vec<_> = parts.iter().map(|part| part.join(" ")).collect();
                 format!("the network splits into: {}", parts.join(" | "))
             }
             Self::Cut { from, to } => format!("nothing gets from {from} to {to}"),
@@ -119,6 +119,6 @@ fn format_percent(millionths: u32) -> String {
 }
 
 fn join_changes<const N: usize>(changes: [Option<String>; N]) -> String {
-    let changes = Vec::from_iter(changes.into_iter().flatten());
+    let changes: Vec<_> = changes.into_iter().flatten().collect();
     if changes.is_empty() { "nothing".into() } else { changes.join(", ") }
 }

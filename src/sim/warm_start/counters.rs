@@ -52,7 +52,7 @@ impl<'a> CounterEstimator<'a> {
             let period = ring.writers.first().map_or(Duration::MAX, |writer| writer.period);
             periods(period) * ring.writers.len() as u64 * if peers == 0 { 0 } else { self.retransmit_limit }
         };
-        let updates = Vec::from_iter(self.rings.iter().map(received_updates));
+        let updates: Vec<_> = self.rings.iter().map(received_updates).collect();
         let received_broadcasts: u64 = updates.iter().sum();
         let received_broadcasts_bytes: u64 =
             updates.iter().zip(&self.update_bytes).map(|(updates, bytes)| updates * bytes).sum();

@@ -39,16 +39,16 @@ pub(super) fn resume_gossip(
     pods: &mut [Pod],
     world: &mut World,
 ) {
-    let indices =
-        Vec::from_iter((0..processes.len()).filter(|index| processes[*index].process.has_memberlist(world)));
+    let indices: Vec<_> =
+        (0..processes.len()).filter(|index| processes[*index].process.has_memberlist(world)).collect();
     if indices.is_empty() {
         return;
     }
     let outputs = start_memberlists(processes, &indices, pods, world);
     let (recent, warm_up) = run_warm_up(processes, &indices, &outputs, rings, world);
 
-    let values =
-        Vec::from_iter(rings.iter().map(|ring| StoredRing::settled(ring.desc.clone(), ring.write_count())));
+    let values: Vec<_> =
+        rings.iter().map(|ring| StoredRing::settled(ring.desc.clone(), ring.write_count())).collect();
     let mut messages = vec![None; recent.len()];
     let mut message = |heartbeat_id: usize, world: &mut World| {
         let RecentHeartbeat { ring, instance, ago, .. } = recent[heartbeat_id];
@@ -74,9 +74,10 @@ pub(super) fn resume_gossip(
         let (own, others): (Vec<_>, Vec<_>) =
             warm_up.queued(node).partition(|(heartbeat_id, _)| recent[*heartbeat_id].node == node);
         let [own, others] = [own, others].map(|queued| {
-            Vec::from_iter(
-                queued.into_iter().map(|(heartbeat_id, sent)| (message(heartbeat_id, world), sent)),
-            )
+            queued
+                .into_iter()
+                .map(|(heartbeat_id, sent)| (message(heartbeat_id, world), sent))
+                .collect::<Vec<_>>()
         });
         let rings = rings.iter().zip(&values).zip(behind);
         let rings =
@@ -98,13 +99,16 @@ fn start_memberlists(
     pods: &[Pod],
     world: &mut World,
 ) -> Vec<Vec<NodeOutput<MemberlistKv>>> {
-    let parts = Vec::from_iter(indices.iter().map(|index| {
-        let process = &mut processes[*index].process;
-        let pod = &pods[process.pod as usize];
-        let name = process.node_name(pod, world);
-        world.listen(pod.index, pod.specific_bind_ip());
-        process.node_parts(&name, pod, world)
-    }));
+    let parts: Vec<_> = indices
+        .iter()
+        .map(|index| {
+            let process = &mut processes[*index].process;
+            let pod = &pods[process.pod as usize];
+            let name = process.node_name(pod, world);
+            world.listen(pod.index, pod.specific_bind_ip());
+            process.node_parts(&name, pod, world)
+        })
+        .collect();
     let node_state = |parts: &NodeParts| NodeState {
         name: parts.name,
         address: parts.address,
@@ -113,7 +117,7 @@ fn start_memberlists(
         state: MemberState::Alive,
         state_change: Instant::START,
     };
-    let nodes = Vec::from_iter(parts.iter().map(node_state));
+    let nodes: Vec<_> = parts.iter().map(node_state).collect();
     let outputs = indices.iter().zip(parts).map(|(index, NodeParts { config, name, address, prng })| {
         let WarmProcess { process, gossip_time: gossips, .. } = &mut processes[*index];
         let mut out = Vec::new();
@@ -165,12 +169,16 @@ fn run_warm_up(
         .iter()
         .enumerate()
         .map(|(heartbeat_id, heartbeat)| latest.insert((heartbeat.ring, heartbeat.instance), heartbeat_id));
-    let replaces = Vec::from_iter(replaces);
+    let replaces: Vec<_> = replaces.into_iter().collect();
 
     let nanos = |time: Duration| time.as_nanos() as u64;
-    let mut events = Vec::from_iter(recent.iter().enumerate().map(|(heartbeat_id, heartbeat)| {
-        (nanos(window.saturating_sub(heartbeat.ago)), heartbeat.node, WarmUpEvent::Update(heartbeat_id))
-    }));
+    let mut events: Vec<_> = recent
+        .iter()
+        .enumerate()
+        .map(|(heartbeat_id, heartbeat)| {
+            (nanos(window.saturating_sub(heartbeat.ago)), heartbeat.node, WarmUpEvent::Update(heartbeat_id))
+        })
+        .collect();
     for (node, outputs) in outputs.iter().enumerate() {
         let probe_interval =
             processes[indices[node]].process.swim.as_ref().map(|swim| swim.config().probe_interval);

@@ -41,10 +41,10 @@ impl Simulation {
         let options = Arc::clone(&world.options);
         let settled = groups.iter().zip(&options.groups).filter(|(_, group)| options.starts_settled(group));
         let pod_indices = settled.flat_map(|(members, _)| members.pods.iter().take(members.desired));
-        let pod_indices = Vec::from_iter(pod_indices.copied());
+        let pod_indices: Vec<_> = pod_indices.copied().collect();
         let join_time = estimate_join_time(&options, pod_indices.len());
         let create = |index: &u32| WarmProcess::new(&mut pods[*index as usize], join_time, world);
-        let mut processes = Vec::from_iter(pod_indices.iter().map(create));
+        let mut processes: Vec<_> = pod_indices.iter().map(create).collect();
         // With an in-memory store, each process has rings of its own.
         let chunk_size = if options.store == StoreKind::Inmemory { 1 } else { processes.len().max(1) };
         for chunk in processes.chunks_mut(chunk_size) {
@@ -78,7 +78,8 @@ fn mean_one_way_latency(options: &Options) -> Duration {
 /// Builds the rings that `processes` share, and resumes the processes.
 fn resume_processes(processes: &mut [WarmProcess], pods: &mut [Pod], world: &mut World) {
     let keys = 0..world.rings.len();
-    let rings = Vec::from_iter(keys.filter_map(|key| SettledRing::build(key as u8, processes, pods, world)));
+    let rings: Vec<_> =
+        keys.filter_map(|key| SettledRing::build(key as u8, processes, pods, world)).collect();
     if world.options.store == StoreKind::Memberlist {
         gossip::resume_gossip(processes, &rings, pods, world);
     } else if let Some(first) = processes.first() {

@@ -175,7 +175,10 @@ mod tests {
         assert_eq!(queued(20), [vec![(0, 1)], vec![(0, 0)], vec![], vec![]]);
         assert_eq!(queued(40), [vec![], vec![(0, 2)], vec![(0, 1)], vec![(0, 0)]]);
         assert_eq!(queued(70), [vec![], vec![], vec![], vec![]]);
-        assert_eq!(Vec::from_iter(run_circle(&[(5, 0)], vec![None], 30).missing_updates(3)), [0]);
+        assert_eq!(
+            run_circle(&[(5, 0)], vec![None], 30).missing_updates(3).into_iter().collect::<Vec<_>>(),
+            [0]
+        );
     }
 
     #[test]
@@ -188,7 +191,7 @@ mod tests {
 
     #[test]
     fn many_updates_all_arrive() {
-        let updates = Vec::from_iter((0..130).map(|id| (id % 7, id as usize % 4)));
+        let updates: Vec<_> = (0..130).map(|id| (id % 7, id as usize % 4)).collect();
         let warm_up = run_circle(&updates, vec![None; 130], 100);
         for node in 0..4 {
             assert_eq!((warm_up.missing_updates(node).count(), warm_up.queued(node).count()), (0, 0));

@@ -21,8 +21,8 @@ pub fn partition_command(simulation: &Simulation, pods: &[u32]) -> Command {
             None => parts.push(vec![pod]),
         }
     }
-    let names = |part: Vec<&Pod>| Vec::from_iter(part.into_iter().map(|pod| pod.name.to_string()));
-    let mut parts = Vec::from_iter(parts.into_iter().map(names));
+    let names = |part: Vec<&Pod>| part.into_iter().map(|pod| pod.name.to_string()).collect::<Vec<_>>();
+    let mut parts: Vec<_> = parts.into_iter().map(names).collect();
     if simulation.pods.len() > MAX_PODS_FULLY_LISTED {
         // Pods that aren't listed end up in the first part, so the largest part needs no names.
         let largest = (0..parts.len()).rev().max_by_key(|part| parts[*part].len()).unwrap_or(0);
@@ -61,7 +61,7 @@ mod tests {
     #[test]
     fn in_a_large_cluster_only_the_smaller_part_is_named() {
         let simulation = cluster("healthy-30-3-zones");
-        let majority = Vec::from_iter(0..32);
+        let majority: Vec<_> = (0..32).collect();
         let parts = parts(partition_command(&simulation, &majority));
         assert_eq!((parts[0].len(), parts[1].len()), (0, 3));
     }

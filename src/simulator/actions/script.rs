@@ -18,7 +18,7 @@ pub enum PlanError {
 
 /// Indices of the commands in the order in which they run.
 pub fn execution_order(steps: &[TimedCommand]) -> Vec<usize> {
-    let mut indices = Vec::from_iter(0..steps.len());
+    let mut indices: Vec<_> = (0..steps.len()).collect();
     indices.sort_by_key(|index| steps[*index].at);
     indices
 }

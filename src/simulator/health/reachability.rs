@@ -45,12 +45,12 @@ impl CutOffFinder {
         now: WallTime,
         responds: impl Fn(u32) -> bool,
     ) -> Vec<CutOffProcess> {
-        let cuts = Vec::from_iter(simulation.world.network.cuts());
+        let cuts: Vec<_> = simulation.world.network.cuts().collect();
         if cuts.is_empty() {
             return Vec::new();
         }
         let pods = ring.instances().iter().map(|(id, _)| simulation.pod(id).map(|pod| pod.index));
-        let pods = Vec::from_iter(pods);
+        let pods: Vec<_> = pods.into_iter().collect();
         let runs_module = |pod: &Pod, module: &str| {
             let process = pod.process.as_ref().filter(|_| !pod.paused);
             process.is_some_and(|process| process.has_module(module))
@@ -61,7 +61,7 @@ impl CutOffFinder {
             let is_cut = |other: &u32| {
                 [(pod.index, *other), (*other, pod.index)].iter().any(|link| cuts.binary_search(link).is_ok())
             };
-            let unreachable = Vec::from_iter(pods.iter().flatten().copied().filter(is_cut));
+            let unreachable: Vec<_> = pods.iter().flatten().copied().filter(is_cut).collect();
             if unreachable.is_empty() {
                 continue;
             }
@@ -69,9 +69,10 @@ impl CutOffFinder {
                 responds(instance)
                     && pods[instance as usize].is_none_or(|other| !unreachable.contains(&other))
             };
-            let pushes = match runs_module(pod, "distributor") {
-                true => self.0.entry(pod.index).or_default().failing_streams(ring, now, reaches),
-                false => AffectedStreams::None,
+            let pushes = if runs_module(pod, "distributor") {
+                self.0.entry(pod.index).or_default().failing_streams(ring, now, reaches)
+            } else {
+                AffectedStreams::None
             };
             let queries_fail = runs_module(pod, "querier")
                 && service::query_outlook(ring, now, reaches).service == Availability::Fails;
@@ -92,7 +93,7 @@ impl CutOffProcess {
     /// For example, `distributor-0 can't reach ingester-1 and ingester-4`.
     pub fn describe(&self, simulation: &Simulation) -> String {
         let name = |pod: u32| &*simulation.pods[pod as usize].name;
-        let unreachable = Vec::from_iter(self.from.iter().map(|pod| name(*pod)));
-        format!("{} can\u{2019}t reach {}", name(self.pod), format_short_list(&unreachable, MAX_NAMES))
+        let unreachable: Vec<_> = self.from.iter().map(|pod| name(*pod)).collect();
+        format!("{} can’t reach {}", name(self.pod), format_short_list(&unreachable, MAX_NAMES))
     }
 }

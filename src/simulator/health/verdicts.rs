@@ -47,9 +47,8 @@ impl RequestVerdict {
     /// Notes that some requests failed in the last 30 s although the ring looks healthy. `requests` is
     /// "pushes" or "queries".
     pub fn mark_recent_failures(&mut self, requests: &str) {
-        let sentence = format!(
-            "Some clients\u{2019} {requests} failed in the last 30 s, although by the ring they work."
-        );
+        let sentence =
+            format!("Some clients’ {requests} failed in the last 30 s, although by the ring they work.");
         self.override_ring_verdict(
             self.service.min(Availability::NoSpare),
             format!("some {requests} failed"),
@@ -118,7 +117,7 @@ impl PushOutcomeCache {
         let instance_health = ring.instances().iter().zip(0..).map(|((_, instance), index)| {
             (instance.is_healthy(Operation::WRITE_NO_EXTEND, health), responds(index))
         });
-        let instance_health = Vec::from_iter(instance_health);
+        let instance_health: Vec<_> = instance_health.into_iter().collect();
         let is_same_topology =
             self.topology.as_ref().is_some_and(|topology| Arc::ptr_eq(topology, ring.topology()));
         if !is_same_topology || self.instance_health != instance_health {
@@ -132,11 +131,10 @@ impl PushOutcomeCache {
 /// A sentence that says what will end a failure.
 fn recovery_hint(ring: &Ring, now: WallTime) -> &'static str {
     let health = ring.health_at(now);
-    match ring.instances().iter().any(|(_, instance)| !health.is_recent(instance.timestamp)) {
-        true => {
-            "This lasts until enough ingesters are back, or until you forget the entries of those that are gone for good."
-        }
-        false => "This lasts until enough ingesters are running and have joined the ring.",
+    if ring.instances().iter().any(|(_, instance)| !health.is_recent(instance.timestamp)) {
+        "This lasts until enough ingesters are back, or until you forget the entries of those that are gone for good."
+    } else {
+        "This lasts until enough ingesters are running and have joined the ring."
     }
 }
 
@@ -147,7 +145,7 @@ const MAX_LISTED: usize = 8;
 pub fn push_label(push: &RequestOutlook) -> String {
     let accepted = push.ingesters.iter().filter(|(_, accepts)| *accepts).count();
     match push.service {
-        Availability::Fails => "this stream\u{2019}s pushes fail".into(),
+        Availability::Fails => "this stream’s pushes fail".into(),
         Availability::NoSpare => format!("{accepted} of {} copies, no spare", push.ingesters.len()),
         Availability::Works => "pushes work".into(),
     }
@@ -215,15 +213,13 @@ fn with_unresponsive(
     service: Availability,
     responds: &dyn Fn(u32) -> bool,
 ) -> String {
-    let unresponsive = Vec::from_iter(instances.iter().copied().filter(|instance| !responds(*instance)));
-    let (subject, verb) = (
-        format_names(ring, &unresponsive),
-        if unresponsive.len() == 1 { "isn\u{2019}t" } else { "aren\u{2019}t" },
-    );
+    let unresponsive: Vec<_> = instances.iter().copied().filter(|instance| !responds(*instance)).collect();
+    let (subject, verb) =
+        (format_names(ring, &unresponsive), if unresponsive.len() == 1 { "isn’t" } else { "aren’t" });
     match (&unresponsive[..], service) {
         ([], _) => format!("{intro}."),
         (_, Availability::Fails) => format!("{intro}, but {subject} {verb} responding."),
-        (_, Availability::NoSpare) => format!("{intro}. That\u{2019}s used up: {subject} {verb} responding."),
+        (_, Availability::NoSpare) => format!("{intro}. That’s used up: {subject} {verb} responding."),
         (_, Availability::Works) => format!("{intro}. {subject} {verb} responding."),
     }
 }
@@ -237,7 +233,8 @@ fn write_verdict(
 ) -> RequestVerdict {
     let candidates = &trace.write.candidates;
     let is_unhealthy = |candidate: &&Candidate| candidate.health.is_err();
-    let culprits = Vec::from_iter(candidates.iter().filter(is_unhealthy).map(|candidate| candidate.instance));
+    let culprits: Vec<_> =
+        candidates.iter().filter(is_unhealthy).map(|candidate| candidate.instance).collect();
     let candidate_count = candidates.len();
     let mut arithmetic =
         vec![format!("{} hashes to {}.", trace.canonical, trace.key), trace.write.arithmetic.clone()];
@@ -248,7 +245,7 @@ fn write_verdict(
                 return format!("{}: {reason}.", describe_state(ring, candidate.instance, now));
             }
             Ok(()) if !responds(candidate.instance) => {
-                "it isn\u{2019}t responding, but the ring still counts on it".to_owned()
+                "it isn’t responding, but the ring still counts on it".to_owned()
             }
             Ok(()) => "healthy".to_owned(),
             Err(UnhealthyReason::State(_)) => "it gets no pushes".to_owned(),
@@ -290,11 +287,10 @@ fn all_streams_verdict(writes: &WriteStats, mut verdict: RequestVerdict, hint: &
     if verdict.service > service {
         let other_streams = match service {
             Availability::Fails => format!(
-                "{}: too few of their ingesters are responding. This stream isn\u{2019}t affected.",
+                "{}: too few of their ingesters are responding. This stream isn’t affected.",
                 capitalize_ascii(&label)
             ),
-            _ => "For some streams, one more loss breaks pushes. This stream isn\u{2019}t one of them."
-                .to_owned(),
+            _ => "For some streams, one more loss breaks pushes. This stream isn’t one of them.".to_owned(),
         };
         verdict.arithmetic.insert(0, std::mem::replace(&mut verdict.sentence, other_streams));
     }
@@ -311,7 +307,7 @@ fn read_verdict(
     let health = ring.health_at(now);
     let count = ring.instances().len() as u32;
     let is_unhealthy = |index: &u32| !ring.instance(*index).is_healthy(Operation::READ, health);
-    let culprits = Vec::from_iter((0..count).filter(is_unhealthy));
+    let culprits: Vec<_> = (0..count).filter(is_unhealthy).collect();
     let mut arithmetic = vec![trace.read.arithmetic.clone()];
     list_culprits(ring, &culprits, now, &mut arithmetic);
     if query.service == Availability::Fails && !ring.topology().tokens().is_empty() {
@@ -340,7 +336,7 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
     let instances = ring.instances();
     let blocks_readiness =
         |index: &u32| DisplayedState::from_instance(ring.instance(*index), health) != DisplayedState::ACTIVE;
-    let culprits = Vec::from_iter((0..instances.len() as u32).filter(blocks_readiness));
+    let culprits: Vec<_> = (0..instances.len() as u32).filter(blocks_readiness).collect();
     let healthy_count = instances.len() - culprits.len();
     let timeout = ring.config().heartbeat_timeout;
     let desc = Desc::from_iter(instances.iter().map(|(id, instance)| (Arc::clone(id), instance.clone())));
@@ -405,7 +401,7 @@ fn format_names(ring: &Ring, instances: &[u32]) -> String {
     match instances {
         [] => "no ingester".into(),
         _ => text::format_short_list(
-            &Vec::from_iter(instances.iter().map(|index| &**ring.id(*index))),
+            &instances.iter().map(|index| &**ring.id(*index)).collect::<Vec<_>>(),
             MAX_LISTED,
         ),
     }

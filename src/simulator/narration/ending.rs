@@ -49,7 +49,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
     ),
     (
         "simple-scalable",
-        "8 pods gossip, and only the 3 write pods are in the ingesters\u{2019} ring.",
+        "8 pods gossip, and only the 3 write pods are in the ingesters’ ring.",
         RING_USERS_LESSON,
     ),
     (
@@ -59,12 +59,12 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
     ),
     (
         "fast-join-unresolvable-name",
-        "A name in the join list doesn\u{2019}t exist, which leaves a pod alone for good.",
+        "A name in the join list doesn’t exist, which leaves a pod alone for good.",
         JOIN_LESSON,
     ),
     (
         "fast-join-dns-prefix",
-        "A name in the join list doesn\u{2019}t exist: with dns+, that\u{2019}s an empty list.",
+        "A name in the join list doesn’t exist: with dns+, that’s an empty list.",
         JOIN_LESSON,
     ),
     (
@@ -72,11 +72,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
         "No pod was ready yet, so none was in DNS. Within a minute there was one ring.",
         JOIN_LESSON,
     ),
-    (
-        "abort-if-join-fails",
-        "A pod that isn\u{2019}t allowed to run alone can never be the first one.",
-        JOIN_LESSON,
-    ),
+    ("abort-if-join-fails", "A pod that isn’t allowed to run alone can never be the first one.", JOIN_LESSON),
     (
         "no-pod-can-be-first",
         "Each pod needed another one that was ready, so none could start first.",
@@ -87,11 +83,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
         "One typo in the join list gave 3 rings. All pods are ready, and every push fails.",
         REAL_FAULTS_LESSON,
     ),
-    (
-        "wrong-bind-address",
-        "Loki can\u{2019}t listen on an address that its pod doesn\u{2019}t have.",
-        REAL_FAULTS_LESSON,
-    ),
+    ("wrong-bind-address", "Loki can’t listen on an address that its pod doesn’t have.", REAL_FAULTS_LESSON),
     (
         "port-7946-blocked",
         "Opening the port was not enough: the pods had to be restarted.",
@@ -166,7 +158,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
     ("split-and-rejoin", "With rejoin_interval, each pod looked for the others again.", REAL_FAULTS_LESSON),
     (
         "one-way-cut",
-        "One distributor couldn\u{2019}t reach 2 ingesters. The ring doesn\u{2019}t show who can be reached.",
+        "One distributor couldn’t reach 2 ingesters. The ring doesn’t show who can be reached.",
         REAL_FAULTS_LESSON,
     ),
     (
@@ -181,7 +173,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
     ),
     (
         "graceful-shutdown",
-        "A clean shutdown removes the ingester\u{2019}s entry, so there is nothing to forget.",
+        "A clean shutdown removes the ingester’s entry, so there is nothing to forget.",
         STATES_LESSON,
     ),
     (
@@ -201,7 +193,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
     ),
     (
         "scale-6-to-3",
-        "Few requests failed, but queries don\u{2019}t find what the 3 had not stored yet.",
+        "Few requests failed, but queries don’t find what the 3 had not stored yet.",
         ROLLOUT_LESSON,
     ),
     (
@@ -268,11 +260,11 @@ mod tests {
 
     #[test]
     fn every_scenario_has_an_ending_and_every_lesson_exists() {
-        let names = Vec::from_iter(ENDINGS.iter().map(|(name, ..)| *name));
-        assert_eq!(names, Vec::from_iter(catalog::names()));
+        let names: Vec<_> = ENDINGS.iter().map(|(name, ..)| *name).collect();
+        assert_eq!(names, catalog::names().into_iter().collect::<Vec<_>>());
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/content/lessons");
         let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
-        let files = Vec::from_iter(files.map(|file| file.into_string().unwrap()));
+        let files: Vec<_> = files.map(|file| file.into_string().unwrap()).into_iter().collect();
         for (name, conclusion, lesson) in ENDINGS {
             assert!(conclusion.len() < 100, "{name} needs more than a caption");
             let exists = |lesson: &str| files.iter().any(|file| file.ends_with(&format!("-{lesson}.md")));

@@ -119,7 +119,7 @@ mod tests {
     fn timeline_at(simulator: &mut Simulator, second: u64, pod: Option<u32>) -> Vec<String> {
         go_to(simulator, Instant::START + Duration::from_secs(second));
         let events = timeline_events(simulator.current(), pod).into_iter();
-        Vec::from_iter(events.map(|event| format!("{} {}", event.at.format_stopwatch(0), event.words)))
+        events.map(|event| format!("{} {}", event.at.format_stopwatch(0), event.words)).into_iter().collect()
     }
 
     #[test]

@@ -59,11 +59,10 @@ pub const fn idle_hint(ingesters: usize, has_acted: bool) -> &'static str {
 /// short description of the cluster followed by `hint`.
 pub fn narrate(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> String {
     let text = describe_situation(run, diagram);
-    match text.is_empty() {
-        true => {
-            format!("{}, simulated on this page. {hint}", count_ingesters(diagram.view().ingesters.len()))
-        }
-        false => text,
+    if text.is_empty() {
+        format!("{}, simulated on this page. {hint}", count_ingesters(diagram.view().ingesters.len()))
+    } else {
+        text
     }
 }
 
@@ -76,13 +75,12 @@ fn describe_situation(run: &Branch, diagram: &ClusterDiagram) -> String {
     match diagram.ring_count() {
         0 | 1 => {}
         _ if run.record().is_starting(run.now()) => {
-            return "The cluster is starting: its pods haven\u{2019}t found each other yet. Pushes and queries work once they \
+            return "The cluster is starting: its pods haven’t found each other yet. Pushes and queries work once they \
                     have."
                 .to_owned();
         }
         rings => {
-            let split_note =
-                format!("{rings} rings instead of 1: these pods haven\u{2019}t found each other.");
+            let split_note = format!("{rings} rings instead of 1: these pods haven’t found each other.");
             return join_sentences([&*split_note, &outlook(run, diagram)]);
         }
     }
@@ -121,7 +119,10 @@ pub fn remaining_damage(run: &Branch, diagram: &ClusterDiagram) -> String {
         _ if run.simulation().world.network.is_partitioned() => "The network is still cut.".to_owned(),
         2.. => format!("There are still {} rings.", diagram.ring_count()),
         _ if losses.is_empty() => String::new(),
-        _ => format!("{}.", sentence_case(&describe_still_lost(&Vec::from_iter(&losses), run.simulation()))),
+        _ => format!(
+            "{}.",
+            sentence_case(&describe_still_lost(&losses.iter().collect::<Vec<_>>(), run.simulation()))
+        ),
     };
     match (&*text, &*outlook(run, diagram)) {
         ("", ALL_HEALTHY) => String::new(),
@@ -258,12 +259,11 @@ impl<'r> Narrator<'r> {
         };
         let consequence =
             next_loss_warning(self.diagram).map_or(String::new(), |risk| format!(", so {risk}"));
-        let down = match losses.is_empty() {
-            true => String::new(),
-            false => {
-                let still_down = describe_still_lost(&Vec::from_iter(&losses), self.simulation());
-                format!("{}{consequence}.", sentence_case(&still_down))
-            }
+        let down = if losses.is_empty() {
+            String::new()
+        } else {
+            let still_down = describe_still_lost(&losses.iter().collect::<Vec<_>>(), self.simulation());
+            format!("{}{consequence}.", sentence_case(&still_down))
         };
         let rest = if self.diagram.services().any(ServiceStatus::fails) {
             outlook(self.run, self.diagram)
@@ -321,13 +321,14 @@ impl<'r> Narrator<'r> {
             (LossKind::Crashed, _) => format!("crashed {when}"),
             (LossKind::Frozen, true) => format!("was paused {when}"),
             (LossKind::Frozen, false) => format!("were paused {when}"),
-            (LossKind::Unresponsive, true) => "isn\u{2019}t responding".into(),
-            (LossKind::Unresponsive, false) => "aren\u{2019}t responding".into(),
+            (LossKind::Unresponsive, true) => "isn’t responding".into(),
+            (LossKind::Unresponsive, false) => "aren’t responding".into(),
             (LossKind::Down, _) => format!("{} down", is_or_are(recent.len())),
         };
-        let others = match earlier.is_empty() {
-            true => String::new(),
-            false => format!(", and {}", describe_still_lost(&earlier, self.simulation())),
+        let others = if earlier.is_empty() {
+            String::new()
+        } else {
+            format!(", and {}", describe_still_lost(&earlier, self.simulation()))
         };
         let names = list_lost(&recent, self.simulation());
         let first = format!("{} {happened}{others}.", sentence_case(&names));
@@ -349,7 +350,7 @@ impl<'r> Narrator<'r> {
             let is_away = || self.pod(ingester).is_some_and(|pod| self.simulation().is_scaled_down(pod));
             ingester.process == ProcessState::Down && ingester.entry.is_some() && is_away()
         };
-        let stale = Vec::from_iter(self.view.ingesters.iter().filter(is_stale));
+        let stale: Vec<_> = self.view.ingesters.iter().filter(is_stale).collect();
         let (verb, pronoun) = match stale.len() {
             0 => return None,
             1 => ("is", "it"),
@@ -363,14 +364,18 @@ impl<'r> Narrator<'r> {
     /// Describes how the ring shows ingesters that were lost together. `object` is the name or pronoun that
     /// refers to them.
     fn describe_ring_state(&self, lost: &[&LostIngester<'_>], object: &str) -> String {
-        let entries = Vec::from_iter(lost.iter().filter_map(|loss| Some((loss, loss.ingester.entry?))));
+        let entries: Vec<_> = lost.iter().filter_map(|loss| Some((loss, loss.ingester.entry?))).collect();
         let Some((loss, entry)) = entries.iter().find(|(_, entry)| !entry.is_unhealthy()) else {
             let was_listed =
                 |loss: &&LostIngester<'_>| self.entered_phase_at(loss.ingester, Phase::Active).is_some();
-            return match entries.is_empty() {
-                true if lost.iter().all(was_listed) => format!("The ring no longer lists {object}."),
-                true => format!("The ring doesn\u{2019}t list {object}."),
-                false => format!("The ring marks {object} as UNHEALTHY."),
+            return if entries.is_empty() {
+                if lost.iter().all(was_listed) {
+                    format!("The ring no longer lists {object}.")
+                } else {
+                    format!("The ring doesn’t list {object}.")
+                }
+            } else {
+                format!("The ring marks {object} as UNHEALTHY.")
             };
         };
         // A heartbeat from a clock that is ahead may stay valid for very long. A heartbeat that is newer than
@@ -383,9 +388,10 @@ impl<'r> Narrator<'r> {
         let remaining = if is_ahead { None } else { self.time_until_unhealthy(entry) };
         let remaining =
             remaining.map_or(String::new(), |remaining| format!(" for another {}", format_span(remaining)));
-        match entries.iter().all(|(_, other)| other.state == entry.state) {
-            true => format!("The ring still shows {object} as {}{remaining}.", entry.state),
-            false => format!("The ring still lists {object}."),
+        if entries.iter().all(|(_, other)| other.state == entry.state) {
+            format!("The ring still shows {object} as {}{remaining}.", entry.state)
+        } else {
+            format!("The ring still lists {object}.")
         }
     }
 
@@ -406,7 +412,7 @@ impl<'r> Narrator<'r> {
         if !self.simulation().world.is_store_down() {
             return None;
         }
-        let entries = Vec::from_iter(self.view.ingesters.iter().filter_map(|ingester| ingester.entry));
+        let entries: Vec<_> = self.view.ingesters.iter().filter_map(|ingester| ingester.entry).collect();
         let fresh = entries.iter().filter(|entry| !entry.is_unhealthy());
         let consequence = match (entries.len(), fresh.clone().count()) {
             (0, _) => String::new(),
@@ -430,7 +436,7 @@ impl<'r> Narrator<'r> {
         let is_wrongly_marked = |ingester: &&IngesterView| {
             ingester.process == ProcessState::Up && ingester.entry.is_some_and(|entry| entry.is_unhealthy())
         };
-        let wrongly_marked = Vec::from_iter(self.view.ingesters.iter().filter(is_wrongly_marked));
+        let wrongly_marked: Vec<_> = self.view.ingesters.iter().filter(is_wrongly_marked).collect();
         let subject = match wrongly_marked.len() {
             0 => return None,
             1 => "it is",
@@ -455,7 +461,7 @@ impl<'r> Narrator<'r> {
         let all = &self.view.ingesters;
         let in_state = |predicate: fn(Option<InstanceState>) -> bool| {
             let running = all.iter().filter(|ingester| ingester.process == ProcessState::Up);
-            Vec::from_iter(running.filter(|ingester| predicate(ingester.entry.map(|entry| entry.state))))
+            running.filter(|ingester| predicate(ingester.entry.map(|entry| entry.state))).collect::<Vec<_>>()
         };
         let leaving = in_state(|state| state == Some(InstanceState::Leaving));
         let mut joining =
@@ -469,7 +475,7 @@ impl<'r> Narrator<'r> {
                 && process(ingester)
                     .is_some_and(|process| !process.stop_received && !process.serves_ingester_queries())
         };
-        let replaying = Vec::from_iter(all.iter().filter(|ingester| is_replaying(ingester)));
+        let replaying: Vec<_> = all.iter().filter(|ingester| is_replaying(ingester)).collect();
         if !replaying.is_empty() {
             let verb = is_or_are(replaying.len());
             let they_have = match replaying.len() {
@@ -477,10 +483,8 @@ impl<'r> Narrator<'r> {
                 _ => "they have replayed their write-ahead logs",
             };
             let names = list_names(&replaying, self.simulation());
-            let text = format!(
-                "{} {verb} starting and won\u{2019}t respond until {they_have}.",
-                sentence_case(&names)
-            );
+            let text =
+                format!("{} {verb} starting and won’t respond until {they_have}.", sentence_case(&names));
             return Some(self.with_outlook(&text));
         }
         let waiting = all.iter().filter(|ingester| ingester.process == ProcessState::Waiting).count();
@@ -499,7 +503,7 @@ impl<'r> Narrator<'r> {
             (0, 0, _) => Some("No ingester is running yet.".into()),
             (0, count, _) => Some(format!("{} {} starting.", count_ingesters(count), is_or_are(count))),
             (_, 0, waiting) => {
-                let verb = if waiting == 1 { "hasn\u{2019}t" } else { "haven\u{2019}t" };
+                let verb = if waiting == 1 { "hasn’t" } else { "haven’t" };
                 let text = format!("{waiting} of {} {verb} started yet.", count_ingesters(all.len()));
                 Some(self.with_outlook(&text))
             }
@@ -521,8 +525,7 @@ impl<'r> Narrator<'r> {
         let awaited = self.view.ingesters.iter().find(is_awaited)?;
         let since = self.entered_phase_at(awaited, Phase::Up).map(|at| self.ago(at)).unwrap_or_default();
         let name = &awaited.name;
-        let text =
-            format!("{name} started {since} and isn\u{2019}t ready yet; the rolling restart waits for it.");
+        let text = format!("{name} started {since} and isn’t ready yet; the rolling restart waits for it.");
         Some(self.with_outlook(&text))
     }
 
@@ -554,9 +557,9 @@ impl<'r> Narrator<'r> {
             self.simulation().world.network.cuts().any(|cut| Some(cut) == link)
         };
         let cut_note = match (is_cut(first, second), is_cut(second, first)) {
-            (true, true) => format!("{} and {} can\u{2019}t reach each other.", first.name, second.name),
-            (true, false) => format!("{} can\u{2019}t reach {}.", first.name, second.name),
-            (false, _) => format!("{} can\u{2019}t reach {}.", second.name, first.name),
+            (true, true) => format!("{} and {} can’t reach each other.", first.name, second.name),
+            (true, false) => format!("{} can’t reach {}.", first.name, second.name),
+            (false, _) => format!("{} can’t reach {}.", second.name, first.name),
         };
         let gossip_note =
             if self.view.ingesters.len() > 2 { "Gossip gets there through the others." } else { "" };
@@ -608,13 +611,13 @@ impl<'r> Narrator<'r> {
 
 fn list_names(ingesters: &[&IngesterView], simulation: &Simulation) -> String {
     ingester_names::list_ingesters(
-        &Vec::from_iter(ingesters.iter().map(|ingester| &*ingester.name)),
+        &ingesters.iter().map(|ingester| &*ingester.name).collect::<Vec<_>>(),
         simulation,
     )
 }
 
 fn list_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> String {
-    list_names(&Vec::from_iter(lost.iter().map(|loss| loss.ingester)), simulation)
+    list_names(&lost.iter().map(|loss| loss.ingester).collect::<Vec<_>>(), simulation)
 }
 
 /// For example, `ingester-4 is still down`.

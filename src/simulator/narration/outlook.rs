@@ -51,7 +51,7 @@ const fn request_kinds(flags: [bool; 2]) -> Option<&'static str> {
 
 /// Describes which requests fail and, if the cluster is partitioned, where.
 pub(super) fn outlook(run: &Branch, diagram: &ClusterDiagram) -> String {
-    let sides = Vec::from_iter(diagram.services());
+    let sides: Vec<_> = diagram.services().collect();
     let pushes = sides.iter().filter(|side| side.failing != AffectedStreams::None).count();
     let queries = sides.iter().filter(|side| side.query.service == Availability::Fails).count();
     let location = |failing: usize| match (sides.len(), failing) {

@@ -67,8 +67,7 @@ fn an_ingester_that_replays_its_wal_is_not_described_as_stopping() {
     apply_at(&mut simulator, &[(60, replay), (61, KILL_4), (70, START_4)]);
     seek_secs(&mut simulator, 80);
     let text = narration(&simulator);
-    let expected =
-        "ingester-4 is starting and won\u{2019}t respond until it has replayed its write-ahead log";
+    let expected = "ingester-4 is starting and won’t respond until it has replayed its write-ahead log";
     assert!(text.starts_with(expected), "{text}");
 }
 
@@ -160,7 +159,7 @@ fn narration_matches_the_snapshot() {
         // Sample around each event, and every 15 seconds.
         let events = events(simulator.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);
         let around = events.flat_map(|at| [at.saturating_sub(5), at, at + 2, at + 5]);
-        let instants = BTreeSet::from_iter((first..=last).step_by(15).chain(around));
+        let instants: BTreeSet<_> = (first..=last).step_by(15).chain(around).collect();
         for at in instants.range(first..=last).copied() {
             seek_secs(&mut simulator, at);
             let text = narration(&simulator);

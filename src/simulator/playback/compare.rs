@@ -53,9 +53,14 @@ fn setting_changes(a: &Scenario, b: &Scenario) -> Vec<SettingChange> {
     let mut changes = a.changed_since(&b);
     let only_in_b = b.changed_since(&a).into_iter();
     let only_in_b = only_in_b.filter(|change| changes.iter().all(|existing| existing.path != change.path));
-    let only_in_b = Vec::from_iter(only_in_b.map(|SettingChange { path, setting, value, before }| {
-        SettingChange { path, setting, value: before, before: value }
-    }));
+    let only_in_b: Vec<_> = only_in_b
+        .map(|SettingChange { path, setting, value, before }| SettingChange {
+            path,
+            setting,
+            value: before,
+            before: value,
+        })
+        .collect();
     changes.extend(only_in_b);
     changes
 }

@@ -331,7 +331,7 @@ impl Simulator {
     pub fn apply_commands(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
         let at = Span(Duration::from_nanos(self.now().nanos().saturating_add(1)));
         let new_steps = commands.into_iter().map(|command| TimedCommand { at, command, note: String::new() });
-        let steps = Vec::from_iter(self.current().steps().iter().cloned().chain(new_steps));
+        let steps: Vec<_> = self.current().steps().iter().cloned().chain(new_steps).collect();
         self.replace_steps(steps)?;
         // While the clock is paused, the effect must still be visible.
         if !self.clock.playing && !matches!(self.pending_job, Some(PendingJob::Until { .. })) {
@@ -347,9 +347,10 @@ impl Simulator {
         let old = self.current();
         let differs_at = first_difference(old.steps(), &steps);
         let only_changes_future = differs_at.is_none_or(|differs_at| differs_at > at && old.is_at_latest());
-        let (name, forked_from) = match only_changes_future {
-            true => (old.name.to_string(), old.left.clone()),
-            false => (format!("run {}", self.branches_created + 1), None),
+        let (name, forked_from) = if only_changes_future {
+            (old.name.to_string(), old.left.clone())
+        } else {
+            (format!("run {}", self.branches_created + 1), None)
         };
         let mut branch = old.with_steps(&name, steps)?;
         if only_changes_future {
@@ -474,7 +475,7 @@ impl Simulator {
             }
             Some(UndoEntry::BranchDeleted(run)) => self.branches.extend(run.restore()),
             Some(UndoEntry::ScenarioOpened { runs, current, name_counter: named, at }) => {
-                let runs = Vec::from_iter(runs.into_iter().filter_map(DeletedBranch::restore));
+                let runs: Vec<_> = runs.into_iter().filter_map(DeletedBranch::restore).collect();
                 if current < runs.len() {
                     (self.branches, self.current, self.compared) = (runs, current, None);
                     self.branches_created = named;
@@ -517,9 +518,10 @@ impl Simulator {
     pub fn diverges_at(&self) -> Option<Instant> {
         let (current, compared) = (self.current(), self.compared()?);
         let cluster = |branch: &Branch| (branch.scenario().seed, branch.scenario().options);
-        match cluster(current) == cluster(compared) {
-            true => first_difference(current.steps(), compared.steps()),
-            false => Some(Instant::START),
+        if cluster(current) == cluster(compared) {
+            first_difference(current.steps(), compared.steps())
+        } else {
+            Some(Instant::START)
         }
     }
 

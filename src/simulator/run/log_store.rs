@@ -94,7 +94,7 @@ impl LogStore {
         while self.matching.front().is_some_and(|number| *number < self.first_number) {
             self.matching.pop_front();
         }
-        let words = Vec::from_iter(filter.text.split_whitespace().map(str::to_ascii_lowercase));
+        let words: Vec<_> = filter.text.split_whitespace().map(str::to_ascii_lowercase).collect();
         let mut text = String::new();
         for number in self.next_unfiltered.max(self.first_number)..self.end_number() {
             let line = &self.lines[(number - self.first_number) as usize];
@@ -110,7 +110,7 @@ impl LogStore {
     pub fn last_lines(&self, pod: u32, at: Instant, limit: usize) -> Vec<&StoredLogLine> {
         let end = self.lines.partition_point(|line| line.at <= at);
         let before = self.lines.range(..end).rev().take(MAX_LINES_SCANNED);
-        let mut found = Vec::from_iter(before.filter(|line| line.pod == pod).take(limit));
+        let mut found: Vec<_> = before.filter(|line| line.pod == pod).take(limit).collect();
         found.reverse();
         found
     }
@@ -161,7 +161,7 @@ impl StoredLogLine {
         let is_stamp = |word: &&str| word.starts_with("ts=") || word.starts_with("caller=");
         // `ts` and `caller` come before `msg`, where no value is quoted.
         let (head, rest) = text.split_once(" msg=").map_or((&*text, None), |(head, rest)| (head, Some(rest)));
-        let mut message = Vec::from_iter(head.split(' ').filter(|word| !is_stamp(word))).join(" ");
+        let mut message = head.split(' ').filter(|word| !is_stamp(word)).collect::<Vec<_>>().join(" ");
         if let Some(rest) = rest {
             message.push_str(" msg=");
             message.push_str(rest);
@@ -288,7 +288,7 @@ mod tests {
 
     fn texts(store: &mut LogStore, filter: &LogFilter) -> Vec<String> {
         let view = store.view(filter);
-        Vec::from_iter((0..view.len()).map(|row| view.line(row).unwrap().text()))
+        (0..view.len()).map(|row| view.line(row).unwrap().text()).collect()
     }
 
     #[test]
@@ -348,7 +348,7 @@ mod tests {
         let has_all_words = |line: &String| {
             ["failed", "suspect", "loki-1"].iter().all(|word| line.to_lowercase().contains(word))
         };
-        assert_eq!(found, Vec::from_iter(all.filter(has_all_words)));
+        assert_eq!(found, all.filter(has_all_words).into_iter().collect::<Vec<_>>());
         assert!(found.iter().any(|line| line.contains("Suspect loki-1")), "{found:?}");
         let none = LogFilter { text: "suspect loki-99".into(), ..LogFilter::default() };
         assert!(store.view(&none).is_empty());
@@ -382,10 +382,10 @@ mod tests {
         let highlighted = |text, query| {
             let pieces = highlight(text, query);
             assert_eq!(pieces.iter().map(|(_, piece)| &**piece).collect::<String>(), text);
-            Vec::from_iter(pieces.into_iter().filter(|(is_found, _)| *is_found).map(|(_, piece)| piece))
+            pieces.into_iter().filter(|(is_found, _)| *is_found).map(|(_, piece)| piece).collect::<Vec<_>>()
         };
         assert_eq!(highlighted("level=WARN msg=warned", "warn msg"), ["WARN", "msg", "warn"]);
-        assert_eq!(highlighted("aXb \u{e4}ab", "ab axb xb"), ["aXb", "ab"]);
+        assert_eq!(highlighted("aXb äab", "ab axb xb"), ["aXb", "ab"]);
         assert_eq!(highlighted("nothing", "zz"), Vec::<String>::new());
         assert_eq!(highlighted("", "a"), Vec::<String>::new());
     }
@@ -396,8 +396,11 @@ mod tests {
         let store = play(&mut run, 100);
         let view = store.view(&LogFilter::default());
         let lines = (0..view.len()).map(|row| view.line(row).unwrap());
-        let unknown_callers =
-            Vec::from_iter(lines.filter(|line| line.component() == "Loki").map(|line| line.line.caller));
+        let unknown_callers: Vec<_> = lines
+            .filter(|line| line.component() == "Loki")
+            .map(|line| line.line.caller)
+            .into_iter()
+            .collect();
         assert_eq!(unknown_callers, [""; 0]);
     }
 

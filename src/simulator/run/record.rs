@@ -223,9 +223,10 @@ impl RunRecord {
                 // A pod without a process is obviously not ready, so that gets no milestone.
                 let lane = entry.pod.and_then(|pod| self.history.lanes.get(pod as usize));
                 if *ready || lane.is_none_or(|lane| lane.phase_at(at) != Phase::Down) {
-                    let (topic, status) = match ready {
-                        true => (MilestoneTopic::Ready, "is ready"),
-                        false => (MilestoneTopic::Detail, "is not ready"),
+                    let (topic, status) = if *ready {
+                        (MilestoneTopic::Ready, "is ready")
+                    } else {
+                        (MilestoneTopic::Detail, "is not ready")
                     };
                     self.add_milestone(entry, topic, format!("{} {status}", pod_name()));
                 }
@@ -295,12 +296,11 @@ impl RunRecord {
             }
         }
         if !marked.is_empty() {
-            let text = match is_single_ring {
-                true => {
-                    let names = Vec::from_iter(marked.iter().map(|id| &**id));
-                    format!("the ring marks {} as UNHEALTHY", list_ingesters(&names, simulation))
-                }
-                false => "each part of the cluster marks the others as UNHEALTHY".to_owned(),
+            let text = if is_single_ring {
+                let names: Vec<_> = marked.iter().map(|id| &**id).collect();
+                format!("the ring marks {} as UNHEALTHY", list_ingesters(&names, simulation))
+            } else {
+                "each part of the cluster marks the others as UNHEALTHY".to_owned()
             };
             let (node, others) = node_and_others(marked.iter().filter_map(pod_index).collect());
             let text = text.into();

@@ -67,7 +67,7 @@ impl FailureLog {
         unhealthy: &LiteMap<Arc<str>, ()>,
     ) -> [Vec<Arc<str>>; 2] {
         let changes = [(unhealthy, &self.unhealthy), (&self.unhealthy, unhealthy)]
-            .map(|(a, b)| Vec::from_iter(a.keys().filter(|id| !b.contains_key(*id)).cloned()));
+            .map(|(a, b)| a.keys().filter(|id| !b.contains_key(*id)).cloned().collect::<Vec<_>>());
         for (ids, is_marked) in changes.iter().zip([true, false]) {
             self.health_changes.extend(ids.iter().map(|id| (at, Arc::clone(id), is_marked)));
         }
@@ -125,9 +125,10 @@ impl FailureLog {
         self.last_refusals.iter_mut().for_each(|refusal| _ = refusal.take_if(|(at, _)| *at > after));
         self.unhealthy.clear();
         for (_, id, is_marked) in &self.health_changes {
-            match is_marked {
-                true => self.unhealthy.insert(Arc::clone(id), ()),
-                false => self.unhealthy.remove(id),
+            if *is_marked {
+                self.unhealthy.insert(Arc::clone(id), ())
+            } else {
+                self.unhealthy.remove(id)
             };
         }
     }
@@ -144,12 +145,13 @@ impl FailingRequests {
             .filter(|(_, streams)| *streams != AffectedStreams::None)
             .partition(is_total);
         let partial = partial.into_iter().map(|(name, _)| format!("some {name}"));
-        let failing_names = Vec::from_iter(total.into_iter().map(|(name, _)| name.to_owned()).chain(partial));
+        let failing_names: Vec<_> =
+            total.into_iter().map(|(name, _)| name.to_owned()).chain(partial).collect();
         let recovered = before.into_iter().flat_map(kinds).zip(kinds(self));
         let recovered = recovered.filter(|((_, before), (_, now))| {
             *before != AffectedStreams::None && *now == AffectedStreams::None
         });
-        let recovered = Vec::from_iter(recovered.map(|((name, _), _)| name));
+        let recovered: Vec<_> = recovered.map(|((name, _), _)| name).collect();
         match (recovered.is_empty(), failing_names.is_empty()) {
             (true, true) => "pushes and queries work".into(),
             (true, false) => format!("{} fail", format_list(&failing_names)),
@@ -188,8 +190,10 @@ mod tests {
         assert_eq!(mark(1, "a"), ["a", ""]);
         assert_eq!(mark(2, "a b"), ["b", ""]);
         effects.truncate(Instant::from_nanos(1));
-        let changes =
-            effects.update_unhealthy(Instant::from_nanos(2), &LiteMap::from_iter([("b".into(), ())]));
+        let changes = effects.update_unhealthy(
+            Instant::from_nanos(2),
+            &[("b".into(), ())].into_iter().collect::<LiteMap<_, _>>(),
+        );
         assert_eq!(changes.map(|ids| ids.join(" ")), ["b", "a"]);
     }
 }

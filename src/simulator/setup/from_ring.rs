@@ -23,7 +23,7 @@ pub enum FromRingError {
     Empty,
     #[error("the ring has {0} instances; the simulator takes at most {MAX_INSTANCES}")]
     TooMany(usize),
-    #[error("this is not the ingesters\u{2019} ring, and the simulator needs that one to build a cluster")]
+    #[error("this is not the ingesters’ ring, and the simulator needs that one to build a cluster")]
     NotIngesters,
 }
 
@@ -37,13 +37,12 @@ pub struct ScenarioAt {
 /// Builds the cluster for `ring` as seen at `now`.
 pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, FromRingError> {
     let count = ring.instances().len();
-    match () {
-        () if count == 0 => return Err(FromRingError::Empty),
-        () if count > MAX_INSTANCES => return Err(FromRingError::TooMany(count)),
-        () if ring.config().strategy != ReplicationStrategy::Default => {
-            return Err(FromRingError::NotIngesters);
-        }
-        () => {}
+    if count == 0 {
+        return Err(FromRingError::Empty);
+    } else if count > MAX_INSTANCES {
+        return Err(FromRingError::TooMany(count));
+    } else if ring.config().strategy != ReplicationStrategy::Default {
+        return Err(FromRingError::NotIngesters);
     }
     let health = ring.health_at(now);
     let mut options = Options {
@@ -75,9 +74,10 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
         };
         steps.push(TimedCommand { at: STOPPED_AT, command, note: note.to_owned() });
     }
-    let at = match steps.is_empty() {
-        true => STOPPED_AT,
-        false => Span(STOPPED_AT.0 + ring.config().heartbeat_timeout + Span::secs(20).0),
+    let at = if steps.is_empty() {
+        STOPPED_AT
+    } else {
+        Span(STOPPED_AT.0 + ring.config().heartbeat_timeout + Span::secs(20).0)
     };
     let scenario = Scenario {
         name: "observed".to_owned(),
@@ -111,7 +111,7 @@ fn groups(ring: &Ring) -> Vec<PodGroup> {
         zones: if zone.is_empty() { Vec::new() } else { vec![zone.to_owned()] },
         ..PodGroup::default()
     };
-    let mut groups = Vec::from_iter(zones.into_iter().map(group));
+    let mut groups: Vec<_> = zones.into_iter().map(group).collect();
     let extra_pods: &[(&str, Target)] = match target {
         Target::Ingester => &[("distributor", Target::Distributor), ("querier", Target::Querier)],
         Target::Write => &[("read", Target::Read)],
@@ -131,10 +131,12 @@ fn groups(ring: &Ring) -> Vec<PodGroup> {
 /// Guesses the target from the instances' names.
 fn guess_target(ring: &Ring) -> Target {
     let all_contain = |word: &str| ring.instances().iter().all(|(id, _)| id.contains(word));
-    match () {
-        () if all_contain("ingester") => Target::Ingester,
-        () if all_contain("write") => Target::Write,
-        () => Target::All,
+    if all_contain("ingester") {
+        Target::Ingester
+    } else if all_contain("write") {
+        Target::Write
+    } else {
+        Target::All
     }
 }
 
@@ -158,7 +160,7 @@ mod tests {
             let tokens = (0..16).map(|token| token * 250_000_000 + index as u32 * 7_000_001 + 3);
             format!(
                 r#"{{"id":"{id}","state":"{state}","zone":"{zone}","timestamp":{heartbeat},"tokens":{:?}}}"#,
-                Vec::from_iter(tokens)
+                tokens.into_iter().collect::<Vec<_>>()
             )
         };
         let shards = entries.iter().enumerate().map(shard).collect::<Vec<_>>().join(",");
@@ -207,7 +209,7 @@ mod tests {
         ]);
         let (rebuilt, original) = (describe_rebuilt(&ring, now), describe_ring(&ring, now));
         // A LEAVING entry without heartbeats is UNHEALTHY by then, as in the real ring.
-        let expected = Vec::from_iter(original.iter().map(|line| line.replace("LEAVING", "UNHEALTHY")));
+        let expected: Vec<_> = original.iter().map(|line| line.replace("LEAVING", "UNHEALTHY")).collect();
         assert_eq!(rebuilt, expected);
     }
 

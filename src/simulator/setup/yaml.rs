@@ -27,9 +27,10 @@ pub fn to_loki_yaml(options: &Options, include_defaults: bool) -> String {
     add_store_and_heartbeats(options, include_defaults, &mut configuration);
     configuration.sort();
     let mut text = header_comment(options);
-    match configuration.0.is_empty() {
-        true => text.push_str("# Nothing to set: this cluster uses Loki's defaults.\n"),
-        false => configuration.write(0, &mut text),
+    if configuration.0.is_empty() {
+        text.push_str("# Nothing to set: this cluster uses Loki's defaults.\n")
+    } else {
+        configuration.write(0, &mut text)
     }
     text
 }
@@ -146,7 +147,7 @@ fn header_comment(options: &Options) -> String {
         let fields = settings::group_settings().iter().filter_map(|setting| {
             let value = values.get(index)?.get(setting.path)?;
             let items = value.as_array().map_or_else(|| vec![value], |items| items.iter().collect());
-            let items = Vec::from_iter(items.into_iter().filter_map(Value::as_str).map(escape_for_comment));
+            let items: Vec<_> = items.into_iter().filter_map(Value::as_str).map(escape_for_comment).collect();
             (!items.is_empty()).then(|| Some(format!("{}: {}", setting.loki?, items.join(", "))))?
         });
         let foreign = if group.foreign { ", another cluster" } else { "" };
@@ -317,7 +318,7 @@ mod tests {
         "- a",
         "2026-01-01",
         "null",
-        "\u{85}\u{feff}\t\u{1f600}",
+        "\u{85}\u{feff}\t😀",
         "\"\\",
         "N",
         "[a",
@@ -379,7 +380,7 @@ ruler:
   ring:
     heartbeat_timeout: 2m0s  # default: 1m0s
 ";
-        let lines = |text: &str| Vec::from_iter(text.lines().map(String::from));
+        let lines = |text: &str| text.lines().map(String::from).collect::<Vec<_>>();
         let (actual, full) = (to_loki_yaml(&options, false), to_loki_yaml(&options, true));
         let mut actual = lines(without_header(&actual));
         let full = lines(&full);

@@ -94,7 +94,7 @@ impl Permalink {
 
     /// Removes the instant from a link, so that the scenario plays from the beginning.
     pub fn without_instant(link: &str) -> String {
-        Vec::from_iter(link.split('&').filter(|part| !part.starts_with("t="))).join("&")
+        link.split('&').filter(|part| !part.starts_with("t=")).collect::<Vec<_>>().join("&")
     }
 
     /// Whether a scenario is built in and unchanged, except for its seed.
@@ -106,7 +106,7 @@ impl Permalink {
 
 /// Formats an instant for a link or a file, as the time since the start in ASCII.
 pub(super) fn format_instant(at: Instant) -> String {
-    duration::format(at.since(Instant::START)).replace('\u{b5}', "u")
+    duration::format(at.since(Instant::START)).replace('µ', "u")
 }
 
 pub(super) fn parse_instant(text: &str) -> Option<Instant> {

@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn packed_text_round_trips() {
-        for text in ["", "{}", "\u{b5}s", &"gossip ".repeat(10_000)] {
+        for text in ["", "{}", "µs", &"gossip ".repeat(10_000)] {
             let packed = pack(text);
             assert!(packed.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte)));
             assert_eq!(unpack(&packed).unwrap(), UnpackedText { text: text.to_owned(), is_verified: true });

@@ -77,8 +77,8 @@ fn iframe_snippet(
     let pairs = attributes.iter().map(|(name, value)| (&**name, &**value));
     let pairs = pairs.filter(|pair| !defaults.contains(pair) && !["state", "height"].contains(&pair.0));
     let pairs = query::encode(pairs);
-    let query_parts =
-        Vec::from_iter(value("state").into_iter().chain([&*pairs]).filter(|part| !part.is_empty()));
+    let query_parts: Vec<_> =
+        value("state").into_iter().chain([&*pairs]).filter(|part| !part.is_empty()).collect();
     let (extra_height, height) = (options.extra_height(), value("height").unwrap_or("560"));
     format!(
         "<iframe src=\"{}embed.html?{}\" title=\"{}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \

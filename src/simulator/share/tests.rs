@@ -29,9 +29,9 @@ fn a_built_in_scenario_gives_a_readable_link() {
 #[test]
 fn a_modified_scenario_is_embedded_in_the_link() {
     let mut permalink = built_in_permalink();
-    permalink.scenario.options.memberlist.cluster_label = "prod \u{b5}&=".into();
+    permalink.scenario.options.memberlist.cluster_label = "prod µ&=".into();
     permalink.second = Some("a&b=c#d %".into());
-    permalink.selected = Some("\u{fc}".into());
+    permalink.selected = Some("ü".into());
     permalink.at = Instant::from_nanos(1_500);
     let link = permalink.to_link().unwrap();
     assert!(link.starts_with("s=") && link.contains("&t=1.5us&"), "{link}");

@@ -20,18 +20,17 @@ pub(crate) fn list_ingesters(names: &[&str], simulation: &Simulation) -> String 
     let is_complete = |(zone, members): &(&str, Vec<&str>)| {
         !zone.is_empty() && members.len() > 1 && members.iter().all(|name| names.contains(name))
     };
-    let mut complete_zones = Vec::from_iter(zones.into_iter().filter(is_complete));
+    let mut complete_zones: Vec<_> = zones.into_iter().filter(is_complete).collect();
     // If every ingester is listed, naming the zones adds nothing.
     if complete_zones.len() == zone_count {
         complete_zones.clear();
     }
     let is_ungrouped = |name: &&&str| complete_zones.iter().all(|(_, members)| !members.contains(*name));
-    let rest = Vec::from_iter(names.iter().filter(is_ungrouped).map(|name| (*name).to_owned()));
-    let mut parts = Vec::from_iter(
-        complete_zones
-            .iter()
-            .map(|(zone, members)| format!("all {} {}", count_ingesters(members.len()), in_zone(zone))),
-    );
+    let rest: Vec<_> = names.iter().filter(is_ungrouped).map(|name| (*name).to_owned()).collect();
+    let mut parts: Vec<_> = complete_zones
+        .iter()
+        .map(|(zone, members)| format!("all {} {}", count_ingesters(members.len()), in_zone(zone)))
+        .collect();
     match rest.len() {
         0..=MAX_NAMES => parts.extend(rest),
         count => parts.push(count_ingesters(count)),
@@ -67,8 +66,8 @@ mod tests {
 
     fn listed(scenario: &str, numbers: &[u32]) -> String {
         let simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
-        let names = Vec::from_iter(numbers.iter().map(|number| format!("ingester-{number}")));
-        list_ingesters(&Vec::from_iter(names.iter().map(String::as_str)), &simulation)
+        let names: Vec<_> = numbers.iter().map(|number| format!("ingester-{number}")).collect();
+        list_ingesters(&names.iter().map(String::as_str).collect::<Vec<_>>(), &simulation)
     }
 
     #[test]

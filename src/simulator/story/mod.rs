@@ -125,7 +125,7 @@ mod tests {
         let actual = catalog::all().map(|scenario| (scenario.name.clone(), opens_at(&scenario)));
         let expected =
             OPENING_TIMES.iter().map(|(name, at)| ((*name).to_owned(), Instant::START + Span::secs(*at).0));
-        assert_eq!(Vec::from_iter(actual), Vec::from_iter(expected));
+        assert_eq!(actual.into_iter().collect::<Vec<_>>(), expected.into_iter().collect::<Vec<_>>());
     }
 
     #[test]

@@ -271,7 +271,7 @@ fn only_harmful_commands_are_faults_on_the_timeline() {
     go_to_second(&mut simulator, 50);
     let milestones = &simulator.current().record().history.milestones;
     let faults = milestones.iter().filter(|milestone| milestone.is_fault).map(|milestone| &*milestone.text);
-    assert_eq!(Vec::from_iter(faults), ["loki-1 was killed"]);
+    assert_eq!(faults.into_iter().collect::<Vec<_>>(), ["loki-1 was killed"]);
 }
 
 #[test]
@@ -285,9 +285,8 @@ fn a_replaced_process_is_declared_dead_once_as_the_old_one() {
         .unwrap();
     go_to_second(&mut simulator, 90);
     let milestones = &simulator.current().record().history.milestones;
-    let deaths = Vec::from_iter(
-        milestones.iter().map(|milestone| &*milestone.text).filter(|text| text.contains("dead")),
-    );
+    let deaths: Vec<_> =
+        milestones.iter().map(|milestone| &*milestone.text).filter(|text| text.contains("dead")).collect();
     assert_eq!(deaths.len(), 1, "{deaths:?}");
     assert!(deaths[0].ends_with("declares the old loki-1 dead"), "{deaths:?}");
 }

@@ -58,10 +58,10 @@ fn run_walks(run_walk: impl Fn(Scenario, &mut Prng, &mut Vec<String>)) {
 fn dead_ring_scenarios() -> impl Iterator<Item = Scenario> {
     [("ingester", 3), ("write", 4), ("loki", 3), ("ingester", 12)].into_iter().map(|(name, count)| {
         let shard = |index: u32| {
-            let tokens = Vec::from_iter((0..8).map(|token| token * 500_000_000 + index * 7_000_001));
+            let tokens: Vec<_> = (0..8).map(|token| token * 500_000_000 + index * 7_000_001).collect();
             format!(r#"{{"id":"{name}-{index}","state":"ACTIVE","timestamp":10,"tokens":{tokens:?}}}"#)
         };
-        let shards = Vec::from_iter((0..count).map(shard)).join(",");
+        let shards = (0..count).map(shard).collect::<Vec<_>>().join(",");
         let page = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
         let ring = Ring::new(&page.desc, RingConfig::default());
         scenario_from_ring(&ring, WallTime::from_unix_secs(1000)).unwrap().scenario
@@ -178,7 +178,8 @@ impl HeadlessUi {
                 (format!("replication factor {factor}"), changed)
             }
             16 => {
-                let name = Vec::from_iter(catalog::names())[prng.index(catalog::names().count())];
+                let name =
+                    catalog::names().into_iter().collect::<Vec<_>>()[prng.index(catalog::names().count())];
                 (format!("open {name}"), self.simulator.open(catalog::find(name).unwrap()))
             }
             17 => {
@@ -309,8 +310,8 @@ fn a_figure_always_renders_and_has_a_caption() {
         let mut figure = Figure::new(opening).unwrap();
         let mut scene = Scene::default();
         for _ in 0..12 {
-            let names =
-                Vec::from_iter(figure.view().ingesters.iter().map(|ingester| ingester.name.to_string()));
+            let names: Vec<_> =
+                figure.view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
             let target = names.get(prng.index(names.len().max(1))).cloned().unwrap_or_default();
             let choice = prng.index(10);
             actions.push(format!("{choice} with {target}"));

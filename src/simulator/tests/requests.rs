@@ -42,7 +42,7 @@ fn random_scenario(seed: u64) -> Scenario {
             ["kill", "terminate", "start", "start", "pause", "resume"][one_of(&[0, 1, 2, 3, 4, 5]) as usize];
         json!({ "at": format!("{}s", 5 + index * COMMAND_INTERVAL_SECS), "do": { command: pod } })
     };
-    let steps = Vec::from_iter((0..COMMAND_COUNT).map(step));
+    let steps: Vec<_> = (0..COMMAND_COUNT).map(step).collect();
     let until = format!("{}s", (COMMAND_COUNT + 1) * COMMAND_INTERVAL_SECS);
     Scenario::from_value(&json!({ "name": "requests", "until": until, "options": options, "steps": steps }))
         .unwrap()

@@ -131,9 +131,10 @@ impl ChartSubject {
                 style("correct", Role::Accent, Marker::Disc),
                 style("have the ring", Role::InkSoft, Marker::Square),
             ],
-            Self::Messages | Self::Bytes => Vec::from_iter(
-                MessageKind::ALL.map(|kind| style(kind.name(), message_role(kind), marker_for(kind))),
-            ),
+            Self::Messages | Self::Bytes => MessageKind::ALL
+                .map(|kind| style(kind.name(), message_role(kind), marker_for(kind)))
+                .into_iter()
+                .collect::<Vec<_>>(),
             Self::Pushes | Self::Queries => {
                 vec![style("succeeded", Role::Good, Marker::Disc), style("failed", Role::Bad, Marker::Cross)]
             }
@@ -219,10 +220,12 @@ impl TimeChart {
         let mut lines = Vec::new();
         for (series, is_other) in [(Some(main), false), (other, true)] {
             let Some(series) = series else { continue };
-            let rows = Vec::from_iter((0..series.samples().len()).map(|index| {
-                let at = series.samples()[index].at_nanos as f64 / 1e9;
-                (at, Vec::from_iter((0..styles.len()).map(|line| subject.value(series, index, line))))
-            }));
+            let rows: Vec<_> = (0..series.samples().len())
+                .map(|index| {
+                    let at = series.samples()[index].at_nanos as f64 / 1e9;
+                    (at, (0..styles.len()).map(|line| subject.value(series, index, line)).collect::<Vec<_>>())
+                })
+                .collect();
             let visible = downsample(&rows, columns);
             lines.extend(styles.iter().enumerate().map(|(line, &style)| ChartLine {
                 trace: style,
@@ -271,14 +274,14 @@ impl Marker {
     /// The marker as a Unicode character.
     pub const fn symbol(self) -> &'static str {
         match self {
-            Self::Disc => "\u{25cf}",
-            Self::Ring => "\u{25cb}",
-            Self::Triangle => "\u{25b2}",
+            Self::Disc => "●",
+            Self::Ring => "○",
+            Self::Triangle => "▲",
             Self::Plus => "+",
-            Self::Diamond => "\u{25c6}",
+            Self::Diamond => "◆",
             Self::Bars => "=",
-            Self::Cross => "\u{2715}",
-            Self::Square => "\u{25a1}",
+            Self::Cross => "✕",
+            Self::Square => "□",
         }
     }
 }
@@ -422,7 +425,7 @@ mod tests {
     fn lines_of_the_compared_run_come_last_and_share_the_scale() {
         let (main, other) = (series(30, 9), series(90, 40));
         let chart = TimeChart::new(ChartSubject::Pushes, &main, Some(&other), at(90), 500);
-        let kinds = Vec::from_iter(chart.lines.iter().map(|line| (line.trace.name, line.is_other)));
+        let kinds: Vec<_> = chart.lines.iter().map(|line| (line.trace.name, line.is_other)).collect();
         assert_eq!(kinds, [("succeeded", false), ("failed", false), ("succeeded", true), ("failed", true)]);
         assert_eq!((chart.lines[1].points.len(), chart.lines[3].points.len()), (31, 91));
         assert_eq!(chart.window.to, at(90));

@@ -215,7 +215,7 @@ impl ClusterDiagram {
         let RingCut { beyond, near, .. } = layout.cut(from, to)?;
         let is_beyond = |index: &Option<u32>| index.is_some_and(|index| beyond.contains(&index));
         let pods = view.places.iter().zip(0..).filter(|(index, _)| is_beyond(index));
-        let pods = Vec::from_iter(pods.map(|(_, pod)| pod));
+        let pods: Vec<_> = pods.map(|(_, pod)| pod).collect();
         Some(PartitionGesture {
             pods,
             words: format!(
@@ -319,7 +319,7 @@ fn show_dead(simulation: &Simulation, observer: Option<u32>, view: &mut RingView
 
 /// For example, `as 0, 1 and 2 see it`.
 fn side_caption(pods: &[u32], view: &RingView) -> String {
-    let mut indices = Vec::from_iter(pods.iter().filter_map(|pod| view.ingester_index(*pod)));
+    let mut indices: Vec<_> = pods.iter().filter_map(|pod| view.ingester_index(*pod)).collect();
     indices.sort_unstable();
     match indices.len() {
         0 => "as the others see it".into(),
@@ -337,7 +337,7 @@ fn list_short_names(indices: &[u32], view: &RingView) -> String {
     let prefix_len = view.common_name_prefix().len();
     let names = indices.iter().map(|index| &view.ingesters[*index as usize].name[prefix_len..]);
     match indices.len() {
-        0..=MAX_NAMES => format_list(&Vec::from_iter(names)),
+        0..=MAX_NAMES => format_list(&names.into_iter().collect::<Vec<_>>()),
         count => format!("{count} ingesters"),
     }
 }

@@ -19,20 +19,16 @@ pub struct Island {
 pub fn find_islands(simulation: &Simulation) -> Vec<Island> {
     let network = &simulation.world.network;
     let running = simulation.pods.iter().filter(|pod| pod.is_up() && !pod.foreign);
-    let mut islands = match network.is_partitioned() {
-        true => {
-            let groups =
-                connected_groups(running.collect(), |a, b| network.in_same_partition(a.index, b.index));
-            Vec::from_iter(groups.iter().map(|group| Vec::from_iter(group.iter().map(|pod| pod.index))))
-        }
-        false => {
-            let settings = &simulation.world.options.lifecycler;
-            let max_lag_secs = (settings.heartbeat_timeout.0 + settings.heartbeat_period.0).as_secs() as i64;
-            group_by_ring(
-                &Vec::from_iter(running.filter_map(|pod| Some((pod, ring_copy(pod)?)))),
-                max_lag_secs,
-            )
-        }
+    let mut islands = if network.is_partitioned() {
+        let groups = connected_groups(running.collect(), |a, b| network.in_same_partition(a.index, b.index));
+        groups.iter().map(|group| group.iter().map(|pod| pod.index).collect::<Vec<_>>()).collect::<Vec<_>>()
+    } else {
+        let settings = &simulation.world.options.lifecycler;
+        let max_lag_secs = (settings.heartbeat_timeout.0 + settings.heartbeat_period.0).as_secs() as i64;
+        group_by_ring(
+            &running.filter_map(|pod| Some((pod, ring_copy(pod)?))).collect::<Vec<_>>(),
+            max_lag_secs,
+        )
     };
     islands.iter_mut().for_each(|pods| pods.sort_unstable());
     sort::by(&mut islands, Ord::cmp);
@@ -68,7 +64,7 @@ fn group_by_ring(running: &[(&Pod, RingCopy<'_>)], max_lag_secs: i64) -> Vec<Vec
             None => groups.push(vec![orphan]),
         }
     }
-    Vec::from_iter(groups.iter().map(|group| Vec::from_iter(group.iter().map(|(pod, _)| pod.index))))
+    groups.iter().map(|group| group.iter().map(|(pod, _)| pod.index).collect::<Vec<_>>()).collect()
 }
 
 /// Groups the items that are linked, directly or through others.
@@ -127,13 +123,12 @@ mod tests {
             let mut simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
             simulation.run_until(Instant::from_nanos(50_000_000_000));
             let is_ingester = |name: &str| name.contains("ingester");
-            let names = Vec::from_iter(simulation.pods.iter().map(|pod| pod.name.to_string()));
+            let names: Vec<_> = simulation.pods.iter().map(|pod| pod.name.to_string()).collect();
             for pod in names.iter().filter(|name| is_ingester(name)) {
                 simulation.apply(Command::Kill { pod: pod.clone(), dark: false }).unwrap();
             }
-            let survivors = Vec::from_iter(
-                (0_u32..).zip(&names).filter(|(_, name)| !is_ingester(name)).map(|pair| pair.0),
-            );
+            let survivors: Vec<_> =
+                (0_u32..).zip(&names).filter(|(_, name)| !is_ingester(name)).map(|pair| pair.0).collect();
             assert!(!survivors.is_empty(), "{scenario} has other processes");
             for seconds in [51, 61, 130] {
                 simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));

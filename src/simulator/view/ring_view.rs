@@ -98,7 +98,7 @@ impl RingObserver {
     ) -> Option<ServiceStatus> {
         let now = observer_time(simulation, observer);
         let ordered = ordered_ingesters(simulation, self.ring.as_ref());
-        let names = Vec::from_iter(ordered.iter().map(|(name, _)| Arc::clone(name)));
+        let names: Vec<_> = ordered.iter().map(|(name, _)| Arc::clone(name)).collect();
         if has_changed || names != self.names {
             self.names = names;
             self.place_tokens();
@@ -152,9 +152,10 @@ impl RingObserver {
                     query.service = Availability::Fails;
                 }
                 // In a partition, the observer sees its side from within, so no process counts as cut off.
-                let cut_off = match simulation.world.network.is_partitioned() {
-                    true => Vec::new(),
-                    false => self.cut_off_finder.find(simulation, ring, now, instance_responds),
+                let cut_off = if simulation.world.network.is_partitioned() {
+                    Vec::new()
+                } else {
+                    self.cut_off_finder.find(simulation, ring, now, instance_responds)
                 };
                 (stream, Some(ServiceStatus { push, failing, query, cut_off }))
             }
@@ -209,7 +210,7 @@ fn ingester_links(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec
         let (from, to) = position_of(from).zip(position_of(to))?;
         Some(FaultyLink { from: from.min(to), to: from.max(to), trouble })
     };
-    let mut links = Vec::from_iter(link_faults(simulation).filter_map(link));
+    let mut links: Vec<_> = link_faults(simulation).filter_map(link).collect();
     sort::by_key(&mut links, |link| (link.from, link.to, link.trouble));
     links.dedup_by_key(|link| (link.from, link.to));
     links
@@ -224,7 +225,7 @@ fn outsiders(simulation: &Simulation, pod_positions: &[Option<u32>]) -> Vec<Othe
         (Some(position), None) => Some((to, position, trouble)),
         _ => None,
     };
-    let mut links = Vec::from_iter(link_faults(simulation).filter_map(link));
+    let mut links: Vec<_> = link_faults(simulation).filter_map(link).collect();
     sort::by(&mut links, Ord::cmp);
     links.dedup_by_key(|(pod, position, _)| (*pod, *position));
     let outsider = |links: &[(u32, u32, LinkFaultKind)]| OtherProcess {
@@ -246,7 +247,7 @@ fn ordered_ingesters<'s>(
     ring: Option<&Ring>,
 ) -> Vec<(Arc<str>, Option<&'s Pod>)> {
     let pods = simulation.pods.iter().filter(|pod| pod.is_ingester());
-    let mut ingesters = Vec::from_iter(pods.map(|pod| (Arc::clone(&pod.name), Some(pod))));
+    let mut ingesters: Vec<_> = pods.map(|pod| (Arc::clone(&pod.name), Some(pod))).collect();
     if let Some(ring) = ring {
         let mut has_pod = vec![false; ring.instances().len()];
         ingesters

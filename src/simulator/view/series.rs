@@ -76,10 +76,10 @@ impl Series {
 
     /// All samples as CSV with a header.
     pub fn to_csv(&self) -> String {
-        let names = Vec::from_iter(Sample::default().fields().into_iter().map(|(name, _)| name));
+        let names: Vec<_> = Sample::default().fields().into_iter().map(|(name, _)| name).collect();
         let mut out = names.join(",");
         for sample in &self.samples {
-            let values = Vec::from_iter(sample.fields().into_iter().map(|(_, value)| value.to_string()));
+            let values: Vec<_> = sample.fields().into_iter().map(|(_, value)| value.to_string()).collect();
             out.push('\n');
             out.push_str(&values.join(","));
         }
@@ -159,7 +159,7 @@ mod tests {
         let mut series = Series::new();
         series.push(sample(3));
         let csv = series.to_csv();
-        let columns = Vec::from_iter(csv.lines().map(|line| line.split(',').count()));
+        let columns: Vec<_> = csv.lines().map(|line| line.split(',').count()).collect();
         assert_eq!(columns, [21, 21], "{csv}");
         assert!(csv.lines().nth(1).unwrap().starts_with("3.0,0,0,"), "{csv}");
     }

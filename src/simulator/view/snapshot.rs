@@ -502,11 +502,10 @@ pub fn ownership_spread(simulation: &Simulation) -> (f64, f64) {
         let zone_size = topology.instances_per_zone()[topology.zone_of(instance as u32)];
         *keys as f64 * f64::from(zone_size) / (1_u64 << 32) as f64 * 100.0
     };
-    let shares = Vec::from_iter(owned.iter().enumerate().map(share));
-    match shares.is_empty() {
-        true => (0.0, 0.0),
-        false => {
-            (shares.iter().copied().fold(f64::MAX, f64::min), shares.iter().copied().fold(0.0, f64::max))
-        }
+    let shares: Vec<_> = owned.iter().enumerate().map(share).collect();
+    if shares.is_empty() {
+        (0.0, 0.0)
+    } else {
+        (shares.iter().copied().fold(f64::MAX, f64::min), shares.iter().copied().fold(0.0, f64::max))
     }
 }

@@ -190,21 +190,22 @@ fn AdvancedSection(has_ring: Memo<bool>) -> impl IntoView {
         browser::store(STORAGE_KEY, if was_open { "" } else { "open" });
     };
     view! {
-        <details class="fold" id="closer" node_ref=node
-            open=is_linked || browser::read_stored(STORAGE_KEY).is_some_and(|stored| stored == "open")>
-            <summary on:click=store_open_state>{move || match has_ring.get() {
-                true => "Trace a stream, and see every instance, token, change and setting",
-                false => "Settings",
-            }}</summary>
-            <div class="folded">
-                <Show when=move || has_ring.get()>
-                    <TracePanel />
-                    <Changes />
-                    <InstanceTable />
-                    <TokenTable />
-                </Show>
-                <SettingsForm />
-            </div>
-        </details>
-    }
+            <details class="fold" id="closer" node_ref=node
+                open=is_linked || browser::read_stored(STORAGE_KEY).is_some_and(|stored| stored == "open")>
+                <summary on:click=store_open_state>{move || if has_ring.get() {
+    "Trace a stream, and see every instance, token, change and setting"
+    } else {
+    "Settings"
+    }}</summary>
+                <div class="folded">
+                    <Show when=move || has_ring.get()>
+                        <TracePanel />
+                        <Changes />
+                        <InstanceTable />
+                        <TokenTable />
+                    </Show>
+                    <SettingsForm />
+                </div>
+            </details>
+        }
 }

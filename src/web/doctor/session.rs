@@ -205,7 +205,7 @@ impl ClusterSession {
     }
 
     pub(super) fn with_sources<T>(self, read: impl FnOnce(&[&Source]) -> T) -> T {
-        self.tracked.with(|items| read(&Vec::from_iter(items.iter().map(|entry| &entry.source))))
+        self.tracked.with(|items| read(&items.iter().map(|entry| &entry.source).collect::<Vec<_>>()))
     }
 
     /// Reads the sources that hold copies of the selected ring. Sources of other rings can't be compared with
@@ -216,7 +216,7 @@ impl ClusterSession {
         let selected = self.with_selected_source(ring_kind)?;
         Some(self.with_sources(|sources| {
             let same_ring = sources.iter().copied().filter(|source| ring_kind(source) == selected);
-            read(&Vec::from_iter(same_ring))
+            read(&same_ring.into_iter().collect::<Vec<_>>())
         }))
     }
 
@@ -260,7 +260,8 @@ impl ClusterSession {
     }
 
     fn example_flags(self) -> Vec<bool> {
-        let mut items = self.files.with(|items| Vec::from_iter(items.iter().map(|entry| entry.is_example)));
+        let mut items =
+            self.files.with(|items| items.iter().map(|entry| entry.is_example).collect::<Vec<_>>());
         self.tracked.with(|sources| items.extend(sources.iter().map(|entry| entry.is_example)));
         items
     }

@@ -46,7 +46,7 @@ pub(super) fn DecisionPanel() -> impl IntoView {
         </Show>
         {move || session.stage.with(|stage| matches!(stage, DrillStage::Running { .. })).then(|| view! {
             <section class="drill-decision" role="status">
-                <h2>"The cluster runs on\u{2026}"</h2>
+                <h2>"The cluster runs on…"</h2>
                 <progress max=move || session.trial_progress.get().1.to_string() value=move || session.trial_progress.get().0.to_string()></progress>
             </section>
         })}
@@ -102,7 +102,7 @@ fn ActionForm() -> impl IntoView {
         snapshot.as_ref().map(|snapshot| snapshot.actions.clone()).unwrap_or_default()
     });
     let collect_kind = move |kind: ActionKind| {
-        Vec::from_iter(actions.iter().filter(|action| ActionKind::from_action(action) == kind).cloned())
+        actions.iter().filter(|action| ActionKind::from_action(action) == kind).cloned().collect::<Vec<_>>()
     };
     let by_kind = StoredValue::new(ActionKind::ALL.map(collect_kind));
     let actions_of = move |kind: ActionKind| by_kind.with_value(|lists| lists[kind as usize].clone());
@@ -117,7 +117,7 @@ fn ActionForm() -> impl IntoView {
                 Action::Restart(name) | Action::Forget { id: name, .. } => Some(name),
                 _ => None,
             });
-            Vec::from_iter(names)
+            names.into_iter().collect::<Vec<_>>()
         };
         let is_selected = move || kind.get() == Some(option_kind);
         view! {

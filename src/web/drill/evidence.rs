@@ -32,10 +32,10 @@ fn log_lines(log_lines: Vec<LogGroup>) -> AnyView {
     }
     let render_line = |render_line: LogGroup| {
         let (time, level) = (render_line.time_of_day(), render_line.level.name());
-        let repeats = (render_line.times > 1).then(|| format!(" \u{b7} the last of {}", render_line.times));
+        let repeats = (render_line.times > 1).then(|| format!(" · the last of {}", render_line.times));
         view! {
             <li>
-                <p class="soft"><time>{time}</time>" "{level}" \u{b7} "<bdi>{format_short_list(&render_line.pods, 3)}</bdi>{repeats}</p>
+                <p class="soft"><time>{time}</time>" "{level}" · "<bdi>{format_short_list(&render_line.pods, 3)}</bdi>{repeats}</p>
                 <p><bdi>{render_line.text}</bdi></p>
             </li>
         }
@@ -67,7 +67,7 @@ fn PodDetails() -> impl IntoView {
     let names = Memo::new(move |_| {
         let name = |pod: &PodRow| (pod.index, pod.name.clone());
         let pods = session.snapshot.with(|snapshot| {
-            snapshot.as_ref().map(|snapshot| Vec::from_iter(snapshot.pods.iter().map(name)))
+            snapshot.as_ref().map(|snapshot| snapshot.pods.iter().map(name).collect::<Vec<_>>())
         });
         pods.unwrap_or_default()
     });

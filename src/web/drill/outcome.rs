@@ -38,13 +38,14 @@ fn render_outcome(
     let (chosen, untouched, best) =
         (review.outcome_of(action)?, review.outcome_of(&Action::Leave)?, review.best()?);
     let right_call = review.correct_assessment();
-    let feedback = match review.is_correct(call) {
-        true => format!("You said \u{201c}{}\u{201d}, and that was right.", call.label().to_lowercase()),
-        false => format!(
-            "You said \u{201c}{}\u{201d}; \u{201c}{}\u{201d} was right.",
+    let feedback = if review.is_correct(call) {
+        format!("You said “{}”, and that was right.", call.label().to_lowercase())
+    } else {
+        format!(
+            "You said “{}”; “{}” was right.",
             call.label().to_lowercase(),
             right_call.label().to_lowercase()
-        ),
+        )
     };
     let is_good = review.is_good(action);
     let mut rows = vec![(format!("You: {}", chosen.deed.label()), chosen)];
@@ -99,12 +100,15 @@ fn failure_bar(label: String, outcome: &TrialOutcome) -> impl IntoView + use<> {
 fn NextLinks(link: Option<String>) -> impl IntoView {
     let session = expect_context::<DrillSession>();
     let (index, invitation) = (session.drill_index.get_untracked(), session.invitation.get_untracked());
-    let this_drill =
-        DrillSet { level: invitation.level, seeds: Vec::from_iter(invitation.seeds.get(index).copied()) };
+    let this_drill = DrillSet {
+        level: invitation.level,
+        seeds: invitation.seeds.get(index).copied().into_iter().collect(),
+    };
     let next_set = invitation.next();
-    let next = match index + 1 < invitation.seeds.len() {
-        true => view! { <button type="button" class="primary" id="drill-next" on:click=move |_| session.open(index + 1)>"Next drill"</button> }.into_any(),
-        false => view! { <a class="button primary" id="drill-next" href=format!("#/drill?{}", next_set.to_link())>{plural(next_set.seeds.len() as u64, "more drill")}</a> }.into_any(),
+    let next = if index + 1 < invitation.seeds.len() {
+        view! { <button type="button" class="primary" id="drill-next" on:click=move |_| session.open(index + 1)>"Next drill"</button> }.into_any()
+    } else {
+        view! { <a class="button primary" id="drill-next" href=format!("#/drill?{}", next_set.to_link())>{plural(next_set.seeds.len() as u64, "more drill")}</a> }.into_any()
     };
     let harder = Difficulty::ALL
         .into_iter()

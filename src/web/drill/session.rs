@@ -215,9 +215,10 @@ impl DrillSession {
         if self.trial_progress.get_untracked().0 != count {
             self.trial_progress.update(|progress| progress.0 = count);
         }
-        match is_over {
-            true => self.conclude(),
-            false => set_timeout(move || self.run_trials(generation), Duration::ZERO),
+        if is_over {
+            self.conclude()
+        } else {
+            set_timeout(move || self.run_trials(generation), Duration::ZERO)
         }
     }
 

@@ -45,9 +45,12 @@ pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
         state.resume();
     });
     on(&buttons.follow, "click", |state, _| state.follow());
-    on(&buttons.play, "click", |state, _| match state.runner.look.reduced_motion {
-        true => state.runner.run_until(StopCondition::NextMilestone),
-        false => state.runner.set_playing(!state.runner.is_playing()),
+    on(&buttons.play, "click", |state, _| {
+        if state.runner.look.reduced_motion {
+            state.runner.run_until(StopCondition::NextMilestone)
+        } else {
+            state.runner.set_playing(!state.runner.is_playing())
+        }
     });
     on(&buttons.replay, "click", |state, _| {
         let _ = state.runner.replay();
@@ -142,9 +145,10 @@ impl FigureState {
     }
 
     fn follow(&mut self) {
-        match self.runner.is_following() {
-            true => self.runner.unfollow(),
-            false => self.runner.follow_now(None),
+        if self.runner.is_following() {
+            self.runner.unfollow()
+        } else {
+            self.runner.follow_now(None)
         }
         self.rendered_key.clear();
     }
@@ -165,8 +169,8 @@ impl FigureState {
     /// Arrow keys select the next or previous ingester, and Enter kills or starts it. Returns whether the key
     /// was handled.
     fn handle_key(&mut self, handle_key: &str) -> bool {
-        let names =
-            Vec::from_iter(self.runner.view().ingesters.iter().map(|ingester| Arc::clone(&ingester.name)));
+        let names: Vec<_> =
+            self.runner.view().ingesters.iter().map(|ingester| Arc::clone(&ingester.name)).collect();
         let selected =
             self.runner.selected().and_then(|name| names.iter().position(|candidate| candidate == name));
         let count = names.len();

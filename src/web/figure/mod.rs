@@ -358,7 +358,7 @@ impl FigureState {
     /// Queues events for the new milestones, and finishes the search if it has a result.
     fn report_milestones(&mut self, found: Option<Result<SearchHit, String>>) {
         let milestones = self.runner.milestones(self.reported_until, self.runner.now());
-        for milestone in Vec::from_iter(milestones.cloned()) {
+        for milestone in milestones.cloned().collect::<Vec<_>>() {
             self.emit(
                 "milestone",
                 &json!({ "at": seconds_since_start(milestone.at), "text": &*milestone.text }),
@@ -407,8 +407,7 @@ impl FigureState {
             return;
         }
         let goal = (!text.trim().is_empty()).then(|| self.runner.parse_goal(&text)).transpose();
-        let error_message =
-            goal.as_ref().err().map(|error| format!("This goal can\u{2019}t be reached: {error}."));
+        let error_message = goal.as_ref().err().map(|error| format!("This goal can’t be reached: {error}."));
         self.runner.set_goal(goal.ok().flatten());
         self.goal_text = error_message.unwrap_or_default();
         self.elements.set_goal(&self.goal_text, None);

@@ -75,7 +75,7 @@ impl HeatMap<'_> {
         scene
             .label(axis_title_position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words))
             .size = 13.0;
-        let title = Vec::from_iter(answer.charted.iter().map(|(_, title)| *title)).join(" and ");
+        let title = answer.charted.iter().map(|(_, title)| *title).collect::<Vec<_>>().join(" and ");
         let mean_suffix = if answer.charted.len() > 1 { ", the mean of both" } else { "" };
         scene
             .label(Point::new(0.0, 10.0), Role::Ink, Anchor::Start, format_args!("{title}{mean_suffix}"))

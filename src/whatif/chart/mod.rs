@@ -75,11 +75,12 @@ impl BarChart<'_> {
         let mut tooltip = format!("{}: {}", self.0.axis_words, group.at);
         for ((_, label), estimate) in self.0.charted.iter().zip(charted_estimates(self.0, group)) {
             let format_value = |value: f64| unit.format(estimate.rounded(value.max(0.0)));
-            let range = match estimate.high > estimate.low {
-                true => format!(" ({} to {})", format_value(estimate.low), format_value(estimate.high)),
-                false => String::new(),
+            let range = if estimate.high > estimate.low {
+                format!(" ({} to {})", format_value(estimate.low), format_value(estimate.high))
+            } else {
+                String::new()
             };
-            tooltip += &format!(" \u{b7} {label}: {}{range}", format_value(estimate.value));
+            tooltip += &format!(" · {label}: {}{range}", format_value(estimate.value));
         }
         tooltip
     }
@@ -145,7 +146,7 @@ impl ComparisonChart<'_> {
         let same_unit = self.compared.iter().filter(|other| other.unit == answer.unit);
         let estimates = same_unit
             .flat_map(|other| other.points.iter().flat_map(move |group| charted_estimates(other, group)));
-        let values = Vec::from_iter(estimates.flat_map(|estimate| [estimate.value, estimate.high]));
+        let values: Vec<_> = estimates.flat_map(|estimate| [estimate.value, estimate.high]).collect();
         let scale = AxisScale::fitting(answer.unit, &values);
         let tick_widths = scale.ticks.iter().map(|tick| text_width(&answer.unit.format(*tick), 12.0));
         let legend_width = self.side_legend_width(size);
@@ -169,7 +170,7 @@ impl ComparisonChart<'_> {
                 .layer(Role::Line, Style::Stroke(1.0))
                 .line(Point::new(plot.left, y), Point::new(plot.right, y));
             // On a log scale, the lowest tick also stands for all smaller values.
-            let prefix = if plot.scale.is_log && index == 0 { "\u{2264}" } else { "" };
+            let prefix = if plot.scale.is_log && index == 0 { "≤" } else { "" };
             let position = Point::new(plot.left - 8.0, y);
             scene
                 .label(position, Role::InkSoft, Anchor::End, format_args!("{prefix}{}", unit.format(*tick)))
@@ -267,11 +268,14 @@ impl ComparisonChart<'_> {
     /// Draws the names of the metrics next to the last bars if there is space, and otherwise above the chart.
     fn paint_legend(&self, size: Size, plot: &PlotArea, scene: &mut Scene) {
         let answer = self.answer;
-        let last_estimates = Vec::from_iter(
-            answer.points.last().into_iter().flat_map(|group| charted_estimates(self.answer, group)),
-        );
-        let mut entries =
-            Vec::from_iter(last_estimates.iter().map(|estimate| plot.y(estimate.value)).enumerate());
+        let last_estimates: Vec<_> = answer
+            .points
+            .last()
+            .into_iter()
+            .flat_map(|group| charted_estimates(self.answer, group))
+            .collect();
+        let mut entries: Vec<_> =
+            last_estimates.iter().map(|estimate| plot.y(estimate.value)).enumerate().collect();
         let is_side_legend = self.side_legend_width(size).is_some();
         if is_side_legend {
             entries.sort_by(|a, b| a.1.total_cmp(&b.1));

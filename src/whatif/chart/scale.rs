@@ -45,10 +45,10 @@ impl AxisScale {
     /// The relative height of `value`, from 0 at the bottom to 1 at the top.
     pub(crate) fn height(&self, value: f64) -> f64 {
         let (bottom, top) = (self.ticks[0], self.ticks[self.ticks.len() - 1]);
-        let fraction = match self.is_log {
-            true if value <= bottom => 0.0,
-            true => log10(value / bottom) / log10(top / bottom),
-            false => value / top,
+        let fraction = if self.is_log {
+            if value <= bottom { 0.0 } else { log10(value / bottom) / log10(top / bottom) }
+        } else {
+            value / top
         };
         fraction.clamp(0.0, 1.0)
     }

@@ -29,7 +29,7 @@ pub(crate) fn loss_combinations(
         return ((0..sample_size).map(|_| draw()).collect(), false);
     }
     let mut combinations = Vec::with_capacity(total as usize);
-    let mut indices = Vec::from_iter(0..count);
+    let mut indices: Vec<_> = (0..count).collect();
     loop {
         combinations.push(indices.iter().fold(0, |lost, index| lost | 1_u128 << ingesters[*index]));
         // Advance to the next combination in lexicographic order by incrementing the last index that can
@@ -75,7 +75,7 @@ mod tests {
 
     #[test]
     fn combinations_are_unique_and_cover_each_zone_count() {
-        let ingesters = Vec::from_iter(0..9);
+        let ingesters: Vec<_> = (0..9).collect();
         let (mut found, is_exhaustive) = loss_combinations(&ingesters, 4, 1000, 0, 1);
         found.sort_unstable();
         found.dedup();
@@ -83,14 +83,16 @@ mod tests {
         let zones = [to_bit_set(&[0, 3, 6]), to_bit_set(&[1, 4, 7]), to_bit_set(&[2, 5, 8])];
         let zones_hit = |lost: u128| zones.iter().filter(|zone| *zone & lost != 0).count();
         for count in 1..=9 {
-            let mut zone_counts =
-                Vec::from_iter(losses_by_zone_count(&ingesters, count, &zones).into_iter().map(|lost| {
+            let mut zone_counts: Vec<_> = losses_by_zone_count(&ingesters, count, &zones)
+                .into_iter()
+                .map(|lost| {
                     assert_eq!(lost.count_ones() as usize, count);
                     zones_hit(lost)
-                }));
+                })
+                .collect();
             zone_counts.sort_unstable();
             zone_counts.dedup();
-            assert_eq!(zone_counts, Vec::from_iter(count.div_ceil(3)..=count.min(3)), "{count}");
+            assert_eq!(zone_counts, (count.div_ceil(3)..=count.min(3)).collect::<Vec<_>>(), "{count}");
         }
     }
 }

@@ -33,7 +33,7 @@ impl Estimate {
 
     /// The median of `samples`, with the range of the middle 90 %.
     pub fn spread(samples: impl Iterator<Item = f64>) -> Self {
-        let mut sorted = Vec::from_iter(samples);
+        let mut sorted: Vec<_> = samples.into_iter().collect();
         sorted.sort_by(f64::total_cmp);
         let quantile = |share: f64| {
             let index = (sorted.len().saturating_sub(1) as f64 * share).round() as usize;
@@ -91,7 +91,7 @@ mod tests {
         let (mut shares, mut means) = (0, 0);
         let mut prng = Prng::stream(1, "coverage", 0);
         for _ in 0..REPETITIONS {
-            let draws = Vec::from_iter((0..200).map(|_| f64::from(u8::from(prng.below(10) < 3))));
+            let draws: Vec<_> = (0..200).map(|_| f64::from(u8::from(prng.below(10) < 3))).collect();
             let share = Estimate::share(draws.iter().filter(|draw| **draw > 0.0).count(), draws.len());
             let mean = Estimate::mean(&draws);
             shares += u32::from((share.low..=share.high).contains(&0.3));

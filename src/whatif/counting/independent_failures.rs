@@ -74,15 +74,17 @@ impl DowntimeModel<'_> {
                 .sum();
         }
         let zone_sets = replica_zone_sets(self.zone_sizes, self.copies_per_stream());
-        let distributions = Vec::from_iter(
-            self.zone_sizes.iter().map(|size| down_count_distribution(*size, self.down_probability)),
-        );
+        let distributions: Vec<_> = self
+            .zone_sizes
+            .iter()
+            .map(|size| down_count_distribution(*size, self.down_probability))
+            .collect();
         let mut failure_rate = 0.0;
         for_each_combination(&distributions, 1.0, &mut Vec::new(), &mut |probability, lost| {
             let share = |zone: usize| lost[zone] as f64 / self.zone_sizes[zone] as f64;
             let unwritable_shares = zone_sets.iter().map(|(set, set_probability)| {
                 let shares = (0..lost.len()).filter(|zone| set >> zone & 1 == 1).map(share);
-                set_probability * probability_of_more_than(&Vec::from_iter(shares), tolerated)
+                set_probability * probability_of_more_than(&shares.into_iter().collect::<Vec<_>>(), tolerated)
             });
             failure_rate += probability * probability_of_any(streams, unwritable_shares.sum());
         });
@@ -153,7 +155,7 @@ fn for_each_combination(
     // Zones of equal size are interchangeable, so only non-decreasing counts are tried, each weighted by its
     // number of permutations.
     let same_size_zones = (0..lost.len()).rev().take_while(|other| zones[*other].len() == zone.len());
-    let same_size_counts = Vec::from_iter(same_size_zones.map(|other| lost[other]));
+    let same_size_counts: Vec<_> = same_size_zones.map(|other| lost[other]).collect();
     for (count, count_probability) in
         zone.iter().enumerate().skip(same_size_counts.first().copied().unwrap_or(0))
     {
@@ -179,7 +181,7 @@ mod tests {
             return vec![Vec::new()];
         }
         let starting_with = |first: usize| {
-            let others = Vec::from_iter(ingesters.iter().copied().filter(|other| *other != first));
+            let others: Vec<_> = ingesters.iter().copied().filter(|other| *other != first).collect();
             permutations(&others).into_iter().map(move |rest| [vec![first], rest].concat())
         };
         ingesters.iter().copied().flat_map(starting_with).collect()
@@ -206,7 +208,7 @@ mod tests {
                 down_probability: DOWN_PROBABILITY,
             };
             let zone_of = assign_zones(zones);
-            let orders = permutations(&Vec::from_iter(0..ingesters));
+            let orders = permutations(&(0..ingesters).collect::<Vec<_>>());
             let needed = copies / 2 + 1;
             let [mut queries, mut one_stream, mut many_streams] = [0.0; 3];
             for lost in 0_usize..1 << ingesters {

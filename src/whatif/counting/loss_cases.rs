@@ -106,7 +106,7 @@ pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost: usize, str
     if let [case] = cases {
         return format!("{opening}, and {}", case.describe(streams));
     }
-    let they_are = if lost == 1 { "it\u{2019}s" } else { "they\u{2019}re" };
+    let they_are = if lost == 1 { "it’s" } else { "they’re" };
     let describe_case = |(index, case): (usize, &LossCase)| {
         let (scope, outcome) =
             (case_scope(cases, index, lost).unwrap_or_default(), case.describe_in_one_sentence(streams));
@@ -119,7 +119,7 @@ pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost: usize, str
             ),
         }
     };
-    Vec::from_iter(cases.iter().enumerate().map(describe_case)).join(" ")
+    cases.iter().enumerate().map(describe_case).collect::<Vec<_>>().join(" ")
 }
 
 /// Whether the number of zones that are hit is enough to tell the cases apart.
@@ -161,13 +161,14 @@ fn case_scope(cases: &[LossCase], index: usize, lost: usize) -> Option<String> {
 pub(crate) fn describe_push_failures(share: Estimate, streams: usize) -> String {
     let (singular, plural) = if streams == 1 { ("stream", "streams") } else { ("push", "pushes") };
     let is_wide_range = share.high > share.low * 1.5;
-    let portion = match is_wide_range {
-        true => format!(
+    let portion = if is_wide_range {
+        format!(
             "{} to {} of all {plural}",
             ChartUnit::Share.format(share.low),
             ChartUnit::Share.format(share.high)
-        ),
-        false => describe_share(share.value, singular, plural),
+        )
+    } else {
+        describe_share(share.value, singular, plural)
     };
     match streams {
         _ if share.value >= 0.995 => "every push fails".to_owned(),
@@ -190,7 +191,8 @@ mod tests {
             let holders =
                 ReplicaMap::random(ingesters, copies, &even_zone_sizes(ingesters, zones), zones > 1, 3);
             for lost in 0..=ingesters {
-                let (ways, _) = loss_combinations(&Vec::from_iter(0..ingesters), lost, usize::MAX, 0, 1);
+                let (ways, _) =
+                    loss_combinations(&(0..ingesters).collect::<Vec<_>>(), lost, usize::MAX, 0, 1);
                 let losses = ways.iter().map(|lost| (*lost, holders.unwritable_share(*lost)));
                 let cases = group_into_cases(&holders, losses);
                 assert!((cases.iter().map(|case| case.probability).sum::<f64>() - 1.0).abs() < 1e-9);

@@ -33,7 +33,7 @@ pub(crate) fn parse_zone_sizes(query: &WhatIfQuery) -> Result<Vec<usize>, Whatif
             {
                 return Ok(sizes);
             }
-            let example = Vec::from_iter(even_zone_sizes(ingesters, zones).iter().map(ToString::to_string));
+            let example: Vec<_> = even_zone_sizes(ingesters, zones).iter().map(ToString::to_string).collect();
             format!("{zones} numbers that add up to {ingesters} ingesters, such as {}", example.join(","))
         }
     };
@@ -57,7 +57,7 @@ pub(crate) fn assign_zones(sizes: &[usize]) -> Vec<usize> {
 /// Lists the sizes as `6, 3 and 1`, or returns `None` if all are equal.
 pub(crate) fn format_unequal_sizes(sizes: &[usize]) -> Option<String> {
     let (min, max) = (sizes.iter().min()?, sizes.iter().max()?);
-    (max > min).then(|| format_list(&Vec::from_iter(sizes.iter().map(ToString::to_string))))
+    (max > min).then(|| format_list(&sizes.iter().map(ToString::to_string).collect::<Vec<_>>()))
 }
 
 #[cfg(test)]
@@ -70,7 +70,7 @@ mod tests {
             (even_zone_sizes(10, 3), even_zone_sizes(1, 2), even_zone_sizes(5, 0)),
             (vec![4, 3, 3], vec![1], Vec::new())
         );
-        assert_eq!(assign_zones(&even_zone_sizes(7, 3)), Vec::from_iter((0..7).map(|index| index % 3)));
+        assert_eq!(assign_zones(&even_zone_sizes(7, 3)), (0..7).map(|index| index % 3).collect::<Vec<_>>());
         assert_eq!(assign_zones(&[3, 1, 1]), [0, 1, 2, 0, 0]);
     }
 }

@@ -187,9 +187,9 @@ fn base_scenario(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
 
 fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let metric_choice = &METRIC_CHOICES[query.choice_index("metric")];
-    let columns = Vec::from_iter(listed_values(query, "values"));
+    let columns: Vec<_> = listed_values(query, "values").collect();
     let is_grid = !query.text("vary_too").is_empty();
-    let rows = Vec::from_iter(listed_values(query, "values_too").filter(|_| is_grid).map(str::to_owned));
+    let rows: Vec<_> = listed_values(query, "values_too").filter(|_| is_grid).map(str::to_owned).collect();
     let labels = columns.iter().copied().cycle();
     let points =
         crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::metrics_with_rings);
@@ -220,7 +220,7 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         let column = format!("{} {}", setting_label(query.text("vary")), points[index].at);
         match rows.get(index / columns.len().max(1)) {
             Some(row) => {
-                format!("{column}, with {row} for \u{201c}{}\u{201d},", setting_label(query.text("vary_too")))
+                format!("{column}, with {row} for “{}”,", setting_label(query.text("vary_too")))
             }
             None => column,
         }
@@ -232,13 +232,14 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         None => String::new(),
         Some(best) if !points.iter().any(|point| differ(best, point)) => {
             let setting = setting_label(query.text("vary"));
-            match is_grid {
-                true => format!(
-                    "Neither \u{201c}{setting}\u{201d} nor \u{201c}{}\u{201d} makes a difference: {}.",
+            if is_grid {
+                format!(
+                    "Neither “{setting}” nor “{}” makes a difference: {}.",
                     setting_label(query.text("vary_too")),
                     describe_result(best)
-                ),
-                false => format!("\u{201c}{setting}\u{201d} makes no difference: {}.", describe_result(best)),
+                )
+            } else {
+                format!("“{setting}” makes no difference: {}.", describe_result(best))
             }
         }
         Some(best) => format!("{} is best: {}.", describe_settings(marked), describe_result(best)),
@@ -250,10 +251,7 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     });
     WhatIfAnswer {
         headline,
-        detail: format!(
-            "The scenario is \u{201c}{title}\u{201d}, run with {} different settings.",
-            points.len()
-        ),
+        detail: format!("The scenario is “{title}”, run with {} different settings.", points.len()),
         method: store_outage::describe_method(query),
         axis: "value",
         axis_words: settings::find(query.text("vary"))

@@ -141,17 +141,18 @@ fn add_ingesters(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             ],
         }
     };
-    let points = Vec::from_iter(samples.iter().enumerate().map(point));
+    let points: Vec<_> = samples.iter().enumerate().map(point).collect();
     let marked_point = &points[added - 1];
     let moved = marked_point.estimate("copies_moved");
     let noun = if added == 1 { "ingester" } else { "ingesters" };
     let format_load = |estimate: Estimate| ChartUnit::BytesPerSecond.format(estimate.rounded(estimate.value));
     let [before, after] = [2, 3].map(|metric| format_load(busiest_load(&samples[added - 1], metric)));
-    let load_clause = match before == after {
-        true => format!("still takes {after}"),
-        false => format!("then takes {after} instead of {before}"),
+    let load_clause = if before == after {
+        format!("still takes {after}")
+    } else {
+        format!("then takes {after} instead of {before}")
     };
-    let zone_names = Vec::from_iter((0..zones).map(|zone| format!("zone-{zone}")));
+    let zone_names: Vec<_> = (0..zones).map(|zone| format!("zone-{zone}")).collect();
     let uneven_note = format_unequal_sizes(&even_zone_sizes(from + added, zones)).map_or_else(String::new, |sizes| {
         format!(
             " The zones then have {sizes} ingesters. Those in the smaller zones have more to do, so add the same number to each zone."

@@ -89,8 +89,8 @@ fn zone_aware_ring(tokens: impl IntoIterator<Item = Vec<u32>>) -> Ring {
         zone_awareness_enabled: true,
         ..RingConfig::default()
     };
-    let tokens = Vec::from_iter(tokens);
-    let zones = Vec::from_iter((0..tokens.len()).map(|index| index % DEFAULT_REPLICATION_FACTOR));
+    let tokens: Vec<_> = tokens.into_iter().collect();
+    let zones: Vec<_> = (0..tokens.len()).map(|index| index % DEFAULT_REPLICATION_FACTOR).collect();
     random_ring::build_ring(tokens, &zones, config)
 }
 
@@ -149,7 +149,7 @@ impl LoadModel {
             let sum: f64 = values.iter().sum();
             values.iter().copied().fold(0.0, f64::max) * self.ingesters as f64 / sum.max(1e-12)
         };
-        vec![peak_to_mean(&Vec::from_iter(owned)), peak_to_mean(&load)]
+        vec![peak_to_mean(&owned.into_iter().collect::<Vec<_>>()), peak_to_mean(&load)]
     }
 }
 
@@ -196,7 +196,7 @@ fn hot_stream(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let format_rate = |value| ChartUnit::BytesPerSecond.format(value);
     let split_note = match query.text("split") {
         SPLIT_ALL_LARGE => {
-            "This assumes that other large streams are also split, as shard_streams does. If they aren\u{2019}t, the busiest ingester gets \
+            "This assumes that other large streams are also split, as shard_streams does. If they aren’t, the busiest ingester gets \
              more."
         }
         _ => "Only the hottest stream is split here; shard_streams splits all that are above desired_rate.",

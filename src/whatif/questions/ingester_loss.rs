@@ -76,7 +76,7 @@ fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
             WhatifError::Ingester {
                 name: wanted.chars().take(40).collect(),
                 known: match (&query.ring, names.len() - 1) {
-                    (None, last @ 1..) => format!("0\u{2013}{last} or loki-0\u{2026}loki-{last}"),
+                    (None, last @ 1..) => format!("0–{last} or loki-0…loki-{last}"),
                     _ => format_short_list(&names, 2 * MAX_NAMES),
                 },
             }
@@ -137,9 +137,9 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
                 query.seed,
             ),
         };
-        let impacts = Vec::from_iter(loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)));
+        let impacts: Vec<_> = loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)).collect();
         let estimate = |samples: &mut dyn Iterator<Item = f64>| {
-            let mean = Estimate::mean(&Vec::from_iter(samples));
+            let mean = Estimate::mean(&samples.into_iter().collect::<Vec<_>>());
             if is_exhaustive { Estimate::exact(mean.value) } else { mean }
         };
         let (failed_streams, without_copies) = if is_generic_loss {
@@ -223,11 +223,11 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
             is_exhaustive,
         }
     };
-    let losses = Vec::from_iter((0..=max_lost).map(evaluate_loss));
+    let losses: Vec<_> = (0..=max_lost).map(evaluate_loss).collect();
     let marked_loss = &losses[marked];
     let names = ingester_names(query);
     let format_names = |indices: &[usize]| {
-        format_short_list(&Vec::from_iter(indices.iter().map(|index| &names[*index])), MAX_NAMES)
+        format_short_list(&indices.iter().map(|index| &names[*index]).collect::<Vec<_>>(), MAX_NAMES)
     };
     let mut headline =
         loss_headline(&replica_map, &marked_loss.cases, marked, streams, &format_names(&chosen));
@@ -253,9 +253,8 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         }
         let share = marked_loss.point.value("streams_failed_worst");
         if chosen.is_empty() && marked > 0 && share > 0.0 {
-            let lost = Vec::from_iter(
-                live.iter().copied().filter(|ingester| marked_loss.worst_loss >> ingester & 1 == 1),
-            );
+            let lost: Vec<_> =
+                live.iter().copied().filter(|ingester| marked_loss.worst_loss >> ingester & 1 == 1).collect();
             let subject = if marked_loss.is_exhaustive { "The worst loss" } else { "The worst loss found" };
             let failures = loss_cases::describe_push_failures(Estimate::exact(share), 1);
             detail += &format!(" {subject} is {}: {failures}.", format_names(&lost));
@@ -281,11 +280,11 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         None => format!("a ring with {TOKENS_PER_INGESTER} random tokens each"),
     };
     // The first pods are in different zones, which is the loss that the headline warns about.
-    let pods = if chosen.is_empty() { Vec::from_iter(0..marked) } else { chosen };
-    let pods = Vec::from_iter(pods.iter().map(|pod| format!("loki-{pod}")));
+    let pods = if chosen.is_empty() { (0..marked).collect::<Vec<_>>() } else { chosen };
+    let pods: Vec<_> = pods.iter().map(|pod| format!("loki-{pod}")).collect();
     let cluster = LinkedCluster {
         ingesters,
-        replication_factor: replication_factor,
+        replication_factor,
         zones: query.number(ZONES.name),
         is_zone_aware,
         streams_per_push: streams,
@@ -383,11 +382,12 @@ fn real_ring_headline(
     headline: &str,
 ) -> String {
     let states = page.desc.ingesters.keys().map(|id| page.shown_state(id));
-    let states = Vec::from_iter(states.filter(|state| *state != DisplayedState::ACTIVE));
+    let states: Vec<_> = states.filter(|state| *state != DisplayedState::ACTIVE).collect();
     let Some(first) = states.first() else { return headline.to_owned() };
-    let state_clause = match states.iter().all(|state| state == first) {
-        true => format!("{} {first}", is_or_are(states.len())),
-        false => "aren\u{2019}t ACTIVE".to_owned(),
+    let state_clause = if states.iter().all(|state| state == first) {
+        format!("{} {first}", is_or_are(states.len()))
+    } else {
+        "aren’t ACTIVE".to_owned()
     };
     let failing_case = current_cases.iter().find(|case| !case.is_harmless());
     let failure_clause =
@@ -406,7 +406,7 @@ fn leaving_note(page: &RingPage, chosen: &[usize]) -> String {
         page.shown_state(id) == DisplayedState::LEAVING && !chosen.contains(index)
     };
     let leaving = page.desc.ingesters.keys().enumerate().filter(is_leaving);
-    match &Vec::from_iter(leaving.map(|(_, id)| id))[..] {
+    match &leaving.map(|(_, id)| id).collect::<Vec<_>>()[..] {
         [] => String::new(),
         [id] => format!(
             " {id} is LEAVING: this assumes that it still flushes its logs and answers queries. If `kubectl get pods` shows that \
@@ -416,7 +416,7 @@ fn leaving_note(page: &RingPage, chosen: &[usize]) -> String {
             " {} are LEAVING: this assumes that they still flush their logs and answer queries. If `kubectl get pods` shows that \
              they have stopped, they are lost as well: run this again with which={}.",
             format_short_list(ids, MAX_NAMES),
-            Vec::from_iter(ids.iter().map(|id| &***id)).join(",")
+            ids.iter().map(|id| &***id).collect::<Vec<_>>().join(",")
         ),
     }
 }

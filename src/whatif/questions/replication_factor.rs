@@ -39,7 +39,7 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
     let cluster_with = |replication_factor: usize| DowntimeModel {
         ingesters,
         zone_sizes: &zone_sizes,
-        replication_factor: replication_factor,
+        replication_factor,
         down_probability: query.number("down_minutes") as f64 / MINUTES_PER_MONTH,
     };
     let point = |replication_factor: usize| {
@@ -56,7 +56,7 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
             ],
         }
     };
-    let points = Vec::from_iter((1..=7).map(point));
+    let points: Vec<_> = (1..=7).map(point).collect();
     let (marked_point, cluster) = (&points[replication_factor - 1], cluster_with(replication_factor));
     let is_too_small = cluster.push_tolerance().is_none();
     let tolerated = cluster.query_tolerance().min(cluster.push_tolerance()).unwrap_or(0);
@@ -112,7 +112,7 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
     };
     let simulated = LinkedCluster {
         ingesters,
-        replication_factor: replication_factor,
+        replication_factor,
         zones,
         is_zone_aware: zones > 1,
         streams_per_push: streams,
@@ -124,7 +124,7 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
             _ => format!("zone:zone-{index}"),
         }
     });
-    let lost = Vec::from_iter(lost);
+    let lost: Vec<_> = lost.into_iter().collect();
     WhatIfAnswer {
         headline: format!("With replication factor {replication_factor}, {loss}. {query_sentence}"),
         detail: format!(

@@ -161,7 +161,7 @@ impl<'a> RestartPlan<'a> {
         if self.zones == 0 || self.strategy == "one-in-each-zone" {
             return ordinals.rev().map(|pod| groups.clone().map(|group| (group, pod)).collect()).collect();
         }
-        let pods = Vec::from_iter(ordinals);
+        let pods: Vec<_> = ordinals.into_iter().collect();
         let batches_of = |group: usize| {
             pods.chunks(batch_size).map(move |pods| pods.iter().map(|pod| (group, *pod)).collect())
         };
@@ -202,7 +202,7 @@ impl<'a> RestartPlan<'a> {
                 "name": name, "count": self.ingesters, "target": "ingester", "zones": [format!("zone-{zone}")],
             }),
         };
-        let mut pods = Vec::from_iter(groups.iter().zip('a'..).map(group));
+        let mut pods: Vec<_> = groups.iter().zip('a'..).map(group).collect();
         if self.zones > 0 {
             // Distributors and queriers don't restart with the ingesters.
             pods.extend(
@@ -369,7 +369,7 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             describe_rollout(&points[1])
         ),
         (None, _, "zone-after-zone") => format!(
-            "The operator only does that if the ingesters\u{2019} update strategy is OnDelete. Otherwise Kubernetes \
+            "The operator only does that if the ingesters’ update strategy is OnDelete. Otherwise Kubernetes \
              restarts one ingester in each zone at the same time: {}.",
             describe_rollout(&points[0])
         ),
@@ -379,7 +379,7 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         ),
     };
     if marked_point.value("pushes_fail_for") > 0.0 {
-        detail += " A push with many streams fails if one of them can\u{2019}t be written.";
+        detail += " A push with many streams fails if one of them can’t be written.";
     }
     let requested = query.number("ingesters");
     if restart.total_ingesters() != requested {

@@ -112,7 +112,7 @@ impl From<ScenarioJob> for WhatIfJob {
 }
 
 pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
-    let column = |metric: usize| Vec::from_iter(runs.iter().map(|run| run[metric]));
+    let column = |metric: usize| runs.iter().map(|run| run[metric]).collect::<Vec<_>>();
     let seconds = |metric: usize| Estimate::spread(column(metric).into_iter());
     let runs_with_failures = runs.iter().filter(|run| run[0] > 0.0 || run[1] > 0.0).count();
     let first_failures = runs.iter().map(|run| run[2]).filter(|first_failures| *first_failures >= 0.0);
@@ -131,7 +131,7 @@ pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
 
 /// The failure metrics, plus those for outdated rings and traffic.
 pub(crate) fn metrics_with_rings(runs: &Samples) -> Vec<(&'static str, Estimate)> {
-    let mean = |metric: usize| Estimate::mean(&Vec::from_iter(runs.iter().map(|run| run[metric])));
+    let mean = |metric: usize| Estimate::mean(&runs.iter().map(|run| run[metric]).collect::<Vec<_>>());
     let mut metrics = failure_metrics(runs);
     metrics.splice(
         3..3,

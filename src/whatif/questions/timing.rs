@@ -76,7 +76,7 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
         }
     };
     let (timeouts, marked) = query.axis_values("heartbeat_timeout");
-    let points = Vec::from_iter(timeouts.iter().map(point));
+    let points: Vec<_> = timeouts.iter().map(point).collect();
     let marked_point = &points[marked];
     let pause_note = match marked_point.value("pause_unnoticed") {
         0.0 => "Live ones are also marked, again and again, because heartbeats are too far apart for that timeout"

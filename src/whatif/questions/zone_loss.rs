@@ -47,11 +47,10 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
     let evaluate_loss = |requested: usize| {
         let extra_pods = requested.min(others.len());
         let (extra_losses, _) = loss_combinations(&others, extra_pods, usize::MAX, 0, query.seed);
-        let losses = Vec::from_iter(
-            extra_losses
-                .iter()
-                .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone))),
-        );
+        let losses: Vec<_> = extra_losses
+            .iter()
+            .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone)))
+            .collect();
         let cases_for = |streams: usize| {
             let push_failure_share =
                 |unwritable| if streams == 1 { unwritable } else { probability_of_any(streams, unwritable) };
@@ -66,13 +65,14 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
         };
         // Without zone awareness, a zone is an arbitrary set of ingesters, so the mean over all rings has a
         // closed form.
-        let failed_streams = match is_zone_aware {
-            true => mean(&|_, unwritable| unwritable),
-            false => Estimate::exact(refused_share(
+        let failed_streams = if is_zone_aware {
+            mean(&|_, unwritable| unwritable)
+        } else {
+            Estimate::exact(refused_share(
                 ingesters,
                 lost_zone.count_ones() as usize + extra_pods,
                 DEFAULT_REPLICATION_FACTOR,
-            )),
+            ))
         };
         let mut loss_cases = cases_for(streams);
         let failed_pushes = match &mut loss_cases[..] {
@@ -141,7 +141,7 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
         ingesters,
         replication_factor: DEFAULT_REPLICATION_FACTOR,
         zones: query.number(ZONES.name),
-        is_zone_aware: is_zone_aware,
+        is_zone_aware,
         streams_per_push: streams,
     };
     let lost = std::iter::once("zone:zone-0".to_owned()).chain((1..=marked).map(|pod| format!("loki-{pod}")));
@@ -160,6 +160,8 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
         charted: FAILURE_SHARE_METRICS,
         grid: None,
         unit: ChartUnit::Share,
-        link: can_simulate.then(|| cluster.loss_link("A zone goes down", &Vec::from_iter(lost))).flatten(),
+        link: can_simulate
+            .then(|| cluster.loss_link("A zone goes down", &lost.into_iter().collect::<Vec<_>>()))
+            .flatten(),
     }
 }

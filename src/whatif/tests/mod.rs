@@ -164,8 +164,8 @@ fn what_if_texts_match_the_snapshot() {
     let mut snapshot = String::new();
     let mut record = |query: &WhatIfQuery, answer: WhatIfAnswer| {
         let changed = query.settings().filter(|(parameter, value)| *value != parameter.default);
-        let changed =
-            Vec::from_iter(changed.map(|(parameter, value)| format!(" {}={value}", parameter.name)));
+        let changed: Vec<_> =
+            changed.map(|(parameter, value)| format!(" {}={value}", parameter.name)).into_iter().collect();
         let WhatIfAnswer { headline, detail, .. } = answer;
         snapshot += &format!("{}{}\n  {headline}\n  {detail}\n", query.question.name, changed.concat());
     };
@@ -269,7 +269,7 @@ fn what_if_texts_match_the_snapshot() {
         let query = query_with(name, settings);
         let points = query.jobs().unwrap().len();
         let samples = (0..points).map(|point| vec![runs[usize::from(2 * point >= points)].to_vec(); 2]);
-        record(&query, query.conclude(&Vec::from_iter(samples)));
+        record(&query, query.conclude(&samples.into_iter().collect::<Vec<_>>()));
     }
     assert_kept(&snapshot, "said/what-if", "RINGSIDE_WRITE_SAID", "same_is_said");
 }
@@ -279,10 +279,10 @@ fn query_on_ring(states: &[&str], settings: &[(&str, &str)]) -> WhatIfQuery {
     let shard = |(index, state): (usize, &&str)| {
         let (zone, state) = state.split_once(' ').unwrap_or(("", state));
         let tokens = (0..16).map(|token| token * 250_000_007 + index as u32 * 13_000_003);
-        let tokens = Vec::from_iter(tokens);
+        let tokens: Vec<_> = tokens.into_iter().collect();
         format!(r#"{{"id":"loki-{index}","state":"{state}","zone":"{zone}","tokens":{tokens:?}}}"#)
     };
-    let shards = Vec::from_iter(states.iter().enumerate().map(shard)).join(",");
+    let shards = states.iter().enumerate().map(shard).collect::<Vec<_>>().join(",");
     let mut query = query_with("lose-ingesters", &[]);
     query.start_from(ring::parse(&format!(r#"{{"shards":[{shards}]}}"#)).unwrap()).unwrap();
     settings.iter().for_each(|(name, value)| query.set(name, value).unwrap());
@@ -337,8 +337,8 @@ fn formula_equals_the_mean_over_all_losses_even_with_few_zones() {
             1,
         );
         for lost in 0..=ingesters {
-            let loss_sets =
-                Vec::from_iter((0_u128..1 << ingesters).filter(|loss| loss.count_ones() as usize == lost));
+            let loss_sets: Vec<_> =
+                (0_u128..1 << ingesters).filter(|loss| loss.count_ones() as usize == lost).collect();
             let mean = loss_sets.iter().map(|loss| replica_map.unwritable_share(*loss)).sum::<f64>()
                 / loss_sets.len() as f64;
             let predicted = metric_at(&answer, &lost.to_string(), "streams_failed");
@@ -468,7 +468,7 @@ fn shards_even_out_the_load_as_far_as_the_tokens_allow() {
     let answer_for = |tokens| query_with("hot-stream", &[("tokens", tokens)]).answer().unwrap();
     let (random, spread) = (answer_for("128"), answer_for("spread-minimizing"));
     for answer in [&random, &spread] {
-        let load = Vec::from_iter(answer.points.iter().map(|point| point.value("load_peak")));
+        let load: Vec<_> = answer.points.iter().map(|point| point.value("load_peak")).collect();
         assert!(load.is_sorted_by(|fewer, more| fewer > more), "{load:?}");
         assert!(load[0] > 2.0 && load[6] > answer.points[6].value("ownership_peak"), "{load:?}");
     }
@@ -517,9 +517,9 @@ fn every_question_has_an_answer_a_chart_and_a_table_on_any_number_of_workers() {
         // One run at a time, as when the runs are split among workers.
         let run_one_by_one = |job: &WhatIfJob| {
             let runs = (0..query.runs).flat_map(|run| job.run(query.seed, run..run + 1).unwrap());
-            Vec::from_iter(runs)
+            runs.into_iter().collect::<Vec<_>>()
         };
-        let samples = Vec::from_iter(jobs.iter().map(run_one_by_one));
+        let samples: Vec<_> = jobs.iter().map(run_one_by_one).collect();
         let answer = query.conclude(&samples);
         assert_eq!(answer, query.answer().unwrap(), "{}", question.name);
         assert!(answer.headline.ends_with('.') && answer.headline.len() < 240, "{}", answer.headline);

@@ -170,7 +170,7 @@ fn hostile_names_are_shown_as_text_and_nothing_more() {
     assert_eq!(rows.len(), hostile.len());
     for id in &hostile {
         let row = rows.iter().find(|row| row.id == *id).unwrap_or_else(|| panic!("{id} is missing"));
-        let expected = if id.is_empty() { "\u{2013}" } else { id.trim() };
+        let expected = if id.is_empty() { "–" } else { id.trim() };
         assert_eq!((&*row.cells[2], &*row.cells[7]), (expected, expected), "{id}");
         assert_eq!(row.cells[0], id.trim(), "{id}");
     }

@@ -54,7 +54,7 @@ fn chosen_files_load_and_a_later_copy_extends_the_history() {
     page.upload("#given-files", "loki-1.json", &body_only(KILLED));
     page.wait_for_verdict("no-spare");
     assert_eq!(page.count("[data-testid=source]"), 1, "it is the same process");
-    page.wait_for_text("#changes-table", "ACTIVE \u{2192} UNHEALTHY");
+    page.wait_for_text("#changes-table", "ACTIVE → UNHEALTHY");
     page.assert_console_is_clean();
 }
 

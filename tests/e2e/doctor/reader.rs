@@ -132,8 +132,8 @@ impl ClusterPage {
                 dataTransfer.items.add(new File([Uint8Array.from(atob(content), c => c.charCodeAt(0))], name));
             for (const type of ['dragenter', 'dragover', 'drop'])
                 document.body.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));";
-        let files =
-            Vec::from_iter(files.iter().map(|(name, bytes)| json!([name, BASE64_STANDARD.encode(bytes)])));
+        let files: Vec<_> =
+            files.iter().map(|(name, bytes)| json!([name, BASE64_STANDARD.encode(bytes)])).collect();
         self.eval(script, &[json!(files)]);
     }
 

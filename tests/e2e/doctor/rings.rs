@@ -94,8 +94,8 @@ fn every_captured_page_is_read_as_the_library_reads_it() {
             assert!(page.text("#now-used").contains("browser"), "{}", page.text("#now-used"));
             continue;
         };
-        let expected =
-            Vec::from_iter(instance_stats(&ring, now).iter().map(|share| share.shown_state.to_string()));
+        let expected: Vec<_> =
+            instance_stats(&ring, now).iter().map(|share| share.shown_state.to_string()).collect();
         assert_eq!(page.states(), expected, "{name}");
         let mut processes = Vec::new();
         gather::add_pages(&mut processes, "this one", &text);
@@ -311,7 +311,7 @@ fn captured_ring_paths() -> Vec<std::path::PathBuf> {
         fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect::<Vec<_>>()
     };
     let folders = entries_of(&captures_dir()).into_iter().filter(|path| path.is_dir());
-    let mut paths = Vec::from_iter(folders.flat_map(|folder| entries_of(&folder)));
+    let mut paths: Vec<_> = folders.flat_map(|folder| entries_of(&folder)).collect();
     paths.retain(|path| path.to_string_lossy().ends_with("ring.json.http"));
     paths.sort();
     paths

@@ -71,7 +71,7 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
     let sort_state_script = "return [...document.querySelectorAll('#ring-table th[aria-sort]')]
         .filter(th => th.ariaSort !== 'none').map(th => [th.querySelector('button').dataset.testid, th.ariaSort])";
     assert_eq!(page.eval(sort_state_script, &[]), json!([]));
-    let ids = || Vec::from_iter(page.rows().into_iter().map(|row| row.id));
+    let ids = || page.rows().into_iter().map(|row| row.id).collect::<Vec<_>>();
     assert_eq!(ids(), sorted_ids(&shards, false, |shard| sort_key("state", shard)), "problems first");
 
     let columns = [
@@ -94,7 +94,7 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
             assert_eq!(page.eval(sort_state_script, &[]), json!([[format!("sort-{column}"), order]]));
             if let "ownership" | "expected" = column {
                 let cell = if column == "ownership" { 5 } else { 6 };
-                let numbers = Vec::from_iter(page.rows().iter().map(|row| parse_percent(&row.cells[cell])));
+                let numbers: Vec<_> = page.rows().iter().map(|row| parse_percent(&row.cells[cell])).collect();
                 assert!(numbers.is_sorted_by(|a, b| if descending { a >= b } else { a <= b }), "{numbers:?}");
                 assert!(numbers[0] != numbers[11], "{numbers:?}");
                 continue;
@@ -108,16 +108,17 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
 
 fn sorted_ids<K: Ord>(shards: &[Value], descending: bool, key: impl Fn(&Value) -> K) -> Vec<String> {
     let mut sorted = shards.to_vec();
-    match descending {
-        true => sorted.sort_by_key(|shard| Reverse(key(shard))),
-        false => sorted.sort_by_key(key),
+    if descending {
+        sorted.sort_by_key(|shard| Reverse(key(shard)))
+    } else {
+        sorted.sort_by_key(key)
     }
     sorted.iter().map(|shard| shard["id"].as_str().unwrap().to_owned()).collect()
 }
 
 /// Parses the number at the start of a cell.
 fn parse_percent(cell: &str) -> f64 {
-    cell.split('\u{202f}').next().unwrap().replace('\u{2212}', "-").parse().unwrap()
+    cell.split('\u{202f}').next().unwrap().replace('−', "-").parse().unwrap()
 }
 
 #[test]
@@ -130,7 +131,7 @@ fn filter_keeps_the_rows_that_contain_every_word() {
     let matching_ids = |zone: &str, state: &str| {
         let shards = sample["shards"].as_array().unwrap().iter();
         let matching = shards.filter(|shard| shard["zone"] == zone && shard["state"] == state);
-        let mut ids = Vec::from_iter(matching.map(|shard| shard["id"].as_str().unwrap().to_owned()));
+        let mut ids: Vec<_> = matching.map(|shard| shard["id"].as_str().unwrap().to_owned()).collect();
         ids.sort();
         ids
     };
@@ -140,14 +141,14 @@ fn filter_keeps_the_rows_that_contain_every_word() {
         page.fill("#table-filter", &format!("{} {zone}", state.to_lowercase()));
         page.wait_for_text("#table-count", &format!("{} of 30", expected.len()));
         page.settle();
-        let mut visible = Vec::from_iter(page.rows().into_iter().map(|row| row.id));
+        let mut visible: Vec<_> = page.rows().into_iter().map(|row| row.id).collect();
         visible.sort();
         assert_eq!(visible, expected, "{state}");
     }
     page.fill("#table-filter", "no such instance");
     page.wait_for_text("#table-count", "0 of 30");
     assert!(page.rows().is_empty());
-    page.wait_for_text("#no-match", "No instance matches \u{201c}no such instance\u{201d}");
+    page.wait_for_text("#no-match", "No instance matches “no such instance”");
     page.click("#filter-clear");
     page.wait_for_text("#table-count", "30 of 30");
     assert_eq!((page.focused(), page.value("#table-filter")), ("table-filter".to_owned(), String::new()));
@@ -206,9 +207,8 @@ fn a_row_selects_its_instance_in_the_picture_and_lists_its_tokens() {
     page.eval("document.activeElement.blur(); document.querySelector('main').scrollIntoView()", &[]);
     page.settle();
     assert_ne!(page.canvas_image("#ring-canvas"), selected_image);
-    let tokens = Vec::from_iter(
-        page.texts("[data-testid=token-row] th").iter().map(|cell| cell.parse::<u32>().unwrap()),
-    );
+    let tokens: Vec<_> =
+        page.texts("[data-testid=token-row] th").iter().map(|cell| cell.parse::<u32>().unwrap()).collect();
     assert!(tokens.len() > 5 && tokens.is_sorted(), "{tokens:?}");
 
     page.click(&format!("{row} button"));

@@ -32,9 +32,10 @@ fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
     ];
     for name in rings {
         let text = read_capture(name);
-        let strategy = match name.contains("indexgateway") {
-            true => ReplicationStrategy::IgnoreUnhealthy,
-            false => ReplicationStrategy::Default,
+        let strategy = if name.contains("indexgateway") {
+            ReplicationStrategy::IgnoreUnhealthy
+        } else {
+            ReplicationStrategy::Default
         };
         let (parsed_page, ring) = parse_ring(&text, RingConfig { strategy, ..RingConfig::default() });
         page.paste(&text);
@@ -115,17 +116,12 @@ impl TraceTexts {
                 let slack = format!("{} instances asked; {may_fail} of them may fail", instances.len());
                 let status = match max_errors {
                     0 => format!("!{title} works, without a spare"),
-                    _ => format!("\u{2713}{title} works"),
+                    _ => format!("✓{title} works"),
                 };
                 vec!["ok".to_owned(), status, slack, arithmetic.clone()]
             }
             Err(error) => {
-                vec![
-                    "error".to_owned(),
-                    format!("\u{2715}{title} fails"),
-                    error.to_string(),
-                    arithmetic.clone(),
-                ]
+                vec!["error".to_owned(), format!("✕{title} fails"), error.to_string(), arithmetic.clone()]
             }
         };
         Self {

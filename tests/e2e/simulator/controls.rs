@@ -160,11 +160,10 @@ fn node_position(scenario: &str, pod: u32, size: Size) -> Point {
     picture.observe(simulator.simulation(), None, Duration::ZERO);
     picture.paint(&Interaction::default(), size, &mut Scene::default());
     let points = (0..size.height as u32).flat_map(|y| (0..size.width as u32).map(move |x| (x, y)));
-    let points = Vec::from_iter(
-        points
-            .map(|(x, y)| Point::new(f64::from(x), f64::from(y)))
-            .filter(|point| picture.hit(*point, 0.0) == Some(Hover::Node(pod))),
-    );
+    let points: Vec<_> = points
+        .map(|(x, y)| Point::new(f64::from(x), f64::from(y)))
+        .filter(|point| picture.hit(*point, 0.0) == Some(Hover::Node(pod)))
+        .collect();
     // Take the middle of all points that hit the node.
     points[points.len() / 2]
 }

@@ -22,7 +22,7 @@ fn simulator_reports_a_crash_and_resumes_from_the_last_moment() {
     page.wait_for_node_text("loki-0", "down");
     page.eval(BREAK_CANVAS, &[]);
     page.press("o");
-    page.wait_for_text("#stopped", "Your run isn\u{2019}t lost");
+    page.wait_for_text("#stopped", "Your run isn’t lost");
     let link = page.eval("return document.querySelector('#stopped a').href", &[]);
     assert!(link.as_str().unwrap().contains("#/simulate?s="), "{link}");
     page.click("#stopped a");

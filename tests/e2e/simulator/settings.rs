@@ -39,7 +39,7 @@ fn setting_that_needs_a_restart_stays_pending() {
         "0 is not allowed; expected a whole number from 1 to 100",
     );
     set_field(&page, "replication_factor", "1");
-    page.wait_for_text("[data-testid=waiting]", "Replication factor: 3 \u{2192} 1");
+    page.wait_for_text("[data-testid=waiting]", "Replication factor: 3 → 1");
     page.wait_for_text(&field("replication_factor"), "default 3");
     page.click("[data-testid=restart]");
     page.wait_until("nothing waits", |page| {
@@ -47,7 +47,7 @@ fn setting_that_needs_a_restart_stays_pending() {
     });
     assert_eq!(field_value(&page, "replication_factor"), "1");
     page.click(&format!("{} [data-testid=to-default]", field("replication_factor")));
-    page.wait_for_text("[data-testid=waiting]", "Replication factor: 1 \u{2192} 3");
+    page.wait_for_text("[data-testid=waiting]", "Replication factor: 1 → 3");
     page.click("[data-testid=drop-changes]");
     page.wait_until("it is as it runs", |page| field_value(page, "replication_factor") == "1");
     page.assert_console_is_clean();

@@ -130,7 +130,7 @@ fn preferences_are_kept_in_local_storage() {
     page.navigate("#/simulate?scenario=healthy-3");
     page.click("[data-testid=open-log]");
     page.press("]");
-    page.wait_for_text("[data-testid=speed-name]", "2\u{d7}");
+    page.wait_for_text("[data-testid=speed-name]", "2×");
     let storage_script = "return localStorage.getItem('ringside-lab') || ''";
     page.wait_until("it is kept", |page| {
         let stored = page.eval(storage_script, &[]);
@@ -138,7 +138,7 @@ fn preferences_are_kept_in_local_storage() {
     });
     page.navigate("");
     page.navigate("#/simulate?scenario=healthy-3");
-    page.wait_for_text("[data-testid=speed-name]", "2\u{d7}");
+    page.wait_for_text("[data-testid=speed-name]", "2×");
     let expanded_script =
         "return document.querySelector('[data-testid=open-log]').getAttribute('aria-expanded')";
     assert_eq!(page.eval(expanded_script, &[]), Value::from("true"));

@@ -36,6 +36,6 @@ pub(crate) fn assert_no_violation(page: &Page, context: &str) {
     page.eval(AXE, &[]);
     let violations = page.eval(VIOLATIONS_SCRIPT, &[]);
     let violations = violations.as_array().cloned().unwrap_or_default();
-    let lines = Vec::from_iter(violations.iter().filter_map(|line| line.as_str()));
+    let lines: Vec<_> = violations.iter().filter_map(|line| line.as_str()).collect();
     assert!(lines.is_empty(), "{context}:\n{}", lines.join("\n"));
 }

@@ -58,7 +58,7 @@ fn every_picture_of_a_cluster_fits_every_screen() {
     };
     let pictures = ["cluster", "beliefs"];
     let routes = [3, 30, 300].iter().flat_map(|nodes| pictures.map(|picture| route_for(*nodes, picture)));
-    assert_routes_fit(&Vec::from_iter(routes));
+    assert_routes_fit(&routes.into_iter().collect::<Vec<_>>());
 }
 
 #[test]

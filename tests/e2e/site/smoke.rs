@@ -28,12 +28,12 @@ fn site_contacts_no_other_host() {
     let page = Page::open(&site.address, Screen::DESKTOP);
     wait_for_start(&page);
     let requests = page.eval("return performance.getEntriesByType('resource').map(entry => entry.name)", &[]);
-    let requests =
-        Vec::from_iter(requests.as_array().unwrap().iter().map(|address| address.as_str().unwrap()));
+    let requests: Vec<_> =
+        requests.as_array().unwrap().iter().map(|address| address.as_str().unwrap()).collect();
     assert!(requests.iter().any(|address| address.ends_with("ringside.js")), "{requests:?}");
     // The home page doesn't load the main application.
     assert!(!requests.iter().any(|address| address.contains("ringside-web")), "{requests:?}");
-    let external = Vec::from_iter(requests.iter().filter(|address| !address.starts_with(&site.address)));
+    let external: Vec<_> = requests.iter().filter(|address| !address.starts_with(&site.address)).collect();
     assert!(external.is_empty(), "{external:?}");
 }
 

@@ -66,10 +66,15 @@ fn command_that_comes_too_late_is_logged_as_having_no_effect() {
         {"at": "22s", "do": {"ready": {"pod": "loki-1"}}}]}"#;
     let mut simulation = Simulation::from_scenario(&Scenario::parse(scenario).unwrap()).unwrap();
     simulation.run_until(Instant::START + secs(30));
-    let texts = Vec::from_iter(simulation.world.journal.entries().filter_map(|entry| match &entry.what {
-        JournalEvent::Fault { text, .. } => Some(text.as_str()),
-        _ => None,
-    }));
+    let texts: Vec<_> = simulation
+        .world
+        .journal
+        .entries()
+        .filter_map(|entry| match &entry.what {
+            JournalEvent::Fault { text, .. } => Some(text.as_str()),
+            _ => None,
+        })
+        .collect();
     assert_eq!(
         texts,
         [
@@ -236,7 +241,7 @@ fn a_lossy_link_brings_suspicion_and_refutation_but_no_deaths() {
     let loss = Command::LinkLoss { from: "loki-0".into(), to: "group:loki".into(), millionths: 600_000 };
     cluster.apply(loss).run(secs(180));
     let states = cluster.pod_names().into_iter().flat_map(|via| cluster.member_states(&via, "loki-0-"));
-    let states = Vec::from_iter(states.map(|(_, state)| state));
+    let states: Vec<_> = states.map(|(_, state)| state).collect();
     assert!(states.contains(&MemberState::Suspect), "{states:?}");
     assert!(!cluster.log_times("loki-0", "Refuting a suspect message").is_empty());
 }

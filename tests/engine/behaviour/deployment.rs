@@ -227,7 +227,7 @@ fn the_rollout_operator_finishes_a_zone_before_the_next_and_begins_with_the_firs
             .run(secs(400));
         assert!(!cluster.sim.is_rolling());
         let pods = groups().into_iter().flat_map(|zone| [format!("{zone}-0"), format!("{zone}-1")]);
-        Vec::from_iter(pods.map(|pod| start_times(&cluster, &pod)[1]))
+        pods.map(|pod| start_times(&cluster, &pod)[1]).collect::<Vec<_>>()
     };
     let (one_by_one, in_pairs) = (restart_times(None), restart_times(Some(2)));
     assert!(one_by_one.windows(2).all(|pair| pair[1] - pair[0] >= secs(40)), "{one_by_one:?}");
@@ -337,8 +337,8 @@ fn crash_loop_backoff_doubles_each_time() {
     cluster.run(secs(1800));
     let starts = start_times(&cluster, "loki-0");
     let exits = cluster.events("loki-0", |event| matches!(event, JournalEvent::Exited { .. }).then_some(()));
-    let pauses =
-        Vec::from_iter(starts[1..].iter().zip(&exits).map(|(start, (exit, ()))| (*start - *exit).as_secs()));
+    let pauses: Vec<_> =
+        starts[1..].iter().zip(&exits).map(|(start, (exit, ()))| (*start - *exit).as_secs()).collect();
     assert_eq!(pauses[..7], [10, 20, 40, 80, 160, 300, 300]);
     assert!(exit_reasons(&cluster, "loki-0").iter().all(|reason| *reason == ExitReason::Failed));
 }

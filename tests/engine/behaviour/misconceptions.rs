@@ -31,8 +31,8 @@ fn readers_never_see_a_tombstone_but_the_raw_view_does() {
     let mut cluster = Cluster::new(3).settled();
     cluster.terminate("loki-2").run(secs(5));
     let ring: Value = serde_json::from_str(&cluster.page("loki-0", "/ring").body).unwrap();
-    let ids =
-        Vec::from_iter(ring["shards"].as_array().unwrap().iter().map(|shard| shard["id"].as_str().unwrap()));
+    let ids: Vec<_> =
+        ring["shards"].as_array().unwrap().iter().map(|shard| shard["id"].as_str().unwrap()).collect();
     assert_eq!(ids, ["loki-0", "loki-1"]);
     let raw = cluster.page("loki-0", "/memberlist?viewKey=collectors/ring&format=json").body;
     let raw: Value = serde_json::from_str(&raw).unwrap();
@@ -46,7 +46,7 @@ fn a_new_ingester_is_never_joining_unless_it_observes_its_tokens() {
         let mut cluster =
             Cluster::new(1).with(|options| options.lifecycler.observe_period = Span::secs(observe_secs));
         cluster.run(secs(20));
-        Vec::from_iter(cluster.ring_states("loki-0", "loki-0").into_iter().map(|(_, state)| state))
+        cluster.ring_states("loki-0", "loki-0").into_iter().map(|(_, state)| state).collect::<Vec<_>>()
     };
     assert_eq!(states(0), [Pending, Active]);
     assert_eq!(states(4), [Pending, Joining, Active]);

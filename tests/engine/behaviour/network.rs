@@ -102,8 +102,8 @@ fn pod_with_a_blocked_port_can_send_but_not_receive() {
         cluster.apply(Command::BlockPort { pod: "loki-2".into(), blocked: true }).run(secs(20));
         assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE", "its own writes still go out");
         cluster.run(secs(130));
-        let states =
-            Vec::from_iter(cluster.member_states("loki-0", "loki-2-").into_iter().map(|(_, state)| state));
+        let states: Vec<_> =
+            cluster.member_states("loki-0", "loki-2-").into_iter().map(|(_, state)| state).collect();
         assert!(states.contains(&MemberState::Suspect), "{states:?}");
         assert!(!cluster.log_times("loki-0", "i/o timeout").is_empty());
         cluster.heal().run(secs(10));
@@ -241,8 +241,8 @@ fn zone_aware_gossip_crosses_zones_only_between_bridges() {
         });
         cluster.run(secs(60));
         assert!(cluster.pod_names().iter().all(|via| cluster.ring_size(via) == 9));
-        let bridges = Vec::from_iter(cluster.sim.pods.iter().map(|pod| pod.is_bridge));
-        let zones = Vec::from_iter(cluster.sim.pods.iter().map(|pod| pod.zone_number));
+        let bridges: Vec<_> = cluster.sim.pods.iter().map(|pod| pod.is_bridge).collect();
+        let zones: Vec<_> = cluster.sim.pods.iter().map(|pod| pod.zone_number).collect();
         let crossings = |pod: usize| {
             let cross_zone_target = |event: &JournalEvent| match event {
                 JournalEvent::Packet { to, kind: MessageKind::Gossip, .. }

@@ -55,10 +55,9 @@ fn pushes_and_queries_follow_the_quorum_table() {
         }
         cluster.run(secs(70));
         assert_eq!(cluster.query("querier-0").is_none(), queries_succeed, "{case}");
-        let results = Vec::from_iter(
-            (0..12)
-                .map(|stream| cluster.push("distributor-0", &format!("{{app=\"a{stream}\"}}")).0.is_none()),
-        );
+        let results: Vec<_> = (0..12)
+            .map(|stream| cluster.push("distributor-0", &format!("{{app=\"a{stream}\"}}")).0.is_none())
+            .collect();
         if ingesters == 6 && dead > 1 || (ingesters, factor) == (2, 1) {
             // The result depends on which ingesters hold the stream's replicas.
             assert!(results.contains(&true), "{case}");
@@ -88,7 +87,7 @@ fn the_error_lists_the_addresses_of_unhealthy_instances() {
     let error = push(&mut cluster).0.unwrap();
     let (head, tail) = error.split_once(" - unhealthy instances: ").unwrap();
     assert_eq!(head, "at least 2 live replicas required, could only find 1");
-    let addresses = BTreeSet::from_iter(tail.split(','));
+    let addresses: BTreeSet<_> = tail.split(',').collect();
     assert_eq!(addresses, BTreeSet::from(["10.244.0.10:9095", "10.244.0.11:9095"]));
 }
 
@@ -121,9 +120,10 @@ fn a_blackholed_or_paused_ingester_makes_a_push_time_out() {
     for dark in [true, false] {
         let mut cluster = microservices(3, 3).settled();
         for pod in ["ingester-1", "ingester-2"] {
-            match dark {
-                true => cluster.apply(Command::Kill { pod: pod.into(), dark }),
-                false => cluster.pause(pod),
+            if dark {
+                cluster.apply(Command::Kill { pod: pod.into(), dark })
+            } else {
+                cluster.pause(pod)
             };
         }
         let (error, _) = push(&mut cluster);
@@ -144,7 +144,7 @@ fn a_leaving_ingester_gets_no_pushes_but_is_still_queried() {
     let (error, written) = push(&mut cluster);
     assert_eq!(error, None);
     assert_eq!(
-        BTreeSet::from_iter(written.iter().map(String::as_str)),
+        written.iter().map(String::as_str).collect::<BTreeSet<_>>(),
         BTreeSet::from(["ingester-0", "ingester-2"])
     );
     assert_eq!(cluster.query("querier-0"), None);
@@ -160,19 +160,20 @@ fn a_dead_or_leaving_replica_is_dropped_from_its_set_and_not_replaced() {
     for leaves in [false, true] {
         let mut cluster =
             microservices(6, 3).with(|options| options.lifecycler.final_sleep = Span::secs(3600)).settled();
-        let streams = Vec::from_iter((0..10).map(|stream| format!("{{app=\"a{stream}\"}}")));
+        let streams: Vec<_> = (0..10).map(|stream| format!("{{app=\"a{stream}\"}}")).collect();
         // A push returns before the third replica responds, so it takes several pushes to see a stream's
         // whole replica set.
         let replicas = |cluster: &mut Cluster, stream: &str| {
             let written = (0..12).flat_map(|_| cluster.push("distributor-0", stream).1);
-            BTreeSet::from_iter(written)
+            written.into_iter().collect::<BTreeSet<_>>()
         };
-        let before = Vec::from_iter(streams.iter().map(|stream| replicas(&mut cluster, stream)));
+        let before: Vec<_> = streams.iter().map(|stream| replicas(&mut cluster, stream)).collect();
         assert!(before.iter().all(|set| set.len() == 3), "{before:?}");
         assert!(before.iter().any(|set| set.contains("ingester-0")), "{before:?}");
-        match leaves {
-            true => cluster.terminate("ingester-0"),
-            false => cluster.kill("ingester-0"),
+        if leaves {
+            cluster.terminate("ingester-0")
+        } else {
+            cluster.kill("ingester-0")
         };
         cluster.run(secs(70));
         for (stream, mut expected) in streams.iter().zip(before) {
@@ -188,9 +189,9 @@ fn with_zones_a_stream_has_one_replica_in_each_and_survives_the_loss_of_a_zone()
     let zone_of = |cluster: &Cluster, id: &str| cluster.pod(id).zone.to_string();
     for stream in 0..10 {
         let labels = format!("{{app=\"a{stream}\"}}");
-        let written = Vec::from_iter((0..10).flat_map(|_| cluster.push("distributor-0", &labels).1));
-        let pods = BTreeSet::from_iter(written);
-        let zones = BTreeSet::from_iter(pods.iter().map(|id| zone_of(&cluster, id)));
+        let written: Vec<_> = (0..10).flat_map(|_| cluster.push("distributor-0", &labels).1).collect();
+        let pods: BTreeSet<_> = written.into_iter().collect();
+        let zones: BTreeSet<_> = pods.iter().map(|id| zone_of(&cluster, id)).collect();
         assert_eq!((pods.len(), zones.len()), (3, 3), "{pods:?}");
     }
     cluster.kill("ingester-0").kill("ingester-3").run(secs(70));
@@ -208,9 +209,9 @@ fn without_zone_awareness_the_same_two_deaths_fail_every_query_and_some_pushes()
     let mut cluster = with_three_zones(microservices(6, 3), false).settled();
     cluster.kill("ingester-0").kill("ingester-3").run(secs(70));
     assert_eq!(cluster.query("querier-0").unwrap(), "too many unhealthy instances in the ring");
-    let errors = Vec::from_iter(
-        (0..20).filter_map(|stream| cluster.push("distributor-0", &format!("{{app=\"a{stream}\"}}")).0),
-    );
+    let errors: Vec<_> = (0..20)
+        .filter_map(|stream| cluster.push("distributor-0", &format!("{{app=\"a{stream}\"}}")).0)
+        .collect();
     assert!(!errors.is_empty() && errors.len() < 20);
     assert!(errors[0].starts_with("at least 2 live replicas required, could only find 1"), "{errors:?}");
 }

@@ -63,8 +63,8 @@ fn ignore_fast_join_order(runs: &mut [ProcessLogs]) -> bool {
     let is_join_failure = |line: &CapturedLine| line.caller == "memberlist_client.go:782";
     let mut applied = false;
     for run in runs {
-        let mut loki = Vec::from_iter(run.loki.iter().filter(|line| is_join_failure(line)).cloned());
-        let mut ours = Vec::from_iter(run.ours.iter().filter(|line| is_join_failure(line)).cloned());
+        let mut loki: Vec<_> = run.loki.iter().filter(|line| is_join_failure(line)).cloned().collect();
+        let mut ours: Vec<_> = run.ours.iter().filter(|line| is_join_failure(line)).cloned().collect();
         if loki != ours {
             loki.sort();
             ours.sort();

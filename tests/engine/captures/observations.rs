@@ -106,7 +106,7 @@ impl Check<'_> {
 
 /// The states come from a Go map, so their order is random.
 fn sorted_lines(text: &str) -> Vec<&str> {
-    let mut lines = Vec::from_iter(text.trim_end().lines());
+    let mut lines: Vec<_> = text.trim_end().lines().collect();
     lines.sort_unstable();
     lines
 }
@@ -139,11 +139,13 @@ fn push_mismatches(observations: &[Observation], simulation: &Simulation) -> Vec
     let simulated_pushes = |via: &str| {
         let pod = simulation.pod(via).map(|pod| pod.index);
         let entries = simulation.world.journal.entries().filter(move |entry| entry.pod == pod);
-        Vec::from_iter(entries.filter_map(|entry| match &entry.what {
-            JournalEvent::Push { error: None, .. } => Some("204 ".to_owned()),
-            JournalEvent::Push { error: Some(error), .. } => Some(format!("500 {error}")),
-            _ => None,
-        }))
+        entries
+            .filter_map(|entry| match &entry.what {
+                JournalEvent::Push { error: None, .. } => Some("204 ".to_owned()),
+                JournalEvent::Push { error: Some(error), .. } => Some(format!("500 {error}")),
+                _ => None,
+            })
+            .collect::<Vec<_>>()
     };
     let messages = expected.into_iter().filter_map(|(via, expected)| {
         let actual = simulated_pushes(via);

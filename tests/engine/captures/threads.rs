@@ -18,7 +18,7 @@ pub(super) fn thread_name(line: &CapturedLine) -> String {
         // Logged by the handler of `/ready`.
         "lifecycler" if line.caller.ends_with(":304") => format!("readiness {ring}"),
         "ringmanager" => {
-            let words = Vec::from_iter(line.message().split(' '));
+            let words: Vec<_> = line.message().split(' ').collect();
             format!("ring {}", if words[0] == "waiting" { words[2] } else { words[0] })
         }
         "compactor" if ["compactor.go:475", "compactor.go:493"].contains(&line.caller.as_str()) => {

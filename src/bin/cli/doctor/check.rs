@@ -60,7 +60,9 @@ impl CheckCommand {
         let mut inputs = CheckInputs::default();
         let is_address = |input: &&String| input.starts_with("http://") || input.starts_with("https://");
         let (addresses, files) = self.inputs.iter().partition::<Vec<_>, _>(is_address);
-        inputs.fetch_all(&Vec::from_iter(addresses.into_iter().map(|address| address.trim_end_matches('/'))));
+        inputs.fetch_all(
+            &addresses.into_iter().map(|address| address.trim_end_matches('/')).collect::<Vec<_>>(),
+        );
         for input in files {
             if Path::new(input).is_dir() {
                 for path in input::list_files(Path::new(input))? {
@@ -166,9 +168,9 @@ impl CheckInputs {
     /// Fetches the pages of all processes concurrently, so that their clocks can be compared.
     fn fetch_all(&mut self, addresses: &[&str]) {
         let results = std::thread::scope(|scope| {
-            let handles =
-                Vec::from_iter(addresses.iter().map(|address| scope.spawn(|| fetch_pages(address))));
-            Vec::from_iter(handles.into_iter().map(|handle| handle.join().unwrap_or_default()))
+            let handles: Vec<_> =
+                addresses.iter().map(|address| scope.spawn(|| fetch_pages(address))).collect();
+            handles.into_iter().map(|handle| handle.join().unwrap_or_default()).collect::<Vec<_>>()
         });
         for (address, pages) in addresses.iter().zip(results) {
             let address = redact(&split_user_info(address).1).into_owned();
@@ -273,7 +275,7 @@ pub(crate) fn situation_json(situation: &ClusterDiagnosis) -> Value {
         "since": since(situation.since),
         "do_first": format_next_step(&situation.first),
         "avoid": situation.avoid,
-        "findings": Vec::from_iter(situation.findings.iter().map(finding)),
+        "findings": situation.findings.iter().map(finding).collect::<Vec<_>>(),
         "rests_on": situation.rests_on,
     })
 }

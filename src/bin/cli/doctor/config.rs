@@ -90,13 +90,14 @@ impl ConfigCommand {
             failed.drain(..).next().map_or(Ok(()), Err)?;
         }
         let prefix_len = common_dir_len(files.iter().map(|(name, _)| name.as_str()));
-        let reports = Vec::from_iter(files.iter().map(|(name, report)| (&name[prefix_len..], report)));
+        let reports: Vec<_> = files.iter().map(|(name, report)| (&name[prefix_len..], report)).collect();
         let cross_file = config::compare(&reports);
         let needs_action = |finding: &ConfigFinding| finding.severity == Severity::Act;
         let all_findings = files.iter().flat_map(|(_, report)| &report.findings).chain(&cross_file);
-        let outcome = match all_findings.into_iter().any(needs_action) || !failed.is_empty() {
-            true => CommandOutcome::Unhealthy,
-            false => CommandOutcome::Healthy,
+        let outcome = if all_findings.into_iter().any(needs_action) || !failed.is_empty() {
+            CommandOutcome::Unhealthy
+        } else {
+            CommandOutcome::Healthy
         };
         let text = if self.json {
             format_json(&files, &cross_file)
@@ -165,7 +166,7 @@ impl ConfigCommand {
         });
         let header = ["KEY", "VALUE", "FROM"].map(str::to_owned);
         let mut text =
-            format!("\n{}", format_table(&Vec::from_iter(std::iter::once(header).chain(visible_rows))));
+            format!("\n{}", format_table(&std::iter::once(header).chain(visible_rows).collect::<Vec<_>>()));
         if hidden > 0 {
             let _ = writeln!(text, "{hidden} more with --all");
         }

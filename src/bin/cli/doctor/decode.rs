@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use ringside::base::text::plain_plural;
+use ringside::doctor::finding::Urgency;
 use ringside::doctor::input::file::OpenedFile;
 use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::input::unsupported::UnsupportedInput;
@@ -12,7 +13,7 @@ use ringside::doctor::input::{file, kind};
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::report::markdown;
 use ringside::doctor::logs::{
-    Incident, LineVerdicts, LogDecoder, LogReport, ObservedLine, Omissions, RelatedLines, Verdict,
+    Incident, LineVerdicts, LogDecoder, LogReport, ObservedLine, Omissions, RelatedLines,
 };
 use serde::Serialize;
 
@@ -51,7 +52,7 @@ struct LineJson<'a> {
     file: &'a str,
     line: u64,
     id: Option<&'a str>,
-    verdict: Verdict,
+    verdict: Urgency,
 }
 
 /// The last line of `--json`.
@@ -62,7 +63,7 @@ struct SummaryLineJson<'a> {
 
 #[derive(Serialize)]
 struct SummaryJson<'a> {
-    verdict: Verdict,
+    verdict: Urgency,
     headline: &'a str,
     why: String,
     incidents: Vec<Incident>,
@@ -115,7 +116,7 @@ impl DecodeCommand {
         if !has_log && !other_reports.is_empty() {
             return Ok((other_reports.trim_end().to_owned() + "\n", outcome));
         }
-        if log_report.verdict == Verdict::Act {
+        if log_report.verdict == Urgency::Act {
             outcome = CommandOutcome::Unhealthy;
         }
         let text = match records {
@@ -284,7 +285,7 @@ fn format_summary_line(log_report: &LogReport) -> String {
 fn format_report(log_report: &LogReport) -> String {
     let mut out = String::new();
     let _ = writeln!(out, "{}: {}", log_report.verdict.name().to_uppercase(), log_report.headline);
-    let needs_attention = matches!(log_report.verdict, Verdict::Act | Verdict::Look);
+    let needs_attention = matches!(log_report.verdict, Urgency::Act | Urgency::Look);
     if let Some(first) =
         log_report.incidents.first().filter(|first| needs_attention && !first.check.is_empty())
     {
@@ -339,14 +340,14 @@ fn write_incident(out: &mut String, incident: &Incident) {
     };
     row("why", why);
     row("until", until.as_deref().unwrap_or_default());
-    if incident.verdict > Verdict::Harmless {
+    if incident.verdict > Urgency::Harmless {
         row("check", check);
         row("do", &incident.advice());
     }
     row("says", &format_related(&incident.reasons));
     row("so", &format_related(&incident.symptoms));
     // `--json` and docs/extending.md refer to the incident by this ID.
-    match incident.links.first().filter(|_| incident.verdict > Verdict::Harmless) {
+    match incident.links.first().filter(|_| incident.verdict > Urgency::Harmless) {
         Some(link) => row("see", &format!("{id}; {link}")),
         None => row("see", id),
     }

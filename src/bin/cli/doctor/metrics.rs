@@ -72,19 +72,19 @@ fn summarize(
     // The number of replicas that still accept pushes, for the worst-affected stream. A PENDING instance has
     // no tokens, so it has no replicas.
     let replicas = factor.min(total - pending).saturating_sub(joining + leaving + unhealthy);
-    let (pushes, fail, unless) = match () {
-        () if active < quorum => ("every push", "fails", ""),
-        () => ("pushes of some streams", "fail", ", unless zone awareness is on"),
+    let (pushes, fail, unless) = if active < quorum {
+        ("every push", "fails", "")
+    } else {
+        ("pushes of some streams", "fail", ", unless zone awareness is on")
     };
-    let impact = match () {
-        () if *name != "ingester" => String::new(),
-        () if replicas >= quorum => {
-            " Pushes and queries still work, but one more loss may break them.".to_owned()
-        }
-        () if readable < query_quorum(total, factor) => {
-            format!(" With replication factor {factor}, every query fails, and {pushes} {fail}{unless}.")
-        }
-        () => format!(" With replication factor {factor}, {pushes} {fail}{unless}."),
+    let impact = if *name != "ingester" {
+        String::new()
+    } else if replicas >= quorum {
+        " Pushes and queries still work, but one more loss may break them.".to_owned()
+    } else if readable < query_quorum(total, factor) {
+        format!(" With replication factor {factor}, every query fails, and {pushes} {fail}{unless}.")
+    } else {
+        format!(" With replication factor {factor}, {pushes} {fail}{unless}.")
     };
     let line = format!(
         "The {name} ring has {members}: {active} ACTIVE, {leaving} LEAVING, {unhealthy} unhealthy.{impact}"

@@ -81,9 +81,10 @@ impl OwnerCommand {
         let key = token_for(&self.tenant, &canonical);
         let trace = trace_key(&ring, key, operation, now);
         let outcome = if trace.outcome.is_ok() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
-        let text = match self.json {
-            true => replicas_json(&ring, key, &canonical, &trace),
-            false => replicas_text(&ring, key, &canonical, &trace),
+        let text = if self.json {
+            replicas_json(&ring, key, &canonical, &trace)
+        } else {
+            replicas_text(&ring, key, &canonical, &trace)
         };
         Ok((text, outcome))
     }
@@ -103,10 +104,7 @@ impl OwnerCommand {
         let partitions = PartitionRing::new(partitions);
         let trace = trace_partition(&partitions, ingesters, &self.tenant, labels, self.shard_size);
         let is_readable = trace.partition.is_ok() && trace.readers.iter().any(PartitionReader::may_respond);
-        let text = match self.json {
-            true => partition_json(&trace),
-            false => partition_text(&trace),
-        };
+        let text = if self.json { partition_json(&trace) } else { partition_text(&trace) };
         Ok((text, if is_readable { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 }
@@ -123,7 +121,7 @@ fn partition_json(trace: &PartitionTrace) -> String {
             "key": trace.key,
             "labels": trace.canonical,
             "partition": partition,
-            "readers": Vec::from_iter(trace.readers.iter().map(reader_json)),
+            "readers": trace.readers.iter().map(reader_json).collect::<Vec<_>>(),
         }),
         Err(error) => json!({ "key": trace.key, "error": error.to_string() }),
     };
@@ -144,10 +142,14 @@ fn partition_text(trace: &PartitionTrace) -> String {
         let _ = writeln!(text, "reader    {reader}");
     }
     let is_health_known = readers.iter().all(|reader| reader.health.is_some());
-    let answer = match readers.iter().any(PartitionReader::may_respond) {
-        true if is_health_known => "queries find the stream: one healthy reader is enough",
-        true => "queries find the stream if one of them is healthy, which only the page /ring shows (--ring)",
-        false => "queries fail: a partition has no healthy reader",
+    let answer = if readers.iter().any(PartitionReader::may_respond) {
+        if is_health_known {
+            "queries find the stream: one healthy reader is enough"
+        } else {
+            "queries find the stream if one of them is healthy, which only the page /ring shows (--ring)"
+        }
+    } else {
+        "queries fail: a partition has no healthy reader"
     };
     if partition.is_ok() {
         let _ = writeln!(text, "answer    {answer}");

@@ -142,7 +142,7 @@ fn choose_action(
     has_allowed_origin: bool,
 ) -> Result<RelayAction, (StatusCode, String)> {
     let Some(page) = paths::find(request.uri.path()) else {
-        let known_paths = Vec::from_iter(paths::all().map(|page| page.path)).join(" ");
+        let known_paths = paths::all().map(|page| page.path).collect::<Vec<_>>().join(" ");
         return Err((StatusCode::NOT_FOUND, format!("no such path here; there are {known_paths}")));
     };
     match *request.method {
@@ -173,7 +173,7 @@ mod tests {
     const PAGE_ORIGIN: &str = "https://docs.example";
 
     fn rules(listen: &str, allowed: &[&str]) -> RelayRules {
-        let allowed = Vec::from_iter(allowed.iter().map(|origin| (*origin).to_owned()));
+        let allowed: Vec<_> = allowed.iter().map(|origin| (*origin).to_owned()).collect();
         RelayRules::new(listen.parse().unwrap(), &allowed).unwrap()
     }
 

@@ -190,7 +190,8 @@ mod tests {
         for name in ["accept", "x-scope-orgid", "authorization", "cookie", "referer", "origin", "host"] {
             headers.insert(name, HeaderValue::from_static("a"));
         }
-        let names = Vec::from_iter(forwarded_headers(&headers).into_iter().map(|(name, _)| name.to_string()));
+        let names: Vec<_> =
+            forwarded_headers(&headers).into_iter().map(|(name, _)| name.to_string()).collect();
         assert_eq!(names, ["accept", "x-scope-orgid", "authorization"]);
     }
 }

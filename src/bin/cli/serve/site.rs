@@ -50,18 +50,20 @@ pub(super) fn router(site: Option<&Path>) -> Result<Router, SiteError> {
     if !fs::metadata(path).map_err(unreadable)?.is_dir() {
         return archive_router(&fs::read(path).map_err(unreadable)?, path);
     }
-    match path.join("index.html").is_file() {
-        true => Ok(with_headers(ServeDir::new(path))),
-        false => Err(SiteError::NoIndex(path.to_owned())),
+    if path.join("index.html").is_file() {
+        Ok(with_headers(ServeDir::new(path)))
+    } else {
+        Err(SiteError::NoIndex(path.to_owned()))
     }
 }
 
 fn archive_router(archive: &[u8], path: &Path) -> Result<Router, SiteError> {
     let unreadable = |source| SiteError::Unreadable { path: path.to_owned(), source };
     let archive = SiteArchive::read(archive).map_err(unreadable)?;
-    match archive.contains("/index.html") {
-        true => Ok(with_headers(ServeDir::with_backend("/", archive))),
-        false => Err(SiteError::NoIndex(path.to_owned())),
+    if archive.contains("/index.html") {
+        Ok(with_headers(ServeDir::with_backend("/", archive)))
+    } else {
+        Err(SiteError::NoIndex(path.to_owned()))
     }
 }
 

@@ -42,12 +42,11 @@ impl PageCommand {
                 self.node, response.body
             )));
         }
-        let head = match self.headers {
-            true => {
-                let (status, reason) = (response.status, response.reason());
-                format!("HTTP/1.1 {status} {reason}\nContent-Type: {}\n\n", response.content_type)
-            }
-            false => String::new(),
+        let head = if self.headers {
+            let (status, reason) = (response.status, response.reason());
+            format!("HTTP/1.1 {status} {reason}\nContent-Type: {}\n\n", response.content_type)
+        } else {
+            String::new()
         };
         let outcome =
             if response.status == 200 { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };

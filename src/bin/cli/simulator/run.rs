@@ -63,7 +63,7 @@ pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
     }
     let path = Path::new(name);
     if name != "-" && !path.exists() && !name.ends_with(".json") {
-        let known_names = Vec::from_iter(catalog::names()).join(", ");
+        let known_names = catalog::names().collect::<Vec<_>>().join(", ");
         return Err(InputError::scenario(format!(
             "there is no scenario {name:?}; there are {known_names}, or give a file"
         )));

@@ -137,8 +137,9 @@ mod tests {
     #[test]
     fn every_scenario_answers_one_question() {
         let gallery = gallery();
-        let mut listed = Vec::from_iter(gallery.questions().map(|question| &*question.moment.scenario));
-        let mut all = Vec::from_iter(catalog::names());
+        let mut listed: Vec<_> =
+            gallery.questions().map(|question| &*question.moment.scenario).into_iter().collect();
+        let mut all: Vec<_> = catalog::names().into_iter().collect();
         listed.sort_unstable();
         all.sort_unstable();
         assert_eq!(listed, all);

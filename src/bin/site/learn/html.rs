@@ -83,9 +83,9 @@ pub(super) fn anchor_id(text: &str) -> String {
         return name.to_owned();
     }
     let chars = text.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' });
-    let name = String::from_iter(chars);
+    let name: String = chars.into_iter().collect();
     let parts = name.split('-').filter(|part| !part.is_empty());
-    Vec::from_iter(parts).join("-")
+    parts.into_iter().collect::<Vec<_>>().join("-")
 }
 
 /// The offset of the first whole-word occurrence of `term`, in the singular or the plural.

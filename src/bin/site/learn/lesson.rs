@@ -200,7 +200,7 @@ impl Lesson {
         };
         let main = format!(
             "<main class=\"lesson\" id=\"main\" tabindex=\"-1\" data-lesson=\"{}\"><header><p \
-             class=\"note\">Lesson {} of {} \u{b7} {} minutes</p><h1>{}</h1>{}</header><div \
+             class=\"note\">Lesson {} of {} · {} minutes</p><h1>{}</h1>{}</header><div \
              class=\"beside\"><ringside-figure controls=\"time\"{}></ringside-figure><p class=\"note\"><a \
              href=\"words.html#the-picture\">What the picture shows</a></p></div>{}<footer><p \
              class=\"take-home\">{}</p><p class=\"note\">Applies to {}. <a \
@@ -248,6 +248,6 @@ mod tests {
 
     #[test]
     fn code_is_not_counted_as_text() {
-        assert_eq!(count_words("one two \u{2013} three\n```sh\nfour five\n```\nsix"), 4);
+        assert_eq!(count_words("one two – three\n```sh\nfour five\n```\nsix"), 4);
     }
 }

@@ -40,8 +40,8 @@ impl LessonScene {
         let pairs = lines.iter().map(|line| split_key_value(line)).collect::<Result<Vec<_>, _>>()?;
         let is_action = |(key, _): &&(&str, &str)| ["do", "wait"].contains(key);
         let attributes = [DEFAULT_TOKENS].iter().chain(pairs.iter().filter(|pair| !is_action(pair)));
-        let attributes =
-            Vec::from_iter(attributes.map(|(key, value)| ((*key).to_owned(), (*value).to_owned())));
+        let attributes: Vec<_> =
+            attributes.map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
         let attribute =
             |name: &str| attributes.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
         let opening = FigureOptions::from_attributes(attribute).map_err(|error| error.to_string())?;
@@ -186,7 +186,7 @@ impl Prediction {
         };
         let answers = self.choices.iter().map(answer).collect::<Result<Vec<_>, String>>()?;
         let is_correct = |index: &usize| claim_matches(&self.choices[*index].claim, &answers[*index]);
-        let correct = Vec::from_iter((0..answers.len()).filter(is_correct));
+        let correct: Vec<_> = (0..answers.len()).filter(is_correct).collect();
         match correct[..] {
             [index] => Ok(index),
             _ => Err(format!(
@@ -219,7 +219,7 @@ impl Prediction {
         }
         let actions = |kind: &str| {
             let actions = self.actions.iter().filter(|(key, _)| key == kind);
-            Vec::from_iter(actions.map(|(_, value)| value.clone()))
+            actions.map(|(_, value)| value.clone()).collect::<Vec<_>>()
         };
         let waits =
             actions("wait").iter().filter_map(|time| duration::parse(time).ok()).sum::<std::time::Duration>();
@@ -251,7 +251,8 @@ pub(super) fn render_log(lines: &[String]) -> Result<String, String> {
     }
     let scene = LessonScene::from_lines(&scenario)?;
     let logged = scene.figure.log_lines(pod).ok_or_else(|| format!("there is no pod `{pod}`"))?;
-    let matching = Vec::from_iter(logged.filter(|(_, text)| filters.iter().any(|word| text.contains(word))));
+    let matching: Vec<_> =
+        logged.filter(|(_, text)| filters.iter().any(|word| text.contains(word))).collect();
     if matching.is_empty() {
         return Err(format!("{pod} logs nothing with {filters:?}"));
     }

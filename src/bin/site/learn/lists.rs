@@ -30,7 +30,7 @@ pub(super) fn index_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
         "<main class=\"lessons\" id=\"main\" tabindex=\"-1\"><h1>How the ring works</h1><form \
          class=\"search\" role=\"search\"><label for=\"search\">A word, or a message from your \
          log</label><input id=\"search\" type=\"search\" autocomplete=\"off\" spellcheck=\"false\"><ul \
-         id=\"found\" aria-live=\"polite\"></ul></form><div class=\"paths\"><section><h2>It\u{2019}s 03:00, \
+         id=\"found\" aria-live=\"polite\"></ul></form><div class=\"paths\"><section><h2>It’s 03:00, \
          and Loki reports errors</h2><ol>{}</ol></section><section><h2>When you have \
          time</h2><ol>{}</ol><p><a href=\"../#/drill\">Drills: could you handle this at \
          night?</a></p></section><section><h2>Reference</h2><ul><li><a href=\"{gallery}\">Scenarios, by \
@@ -123,7 +123,7 @@ pub(super) fn messages_json() -> String {
     let patterns_of = |entry: &'static CatalogueEntry| {
         entry.patterns.iter().map(move |pattern| (pattern, &entry.title, &entry.needs))
     };
-    json!(Vec::from_iter(entries.flat_map(patterns_of))).to_string()
+    json!(entries.flat_map(patterns_of).collect::<Vec<_>>()).to_string()
 }
 
 /// The search index as JSON. Each item has a title, a URL, a subtitle, and optionally further text to match.

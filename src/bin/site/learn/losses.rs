@@ -16,12 +16,11 @@ pub(super) fn render() -> String {
     for ingesters in RING_SIZES {
         let _ = write!(rows, "<tr><th scope=\"row\">{ingesters}</th>");
         for lost in 1..=MAX_LOST {
-            match lost <= ingesters {
-                true => {
-                    let share = format_percent(refused_share(ingesters, lost, REPLICATION_FACTOR) * 100.0);
-                    let _ = write!(rows, "<td>{share}</td>");
-                }
-                false => rows.push_str("<td></td>"),
+            if lost <= ingesters {
+                let share = format_percent(refused_share(ingesters, lost, REPLICATION_FACTOR) * 100.0);
+                let _ = write!(rows, "<td>{share}</td>");
+            } else {
+                rows.push_str("<td></td>")
             }
         }
         rows.push_str("</tr>");

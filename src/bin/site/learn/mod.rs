@@ -91,7 +91,7 @@ fn build_pages(
         let handles = lessons.iter().map(|path| {
             scope.spawn(move || parse(path, |name, source| Lesson::build(name, &source, glossary)))
         });
-        let handles = Vec::from_iter(handles);
+        let handles: Vec<_> = handles.into_iter().collect();
         let join = |handle: thread::ScopedJoinHandle<'_, _>| {
             handle.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         };

@@ -67,7 +67,7 @@ impl PageLayout {
         let scripts =
             scripts.iter().map(|script| format!("<script type=\"module\" src=\"../{script}\"></script>"));
         format!(
-            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>{} \u{b7} Ringside</title>\
+            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>{} · Ringside</title>\
              <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"><meta name=\"color-scheme\" content=\"light dark\">\
              <meta name=\"description\" content=\"{}\">{}{}<link rel=\"stylesheet\" href=\"../{}.css\"><script src=\"../theme.js\"></script>{}</head><body>{}{main}</body></html>\n",
             escape_xml(title),

@@ -113,7 +113,10 @@ mod tests {
             .ingesters
             .values()
             .map(|instance| (instance.read_only, instance.read_only_updated_timestamp));
-        assert_eq!(Vec::from_iter(read_only), [(true, 1_796_162_405), (false, 1_796_144_400)]);
+        assert_eq!(
+            read_only.into_iter().collect::<Vec<_>>(),
+            [(true, 1_796_162_405), (false, 1_796_144_400)]
+        );
     }
 
     #[test]

@@ -71,8 +71,8 @@ fn write_config(out: &mut String, part: &NamedConfigReport) {
         super::format_counts(&part.examined.findings)
     );
     part.examined.findings.iter().for_each(|finding| write_config_finding(out, &part.name, finding));
-    let non_default =
-        Vec::from_iter(part.examined.effective.iter().filter(|value| value.origin != ValueOrigin::Default));
+    let non_default: Vec<_> =
+        part.examined.effective.iter().filter(|value| value.origin != ValueOrigin::Default).collect();
     if non_default.is_empty() {
         return;
     }
@@ -123,7 +123,7 @@ mod tests {
     use crate::doctor::rings::{RingAssumptions, diagnose_all};
 
     fn render_note(report: &InputsReport) -> String {
-        let configs = Vec::from_iter(report.configs.iter().map(|part| &part.examined));
+        let configs: Vec<_> = report.configs.iter().map(|part| &part.examined).collect();
         render_markdown(
             &diagnose_all(&[], &RingAssumptions::default(), report.log.as_ref(), &configs),
             report,

@@ -44,7 +44,7 @@ impl InputsReport {
 
 /// Adds to a log report where in these configs the cause of its incidents is.
 pub fn link_to_configs(log: LogReport, configs: &[NamedConfigReport]) -> LogReport {
-    let named = Vec::from_iter(configs.iter().map(|part| (part.name.as_str(), &part.examined)));
+    let named: Vec<_> = configs.iter().map(|part| (part.name.as_str(), &part.examined)).collect();
     config_causes::link_to_configs(log, &named)
 }
 
@@ -94,7 +94,10 @@ mod tests {
     fn a_contradiction_between_two_pages_and_a_configuration_counts_once() {
         let rf3_config = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
         let two_pages = build_report(&[], &[SINGLE_INGESTER_PAGE, SINGLE_INGESTER_PAGE], &[rf3_config]);
-        assert_eq!(Vec::from_iter(two_pages.together.iter().map(|finding| finding.rule)), ["RING-FACTOR"]);
+        assert_eq!(
+            two_pages.together.iter().map(|finding| finding.rule).collect::<Vec<_>>(),
+            ["RING-FACTOR"]
+        );
         assert_eq!(build_report(&[], &[SINGLE_INGESTER_PAGE], &[&rf3_config.replace('3', "1")]).together, []);
     }
 

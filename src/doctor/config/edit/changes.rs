@@ -44,8 +44,8 @@ pub fn changes(old: (&str, &ConfigReport), new: (&str, &ConfigReport)) -> Vec<Ch
 /// Compares effective values. This is the fallback for inputs that aren't YAML.
 fn effective_changes(old: &ConfigReport, new: &ConfigReport) -> Vec<Change> {
     let text = |value: Option<&EffectiveValue>| value.map(|setting| setting.value.to_string());
-    let keys =
-        BTreeSet::from_iter(old.effective.iter().chain(&new.effective).map(|setting| setting.key.as_str()));
+    let keys: BTreeSet<_> =
+        old.effective.iter().chain(&new.effective).map(|setting| setting.key.as_str()).collect();
     let pairs = keys.into_iter().map(|key| (key, old.get(key), new.get(key)));
     let differing = pairs.filter(|(_, old, new)| text(*old) != text(*new));
     let change = |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| Change {
@@ -92,7 +92,7 @@ impl<'a> Differ<'a> {
         depth: usize,
     ) {
         let (before, after) = (merged_entries(self.old, old), merged_entries(self.new, new));
-        for key in BTreeSet::from_iter(before.keys().chain(after.keys())) {
+        for key in before.keys().chain(after.keys()).collect::<BTreeSet<_>>() {
             let name = redact(key);
             let path = if path.is_empty() { name.into_owned() } else { format!("{path}.{name}") };
             let (old, new) = (before.get(key).copied(), after.get(key).copied());
@@ -201,7 +201,7 @@ fn is_same_text(old: &Node, new: &Node) -> bool {
 /// Returns the entries of a mapping by key, including those merged in with `<<`.
 fn merged_entries(tree: &YamlTree, map: Option<NodeId>) -> BTreeMap<&str, &MapEntry> {
     let mut entries = BTreeMap::new();
-    let (mut seen, mut stack) = (BTreeSet::new(), Vec::from_iter(map));
+    let (mut seen, mut stack) = (BTreeSet::new(), map.into_iter().collect::<Vec<_>>());
     while let Some(map) = stack.pop() {
         if !seen.insert(map) {
             continue;
@@ -233,7 +233,7 @@ fn format_value(path: &str, node: &Node) -> String {
     if text.len() <= MAX_VALUE_LEN && !text.contains('\n') && is_safe_to_show(path, text) {
         display_value(text)
     } else {
-        "\u{2026}".to_owned()
+        "…".to_owned()
     }
 }
 

@@ -47,7 +47,7 @@ impl Fix {
             }
             is_same_offset
         });
-        let lines = Vec::from_iter(text.split_inclusive('\n'));
+        let lines: Vec<_> = text.split_inclusive('\n').collect();
         let changes = line_changes(text, &lines, &edits)?;
         let is_safe = |name: &str| SAFE_KEYS.contains(name) || !key.is_empty() && name == key;
         let mut hunks = String::new();
@@ -107,9 +107,10 @@ fn line_changes(text: &str, lines: &[&str], edits: &[Edit]) -> Option<Vec<LineCh
         let is_whole_lines = line_starts[from] == edit.range.start
             && line_starts.binary_search(&edit.range.end).is_ok()
             && (edit.replacement.is_empty() || edit.replacement.ends_with('\n'));
-        let to = match is_whole_lines {
-            true => line_starts.partition_point(|start| *start < edit.range.end),
-            false => line_starts.partition_point(|start| *start < edit.range.end.max(edit.range.start + 1)),
+        let to = if is_whole_lines {
+            line_starts.partition_point(|start| *start < edit.range.end)
+        } else {
+            line_starts.partition_point(|start| *start < edit.range.end.max(edit.range.start + 1))
         };
         let (from, to) = (from.min(lines.len()), to.min(lines.len()));
         match changes.last_mut() {
@@ -154,7 +155,7 @@ fn write_hunk(
     // With less context on one side, `patch` would assume that the hunk is at the start or end of the file.
     let context = before.min(after);
     let (from, to) = (change.from - context, change.to + context);
-    let new_lines = Vec::from_iter(change.replacement.split_inclusive('\n'));
+    let new_lines: Vec<_> = change.replacement.split_inclusive('\n').collect();
     let (old_count, new_count) = (to - from, new_lines.len() + 2 * context);
     // In a hunk header, an empty range starts at the line before it.
     let start = |first: usize, count: usize| if count == 0 { first } else { first + 1 };

@@ -96,9 +96,10 @@ impl Editor<'_> {
         if !self.text[start..entry.span.start].trim().is_empty() || entry.value.is_alias {
             return None;
         }
-        let end = match self.tree.node(entry.value.node).is_null() {
-            true => entry.span.end,
-            false => self.tree.end_offset(entry.value.node).max(entry.span.end),
+        let end = if self.tree.node(entry.value.node).is_null() {
+            entry.span.end
+        } else {
+            self.tree.end_offset(entry.value.node).max(entry.span.end)
         };
         let end = self.line_end(end.max(1) - usize::from(self.text[..end].ends_with('\n')));
         Some(Edit { range: start..end, replacement: String::new() })

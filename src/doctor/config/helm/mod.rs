@@ -87,7 +87,7 @@ pub(super) fn topology(values: Subtree<'_>, release: ChartVersion) -> Topology {
     let is_on_disk = has_object_store(values) == Some(false);
     let kinds = kinds.iter().filter_map(|name| versions::find_component(name));
     let kinds = kinds.filter(|kind| !is_on_disk || kind.target == Target::All);
-    let mut pods = Vec::from_iter(kinds.map(|kind| replicas(values, kind, release)));
+    let mut pods: Vec<_> = kinds.map(|kind| replicas(values, kind, release)).collect();
     let zoned = pods.iter_mut().find(|pods| is_zoned && pods.target == Target::Ingester);
     if let Some(ingesters) = zoned {
         // Each of the three StatefulSets gets a third of the replicas, rounded up.

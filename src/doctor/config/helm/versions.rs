@@ -169,7 +169,7 @@ pub(crate) fn versions_with_changes() -> impl Iterator<Item = ChartVersion> {
         .chain(modes.iter().map(|mode| mode.from))
         .chain(refusals.iter().map(|validation| validation.from));
     let first = defaults.first().map(|mode| mode.from);
-    BTreeSet::from_iter(all.filter(|release| Some(*release) >= first)).into_iter().rev()
+    all.filter(|release| Some(*release) >= first).collect::<BTreeSet<_>>().into_iter().rev()
 }
 
 pub(crate) fn find_mode(chart_version: ChartVersion, name: &str) -> Option<&'static ModeSpec> {

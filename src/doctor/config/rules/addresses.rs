@@ -168,7 +168,7 @@ fn bad_bind_addr(config: &RuleContext<'_>) -> Option<ConfigFinding> {
         return Some(config.finding_for("BIND-FORM", BIND_KEY, &[("address", &display_value(wrong))]));
     }
     let is_first = |(index, address): &(usize, &String)| !addresses[..*index].contains(address);
-    let unique = Vec::from_iter(addresses.iter().enumerate().filter(is_first).map(|(_, address)| address));
+    let unique: Vec<_> = addresses.iter().enumerate().filter(is_first).map(|(_, address)| address).collect();
     if unique.len() < addresses.len() {
         let fix = config.fix_value(BIND_KEY, &format!("{unique:?}"));
         return Some(config.finding_for("BIND-TWICE", BIND_KEY, &[]).with_fix(fix));
@@ -204,9 +204,10 @@ fn ipv6_not_enabled(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     // Setting anything in `common.ring` makes the whole section apply, including its store.
     let needs_store =
         !config.is_explicit(store_key) && config.values.get(store_key)?.origin == ValueOrigin::Default;
-    let fix = match needs_store {
-        true => config.fix([Some(store_and_ipv6_edit(config)?)]),
-        false => config.fix_value(common_key, "true"),
+    let fix = if needs_store {
+        config.fix([Some(store_and_ipv6_edit(config)?)])
+    } else {
+        config.fix_value(common_key, "true")
     };
     Some(config.finding_for("IPV6-OFF", key, &[]).with_fix(fix))
 }

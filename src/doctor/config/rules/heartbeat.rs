@@ -34,9 +34,10 @@ pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>)
 /// `common.ring` has its own, longer default period, which the ingesters inherit.
 fn inherited_slow_period(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let ValueOrigin::Derived { from, .. } = &config.values.get(PERIOD_KEY)?.origin else { return None };
-    let explanation = match from.starts_with("common.ring") {
-        true => String::new(),
-        false => format!("{from} also sets a key of common.ring. "),
+    let explanation = if from.starts_with("common.ring") {
+        String::new()
+    } else {
+        format!("{from} also sets a key of common.ring. ")
     };
     let is_common = from.starts_with("common.") && !config.is_explicit("common.ring.heartbeat_period");
     (is_common && config.duration(PERIOD_KEY)? == Duration::from_secs(15)).then(|| {
@@ -56,11 +57,12 @@ fn timeout_too_short(
     }
     let zero_disables_check =
         config.file.loki_version().is_some_and(|version| version < STRICT_TIMEOUT_SINCE);
-    let rule = match timeout.is_zero() {
-        true if zero_disables_check => "HEARTBEAT-TIMEOUT/off",
-        true => "HEARTBEAT-TIMEOUT/zero",
-        false if timeout <= period => "HEARTBEAT-TIMEOUT/short",
-        false => "HEARTBEAT-TIMEOUT",
+    let rule = if timeout.is_zero() {
+        if zero_disables_check { "HEARTBEAT-TIMEOUT/off" } else { "HEARTBEAT-TIMEOUT/zero" }
+    } else if timeout <= period {
+        "HEARTBEAT-TIMEOUT/short"
+    } else {
+        "HEARTBEAT-TIMEOUT"
     };
     let suggested = duration::format((period * 4).max(Duration::from_secs(60)));
     let [period, timeout] = [period, timeout].map(duration::format);
@@ -118,13 +120,13 @@ fn timeout_too_long(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_long =
         |key: &String| config.duration(key).is_some_and(|timeout| timeout >= Duration::from_secs(600));
     let keys = config.rings().into_iter().map(|ring| (ring.kind.name(), ring.key("heartbeat_timeout")));
-    let offenders = Vec::from_iter(keys.filter(|(_, key)| is_long(key)));
+    let offenders: Vec<_> = keys.filter(|(_, key)| is_long(key)).collect();
     let (name, key) = offenders.first()?;
     let rings = match offenders.len() {
         1 => format!("the {name} ring"),
         count => format!("{count} rings"),
     };
-    let mut edit_keys = Vec::from_iter(offenders.iter().map(|(_, key)| key_to_edit(config, key)));
+    let mut edit_keys: Vec<_> = offenders.iter().map(|(_, key)| key_to_edit(config, key)).collect();
     edit_keys.dedup();
     let edits = edit_keys.iter().map(|edit_key| config.set(edit_key, "1m"));
     Some(config.finding_for("HEARTBEAT-LONG", key, &[("rings", &rings)]).with_fix(config.fix(edits)))

@@ -129,7 +129,7 @@ fn malformed_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
         return Some((entry.finding_for("JOIN-FORM", &[]), edit));
     }
     if text.contains(',') || text.trim() != text || text.split_whitespace().count() > 1 {
-        let parts = Vec::from_iter(text.split([',', ' ']).filter(|part| !part.is_empty()));
+        let parts: Vec<_> = text.split([',', ' ']).filter(|part| !part.is_empty()).collect();
         let list = parts.iter().map(|part| yaml_scalar(part)).collect::<Vec<_>>().join(", ");
         let item = entry.item_node().filter(|_| entry.is_only && !parts.is_empty());
         let edit = item.and_then(|_| entry.config.set(JOIN_MEMBERS_KEY, &format!("[{list}]")));
@@ -205,7 +205,7 @@ fn custom_port_not_listed(config: &RuleContext<'_>, members: &[String]) -> Optio
         return None;
     }
     let entries = (0..members.len()).map(|index| JoinEntry::new(config, members, index));
-    let entries = Vec::from_iter(entries.filter(|entry| entry.member.port.is_none()));
+    let entries: Vec<_> = entries.filter(|entry| entry.member.port.is_none()).collect();
     let uses_default_port =
         |entry: &&JoinEntry<'_, '_>| entry.member.lookup.is_none() && !entry.member.raw.contains("://");
     let first = entries.iter().find(uses_default_port)?;

@@ -256,7 +256,7 @@ fn is_typo_of(a: &str, b: &str) -> bool {
 
 /// Counts insertions, deletions, substitutions and swaps of adjacent bytes.
 fn edit_distance(a: &[u8], b: &[u8]) -> usize {
-    let mut rows = [Vec::from_iter(0..=b.len()), vec![0; b.len() + 1], vec![0; b.len() + 1]];
+    let mut rows = [(0..=b.len()).collect::<Vec<_>>(), vec![0; b.len() + 1], vec![0; b.len() + 1]];
     for i in 1..=a.len() {
         rows.rotate_right(1);
         rows[0][0] = i;

@@ -185,7 +185,7 @@ impl<'a> RuleContext<'a> {
             None if key == "ingesters" => self.topology()?.ingesters_key.to_owned(),
             None => key.to_owned(),
         };
-        self.editor().set(self.file.root, &Vec::from_iter(path.split('.')), value)
+        self.editor().set(self.file.root, &path.split('.').collect::<Vec<_>>(), value)
     }
 
     /// Removes a key of Loki's configuration or one of the chart's own values.

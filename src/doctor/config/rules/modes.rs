@@ -91,7 +91,7 @@ fn udp_only_policy(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let text = |port: NodeId, key: &str| {
         tree.own_entry(port, key).and_then(|entry| tree.node(entry.value.node).text())
     };
-    let gossip_ports = Vec::from_iter(ports.into_iter().filter(|port| text(*port, "port") == Some("7946")));
+    let gossip_ports: Vec<_> = ports.into_iter().filter(|port| text(*port, "port") == Some("7946")).collect();
     let udp_port = gossip_ports.iter().copied().find(|port| text(*port, "protocol") == Some("UDP"))?;
     let has_tcp = gossip_ports.iter().any(|port| matches!(text(*port, "protocol"), None | Some("TCP")));
     if has_tcp {

@@ -34,7 +34,7 @@ fn no_ingesters(config: &RuleContext<'_>) -> Option<ConfigFinding> {
         let replicas_key = topology.ingesters_key;
         let suggested = config.replication_factor().unwrap_or(3).max(1);
         let (default_note, location_note) = match topology.mode {
-            Mode::Distributed => ("0 is the chart\u{2019}s default for this key. ", String::new()),
+            Mode::Distributed => ("0 is the chart’s default for this key. ", String::new()),
             _ => {
                 let pods = replicas_key.trim_end_matches(".replicas");
                 ("", format!("in this deploymentMode they run in the {pods} pods, and "))
@@ -139,8 +139,8 @@ fn too_few_ingesters(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (kind, mode) = ignored.unwrap_or_default();
     let query_note = if ingesters < query_required { " Every query fails as well." } else { "" };
     let they_are = match ingesters {
-        1 => "the ingester reports that it\u{2019}s",
-        _ => "the ingesters report that they\u{2019}re",
+        1 => "the ingester reports that it’s",
+        _ => "the ingesters report that they’re",
     };
     let args: &TemplateArgs<'_> = &[
         ("count", &count),

@@ -70,7 +70,7 @@ fn unshared_inmemory_ring(config: &RuleContext<'_>) -> Option<ConfigFinding> {
 
 fn memberlist_unused(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_listed = config.is_explicit(JOIN_MEMBERS_KEY) && !config.value(JOIN_MEMBERS_KEY).is_empty();
-    let stores = Vec::from_iter(config.rings().into_iter().map(|ring| config.store(ring)));
+    let stores: Vec<_> = config.rings().into_iter().map(|ring| config.store(ring)).collect();
     if !is_listed || stores.iter().any(|store| matches!(store, None | Some("memberlist" | "multi"))) {
         return None;
     }
@@ -87,7 +87,7 @@ fn memberlist_unused(config: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn mixed_stores(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let store = config.store(&RINGS[0])?;
     let is_other = |ring: &&RingSection| config.store(ring).is_some_and(|other| other != store);
-    let others = Vec::from_iter(config.rings().into_iter().filter(is_other));
+    let others: Vec<_> = config.rings().into_iter().filter(is_other).collect();
     let (ingester_key, other_key) = (RINGS[0].key("kvstore.store"), others.first()?.key("kvstore.store"));
     // Only explicit settings are a mistake, not defaults that are never used.
     if !others.iter().any(|ring| config.is_explicit(&ring.key("kvstore.store")))

@@ -200,14 +200,14 @@ mod tests {
             |name: &str| facts.contains(&name) || settings::find(name).is_some() || name.contains('.');
         for (rule, condition) in rules.iter().flat_map(|rule| rule.when.iter().map(move |when| (rule, when)))
         {
-            let tokens = Vec::from_iter(condition.split(' '));
+            let tokens: Vec<_> = condition.split(' ').collect();
             let is_valid_test = match tokens[1..] {
                 ["is", "given" | "empty" | "set"] | ["is", "not", "given" | "empty"] => true,
                 [operator, _] => ["=", "!=", "<", ">"].contains(&operator),
                 _ => false,
             };
             if !is_valid_test || !is_known(tokens[0]) || rule.key.is_empty() {
-                problems.push(format!("{}: can\u{2019}t tell whether {condition:?}", rule.name));
+                problems.push(format!("{}: can’t tell whether {condition:?}", rule.name));
             }
         }
         problems
@@ -226,6 +226,6 @@ mod tests {
         assert_eq!(problems_in(&format!("[{rule}, {rule}]")), ["A: is there twice"]);
         assert_eq!(problems_in(&format!("[{}]", rule.replace("\"b\"", "\"\""))), ["A: why is empty"]);
         let problems = problems_in(&format!("[{}]", rule.replace("it = all", "it is all")));
-        assert_eq!(problems, ["A: can\u{2019}t tell whether \"it is all\""]);
+        assert_eq!(problems, ["A: can’t tell whether \"it is all\""]);
     }
 }

@@ -32,7 +32,7 @@ fn excerpt(config: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports lines that were replaced with a note such as `<redacted>`.
 fn redacted_lines(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let lines = config.file.text.lines().enumerate().filter(|(_, line)| paste::is_redaction_note(line));
-    let lines = Vec::from_iter(lines.map(|(index, _)| index + 1));
+    let lines: Vec<_> = lines.map(|(index, _)| index + 1).collect();
     let (first, count) = (*lines.first()?, lines.len());
     let rule = if count == 1 { "TEXT-TAKEN-OUT" } else { "TEXT-TAKEN-OUT/lines" };
     Some(finding(rule, Some(first), &[("line", &first), ("count", &count)]))
@@ -42,7 +42,7 @@ fn redacted_lines(config: &RuleContext<'_>) -> Option<ConfigFinding> {
 pub(crate) fn first_line_indent(error: &IndentError) -> ConfigFinding {
     let expected = error.expected.first().copied().unwrap_or_default();
     let describe_indent = |spaces: usize| match spaces {
-        0 => "n\u{2019}t indented".to_owned(),
+        0 => "n’t indented".to_owned(),
         _ => format!(" indented by {}", plain_plural(spaces, "space")),
     };
     let (actual_text, expected_text) = (describe_indent(error.spaces), describe_indent(expected));

@@ -128,7 +128,7 @@ fn conflicting_modes(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let name = helm::mode_name(config.file.values(), config.file.release)?;
     let with_replicas =
         MODE_GROUPS.iter().filter(|group| group.components().any(|kind| replica_count(config, kind) > 0));
-    let with_replicas = Vec::from_iter(with_replicas);
+    let with_replicas: Vec<_> = with_replicas.into_iter().collect();
     let is_allowed = match with_replicas[..] {
         [] | [_] => true,
         [ModeGroup { mode: Mode::SimpleScalable, .. }, _] => name == "SimpleScalable<->Distributed",
@@ -156,8 +156,8 @@ fn conflicting_modes(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let others =
         with_replicas.iter().filter(|group| group.mode != intended.mode).flat_map(|group| group.components());
     let others = others.filter(|kind| replica_count(config, kind) > 0).map(replicas_key);
-    let others = Vec::from_iter(others);
-    let mut edits = Vec::from_iter(others.iter().map(|key| config.set(key, "0")));
+    let others: Vec<_> = others.into_iter().collect();
+    let mut edits: Vec<_> = others.iter().map(|key| config.set(key, "0")).collect();
     if topology.mode != intended.mode {
         edits.push(config.set("deploymentMode", mode));
     }
@@ -226,7 +226,7 @@ fn missing_max_unavailable(config: &RuleContext<'_>) -> Option<ConfigFinding> {
             && replica_count(config, kind) > 1
             && helm::scalar(values, &format!("{kind}.maxUnavailable")).is_none()
     };
-    let kinds = Vec::from_iter(config.topology()?.pods.iter().map(|pods| pods.name).filter(is_missing));
+    let kinds: Vec<_> = config.topology()?.pods.iter().map(|pods| pods.name).filter(is_missing).collect();
     let first = kinds.first()?;
     let edits = kinds.iter().map(|kind| config.set(&format!("{kind}.maxUnavailable"), "1"));
     let budget_finding =

@@ -93,15 +93,15 @@ fn unsafe_rollout(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     };
     let keeps_logs = config.is_true("ingester.wal.flush_on_shutdown")
         || helm::boolean(values, "ingester.persistence.enabled", false) != Some(false);
-    let data_loss_note = match keeps_logs {
-        true => "",
-        false => {
-            " Logs that they haven\u{2019}t flushed are lost, because their volumes are deleted with the pods."
-        }
+    let data_loss_note = if keeps_logs {
+        ""
+    } else {
+        " Logs that they haven’t flushed are lost, because their volumes are deleted with the pods."
     };
-    let operator_note = match has_operator {
-        true => " The rollout operator doesn\u{2019}t help here: it only handles OnDelete.",
-        false => "",
+    let operator_note = if has_operator {
+        " The rollout operator doesn’t help here: it only handles OnDelete."
+    } else {
+        ""
     };
     let old_key = "ingester.updateStrategy";
     let is_ignored = !key.starts_with(old_key) && config.file.at(old_key).is_some();

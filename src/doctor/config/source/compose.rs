@@ -30,7 +30,7 @@ fn health_check(tree: &YamlTree, service: NodeId) -> Option<(String, usize)> {
     let test = tree.find(service, &["healthcheck", "test"])?;
     let node = tree.node(test.value.node);
     let items = node.items().iter().filter_map(|item| tree.node(item.node).text());
-    let command = Vec::from_iter(node.text().into_iter().chain(items)).join(" ");
+    let command = node.text().into_iter().chain(items).collect::<Vec<_>>().join(" ");
     text_at(tree, service, &["image"])?.contains("loki").then_some((command, test.line))
 }
 

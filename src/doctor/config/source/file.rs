@@ -97,7 +97,7 @@ impl<'a> ConfigFile<'a> {
         let mut tree = YamlTree::parse(clean, parse_range.clone(), lines_before)?;
         let documents = |tree: &YamlTree| {
             let is_non_null = |root: &NodeId| !tree.node(*root).is_null();
-            Vec::from_iter(tree.documents.iter().copied().filter(is_non_null))
+            tree.documents.iter().copied().filter(is_non_null).collect::<Vec<_>>()
         };
         let Some(&first) = documents(&tree).first() else { return Err(ConfigError::Empty) };
         let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean);

@@ -21,8 +21,8 @@ pub(crate) struct CommandLine {
 /// Collects the settings from the flags in a text. `None` if no flag is recognised. A flag whose value
 /// differs between processes is left out.
 pub(crate) fn parse(text: &str) -> Option<CommandLine> {
-    let settings_by_flag =
-        BTreeMap::from_iter(all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))));
+    let settings_by_flag: BTreeMap<_, _> =
+        all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))).collect();
     let mut by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<String>, usize, bool)> = BTreeMap::new();
     let mut file = None;
     for (name, value, line) in scan_flags(text).take(MAX_FLAGS) {

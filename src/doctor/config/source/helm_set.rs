@@ -8,21 +8,19 @@ const MAX_VALUES: usize = 1000;
 
 /// Collects the values in a text and converts them to YAML.
 pub(crate) fn parse(text: &str) -> Option<CommandLine> {
-    let pairs = match text.contains("helm_release") {
-        true => terraform_set_blocks(text),
-        false => helm_set_arguments(text),
-    };
+    let pairs =
+        if text.contains("helm_release") { terraform_set_blocks(text) } else { helm_set_arguments(text) };
     let mut by_path = BTreeMap::new();
     for (name, value, line) in pairs.into_iter().take(MAX_VALUES) {
         // Paths with list indexes are skipped, as they are never ring settings.
         let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
-        let path = Vec::from_iter(name.split('.'));
+        let path: Vec<_> = name.split('.').collect();
         if name.chars().all(is_plain) && path.iter().all(|key| !key.is_empty()) {
             by_path.insert(path, (value.to_owned(), line));
         }
     }
     // A key can't have both a value and children, so the children win.
-    let paths = Vec::from_iter(by_path.keys().cloned());
+    let paths: Vec<_> = by_path.keys().cloned().collect();
     by_path.retain(|path, _| !paths.iter().any(|other| other.len() > path.len() && other.starts_with(path)));
     (!by_path.is_empty()).then(|| CommandLine::from_settings(&by_path))
 }

@@ -28,14 +28,20 @@ pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
     if has_loki_only_key(tree, root) {
         return None;
     }
-    match () {
-        () if KEYS.tempo.iter().any(|key| has(key)) => Some(Product::Tempo),
-        () if KEYS.mimir.iter().any(|key| has(key)) => Some(Product::Mimir),
-        () if KEYS.cortex.iter().any(|key| has(key)) => Some(Product::Cortex),
-        () if has("ingester.ring") && joins_mimir(tree, root) => Some(Product::Mimir),
-        () if !KEYS.mimir_or_cortex.iter().any(|key| has(key)) => None,
-        () if has("auth_enabled") || has("ingester.lifecycler") => Some(Product::Cortex),
-        () => Some(Product::Mimir),
+    if KEYS.tempo.iter().any(|key| has(key)) {
+        Some(Product::Tempo)
+    } else if KEYS.mimir.iter().any(|key| has(key)) {
+        Some(Product::Mimir)
+    } else if KEYS.cortex.iter().any(|key| has(key)) {
+        Some(Product::Cortex)
+    } else if has("ingester.ring") && joins_mimir(tree, root) {
+        Some(Product::Mimir)
+    } else if !KEYS.mimir_or_cortex.iter().any(|key| has(key)) {
+        None
+    } else if has("auth_enabled") || has("ingester.lifecycler") {
+        Some(Product::Cortex)
+    } else {
+        Some(Product::Mimir)
     }
 }
 
@@ -82,12 +88,16 @@ pub(crate) const CHART_BEFORE_V3: &str = "loki before release 3";
 /// Detects values for a legacy chart by keys that only that chart has.
 pub(crate) fn detect_legacy_chart(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
     let has = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
-    match () {
+    if has("deploymentMode") {
         // Recent versions of today’s chart have keys of loki-distributed, such as `compactor.enabled`.
-        () if has("deploymentMode") => None,
-        () if KEYS.chart_loki_distributed.iter().any(|key| has(key)) => Some("loki-distributed"),
-        () if KEYS.chart_loki.iter().any(|key| has(key)) => None,
-        () if has("loki") && KEYS.chart_loki_stack.iter().any(|key| has(key)) => Some("loki-stack"),
-        () => None,
+        None
+    } else if KEYS.chart_loki_distributed.iter().any(|key| has(key)) {
+        Some("loki-distributed")
+    } else if KEYS.chart_loki.iter().any(|key| has(key)) {
+        None
+    } else if has("loki") && KEYS.chart_loki_stack.iter().any(|key| has(key)) {
+        Some("loki-stack")
+    } else {
+        None
     }
 }

@@ -26,10 +26,12 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
     if let Some(product) = product::detect(tree, root) {
         return Some((ConfigFlavour::Sibling(product), loki + both + 1));
     }
-    match () {
-        () if chart > loki => Some((ConfigFlavour::Helm, chart + both)),
-        () if loki > 0 || both > 0 => Some((ConfigFlavour::Loki, loki + both)),
-        () => None,
+    if chart > loki {
+        Some((ConfigFlavour::Helm, chart + both))
+    } else if loki > 0 || both > 0 {
+        Some((ConfigFlavour::Loki, loki + both))
+    } else {
+        None
     }
 }
 

@@ -78,7 +78,7 @@ fn outside_root(
 }
 
 /// The values from which the chart’s version was read.
-fn version_nodes<'a>(file: &'a ConfigFile<'_>, version: ChartVersion) -> impl Iterator<Item = NodeId> {
+fn version_nodes(file: &ConfigFile<'_>, version: ChartVersion) -> impl Iterator<Item = NodeId> {
     let named = entries(file).filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision"));
     let nodes = named.map(|entry| entry.value.node);
     nodes.filter(move |node| file.tree.node(*node).text().and_then(parse_chart_version) == Some(version))

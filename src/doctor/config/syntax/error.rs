@@ -14,9 +14,7 @@ pub const MAX_SCALAR_BYTES: usize = 512 << 10;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
     /// Empty, or only white space and comments.
-    #[error(
-        "there is no text: paste Loki\u{2019}s configuration, the output of /config, or the chart\u{2019}s values"
-    )]
+    #[error("there is no text: paste Loki’s configuration, the output of /config, or the chart’s values")]
     Empty,
     /// More than 2 MiB.
     #[error("this is {} KiB; a configuration may be at most {} KiB", .bytes >> 10, MAX_BYTES >> 10)]
@@ -42,7 +40,7 @@ pub enum ConfigError {
     },
     /// A tab where YAML needs spaces.
     #[error(
-        "line {line}: YAML doesn\u{2019}t allow tabs here, and Loki won\u{2019}t start until you replace this one with \
+        "line {line}: YAML doesn’t allow tabs here, and Loki won’t start until you replace this one with \
          {spaces} spaces"
     )]
     Tab {
@@ -52,7 +50,7 @@ pub enum ConfigError {
     },
     /// A line whose indentation matches none of the levels above it.
     #[error(
-        "line {line} is indented by {}, but the keys above it by {}: Loki won\u{2019}t start until you align it with the key it \
+        "line {line} is indented by {}, but the keys above it by {}: Loki won’t start until you align it with the key it \
          belongs to", plain_plural(*.found, "space"), join_with_or(.wanted)
     )]
     Indent {
@@ -62,12 +60,10 @@ pub enum ConfigError {
         wanted: Vec<usize>,
     },
     /// A key and its value without a colon between them.
-    #[error(
-        "line {line}: there is no colon between the key and its value, and Loki won\u{2019}t start without one"
-    )]
+    #[error("line {line}: there is no colon between the key and its value, and Loki won’t start without one")]
     Colon { line: usize },
     /// Not valid YAML for another reason.
-    #[error("line {line}, column {column}: this isn\u{2019}t valid YAML, so Loki won\u{2019}t start: {message}{}", syntax_hint(.message))]
+    #[error("line {line}, column {column}: this isn’t valid YAML, so Loki won’t start: {message}{}", syntax_hint(.message))]
     Syntax {
         /// 1-based.
         line: usize,
@@ -96,7 +92,7 @@ pub enum ConfigError {
     Named { path: String, line: usize },
     /// YAML, but not a Loki configuration.
     #[error(
-        "this is neither Loki\u{2019}s configuration nor values of its Helm chart: {found}; expected at least one of \
+        "this is neither Loki’s configuration nor values of its Helm chart: {found}; expected at least one of \
          memberlist, common, ingester, schema_config, deploymentMode and loki"
     )]
     Other {
@@ -124,14 +120,13 @@ fn join_with_or(numbers: &[usize]) -> String {
 /// Returns a hint to append to the parser's `message`, or an empty string.
 fn syntax_hint(message: &str) -> &'static str {
     let mentions = |fragment: &str| message.contains(fragment);
-    match () {
-        () if mentions("mapping values") || mentions("simple key") || mentions("':'") => {
-            "; put the value in quotes if it contains a colon, and check that the line above ends as it should"
-        }
-        () if mentions("flow") || mentions("']'") || mentions("'}'") => "; look for a missing ] or } above",
-        () if mentions("quot") || mentions("end of") || mentions("EOF") => {
-            "; look for a missing quote or bracket above"
-        }
-        () => "",
+    if mentions("mapping values") || mentions("simple key") || mentions("':'") {
+        "; put the value in quotes if it contains a colon, and check that the line above ends as it should"
+    } else if mentions("flow") || mentions("']'") || mentions("'}'") {
+        "; look for a missing ] or } above"
+    } else if mentions("quot") || mentions("end of") || mentions("EOF") {
+        "; look for a missing quote or bracket above"
+    } else {
+        ""
     }
 }

@@ -102,12 +102,11 @@ pub(crate) fn reindent_first_line(text: &str) -> Option<(String, IndentError)> {
     }
     let mut repaired = String::with_capacity(text.len() + min_indent);
     for (index, line) in text.split_inclusive('\n').enumerate() {
-        match index + 1 == first.number {
-            true => {
-                repaired.push_str(&" ".repeat(min_indent));
-                repaired.push_str(line.trim_start_matches(' '));
-            }
-            false => repaired.push_str(line),
+        if index + 1 == first.number {
+            repaired.push_str(&" ".repeat(min_indent));
+            repaired.push_str(line.trim_start_matches(' '));
+        } else {
+            repaired.push_str(line)
         }
     }
     Some((repaired, IndentError { line: first.number, spaces: first.spaces, expected: vec![min_indent] }))

@@ -7,7 +7,7 @@ use std::ops::Range;
 const MAX_BLOCKS: usize = 50;
 
 /// Characters that an email client or a terminal puts before quoted lines.
-const QUOTE_MARKERS: [char; 2] = ['>', '\u{2502}'];
+const QUOTE_MARKERS: [char; 2] = ['>', '│'];
 
 /// Blanks out markup that is not YAML, and straightens typographic quotes. Padding with spaces preserves all
 /// offsets.
@@ -16,7 +16,7 @@ pub(crate) fn strip_markup(text: &str) -> Cow<'_, str> {
         |line: &str| line.trim().is_empty() || line.starts_with(QUOTE_MARKERS) || is_prose(line);
     let is_quoted =
         text.lines().any(|line| line.starts_with(QUOTE_MARKERS)) && text.lines().all(is_quote_or_prose);
-    let has_markup = text.contains(['\u{2018}', '\u{201c}', '\u{201d}', '\u{a0}'])
+    let has_markup = text.contains(['‘', '“', '”', '\u{a0}'])
         || text.lines().any(|line| is_omission_marker(line) || parse_bold_line(line).is_some());
     if !is_quoted && !has_markup {
         return Cow::Borrowed(text);
@@ -34,17 +34,17 @@ pub(crate) fn strip_markup(text: &str) -> Cow<'_, str> {
             continue;
         }
         // Without an opening single quote on the line, a closing one is an apostrophe.
-        let has_opening_quote = line.contains('\u{2018}');
+        let has_opening_quote = line.contains('‘');
         let prefix_len =
             line.len() - line.trim_start_matches([' ', QUOTE_MARKERS[0], QUOTE_MARKERS[1]]).len();
         for (offset, ch) in line.char_indices() {
             match ch {
                 marker if offset < prefix_len && is_quoted => clean.extend([' '].repeat(marker.len_utf8())),
                 '\u{a0}' => clean.push_str("  "),
-                '\u{201c}' => clean.push_str("  \""),
-                '\u{201d}' => clean.push_str("\"  "),
-                '\u{2018}' => clean.push_str("  '"),
-                '\u{2019}' if has_opening_quote => clean.push_str("'  "),
+                '“' => clean.push_str("  \""),
+                '”' => clean.push_str("\"  "),
+                '‘' => clean.push_str("  '"),
+                '’' if has_opening_quote => clean.push_str("'  "),
                 other => clean.push(other),
             }
         }
@@ -64,8 +64,7 @@ pub(crate) fn is_omission_marker(line: &str) -> bool {
     let word = line.trim().trim_start_matches(['#', '/', ' ']);
     let bare = word.trim_matches(['[', ']', '(', ')', '<', '>']);
     !word.is_empty()
-        && (matches!(bare, "..." | "\u{2026}" | "snip" | "...snip..." | "\u{2026}snip\u{2026}")
-            || is_redaction_note(line))
+        && (matches!(bare, "..." | "…" | "snip" | "...snip..." | "…snip…") || is_redaction_note(line))
 }
 
 /// Whether a line is only a note, such as `<redacted>`, that replaces removed text.
@@ -87,7 +86,7 @@ fn is_redaction_word(word: &str) -> bool {
 pub(crate) fn is_redacted(word: &str) -> bool {
     let bare = word.trim_matches(|c: char| "<>[](){}*_-".contains(c));
     let is_marked = bare.len() < word.len() || bare.chars().all(|c| c.is_ascii_uppercase());
-    let is_mask = word.chars().count() > 2 && word.chars().all(|c| "*xX\u{2588}\u{2022}".contains(c));
+    let is_mask = word.chars().count() > 2 && word.chars().all(|c| "*xX█•".contains(c));
     is_mask || is_marked && is_redaction_word(bare)
 }
 
@@ -181,8 +180,8 @@ mod tests {
         for (text, clean) in [
             ("> a:\n>   b: 1\n", "  a:\n    b: 1\n"),
             ("a: 1\n...\nb: 2\n", "a: 1\n   \nb: 2\n"),
-            ("a: \u{201c}x\u{201d}\n", "a:   \"x\"  \n"),
-            ("a: \u{2018}x\u{2019}\nb: x\u{2019}s\n", "a:   'x'  \nb: x\u{2019}s\n"),
+            ("a: “x”\n", "a:   \"x\"  \n"),
+            ("a: ‘x’\nb: x’s\n", "a:   'x'  \nb: x’s\n"),
             ("a: >\n  x\n", "a: >\n  x\n"),
             ("Today Bob wrote:\n> > a:\n>>   b: 1\n", "Today Bob wrote:\n    a:\n     b: 1\n"),
             ("a: 1\n  <redacted>\nb: 2\n", "a: 1\n            \nb: 2\n"),

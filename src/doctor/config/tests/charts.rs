@@ -121,7 +121,8 @@ fn only_rejected_or_broken_values_need_action() {
         let text = values.to_yaml();
         let report = examine(&text).unwrap();
         let actionable = report.findings.iter().filter(|finding| finding.severity == Severity::Act);
-        let actionable = Vec::from_iter(actionable.map(|finding| (finding.rule, finding.what.as_str())));
+        let actionable: Vec<_> =
+            actionable.map(|finding| (finding.rule, finding.what.as_str())).into_iter().collect();
         let deployed = values.deployed_ingesters();
         let works = deployed.is_some_and(|count| count > values.factor.unwrap_or(3) / 2);
         assert_eq!(actionable.is_empty(), works, "{deployed:?} ingesters: {actionable:?}\n{text}");

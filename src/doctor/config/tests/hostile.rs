@@ -132,9 +132,10 @@ fn trailing_comments_are_hidden_and_do_not_prevent_fixes() {
     for (rule, text) in super::examples::EXAMPLES {
         let fixes = |text: &str| {
             let findings = examine(text).map(|report| report.findings).unwrap_or_default();
-            Vec::from_iter(
-                findings.into_iter().filter(|finding| finding.rule == *rule && finding.fix.is_some()),
-            )
+            findings
+                .into_iter()
+                .filter(|finding| finding.rule == *rule && finding.fix.is_some())
+                .collect::<Vec<_>>()
         };
         for comment in [" # hunter2", " # token: hunter2", "\t#hunter2@"] {
             let lines = text

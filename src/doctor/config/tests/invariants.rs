@@ -35,7 +35,7 @@ const RULES_WITHOUT_FIX: [&str; 22] = [
 
 /// Applies a unified diff as `patch` does. Panics if the text doesn't match the diff.
 fn apply_patch(text: &str, diff: &str) -> String {
-    let lines = Vec::from_iter(text.split_inclusive('\n'));
+    let lines: Vec<_> = text.split_inclusive('\n').collect();
     let (mut patched, mut cursor) = (String::new(), 0);
     let mut rest = diff.split_inclusive('\n').skip(2).peekable();
     while let Some(header) = rest.next() {
@@ -131,14 +131,14 @@ fn each_fix_resolves_its_finding_and_causes_no_other() {
             assert!(!remaining.contains(rule), "{rule} is still there:\n{diff}\n{after}");
             // A warning about other chart versions isn't caused by the fix.
             let is_new = |id: &&str| !before.contains(id) && *id != "CHART-RELEASE";
-            let new_rules =
-                Vec::from_iter(triggered_rules(&after, Severity::Look).into_iter().filter(is_new));
+            let new_rules: Vec<_> =
+                triggered_rules(&after, Severity::Look).into_iter().filter(is_new).collect();
             assert!(new_rules.is_empty(), "{rule} leads to {new_rules:?}:\n{diff}\n{after}");
             fixed.insert(*rule);
         }
     }
     let without_fix = EXAMPLES.iter().map(|(rule, _)| *rule).filter(|rule| !fixed.contains(rule));
-    assert_eq!(BTreeSet::from_iter(without_fix), BTreeSet::from(RULES_WITHOUT_FIX));
+    assert_eq!(without_fix.into_iter().collect::<BTreeSet<_>>(), BTreeSet::from(RULES_WITHOUT_FIX));
 }
 
 #[test]
@@ -185,8 +185,8 @@ fn a_flag_on_a_command_line_silences_the_rules_of_its_key() {
 fn findings_are_sorted_by_severity_and_have_lines() {
     let text = "memberlist:\n  probe_interval: 1s\n  join_members: [\"dns+a:7946\"]\n  bind_port: x\n";
     let findings = examine(text).unwrap().findings;
-    let actual =
-        Vec::from_iter(findings.iter().map(|finding| (finding.rule, finding.severity, finding.line)));
+    let actual: Vec<_> =
+        findings.iter().map(|finding| (finding.rule, finding.severity, finding.line)).collect();
     assert_eq!(
         actual,
         [

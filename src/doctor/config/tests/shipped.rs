@@ -7,11 +7,15 @@ use crate::doctor::config::{ConfigFlavour, ConfigValue, Severity, examine};
 
 fn read_fixtures(name: &str) -> Vec<(String, String)> {
     let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor/config").join(name);
-    let mut files = Vec::from_iter(std::fs::read_dir(folder).unwrap().map(|file| {
-        let path = file.unwrap().path();
-        let name = path.file_name().unwrap().to_str().unwrap().to_owned();
-        (name, std::fs::read_to_string(path).unwrap())
-    }));
+    let mut files: Vec<_> = std::fs::read_dir(folder)
+        .unwrap()
+        .map(|file| {
+            let path = file.unwrap().path();
+            let name = path.file_name().unwrap().to_str().unwrap().to_owned();
+            (name, std::fs::read_to_string(path).unwrap())
+        })
+        .into_iter()
+        .collect();
     files.sort();
     assert!(files.len() > 10, "{}", files.len());
     files
@@ -54,10 +58,10 @@ fn dump_effective_config(text: &str) -> String {
     let mut dump = String::new();
     let mut open_sections: Vec<&str> = Vec::new();
     let report = examine(text).unwrap();
-    let mut values = Vec::from_iter(&report.effective);
+    let mut values: Vec<_> = report.effective.iter().collect();
     values.sort_by_key(|value| value.key.split('.').collect::<Vec<_>>());
     for value in values {
-        let path = Vec::from_iter(value.key.split('.'));
+        let path: Vec<_> = value.key.split('.').collect();
         let (name, sections) = path.split_last().unwrap();
         let shared_depth = open_sections.iter().zip(sections).take_while(|(a, b)| a == b).count();
         open_sections.truncate(shared_depth);

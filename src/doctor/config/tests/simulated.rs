@@ -55,8 +55,8 @@ fn the_charts_values_become_its_pods() {
     let text = "deploymentMode: Distributed\ningester: {replicas: 3}\ndistributor: {replicas: 2}\nquerier: {replicas: 1}\n";
     let simulated = scenario(&examine(text).unwrap()).unwrap();
     let options = &simulated.scenario.options;
-    let groups =
-        Vec::from_iter(options.groups.iter().map(|group| (group.name.as_str(), group.target, group.count)));
+    let groups: Vec<_> =
+        options.groups.iter().map(|group| (group.name.as_str(), group.target, group.count)).collect();
     assert_eq!(
         groups,
         [

@@ -43,7 +43,7 @@ fn configuration_texts_match_the_snapshot() {
             output += &text;
         }
     };
-    let reports = Vec::from_iter(EXAMPLES.iter().map(|(_, text)| examine(text).unwrap()));
+    let reports: Vec<_> = EXAMPLES.iter().map(|(_, text)| examine(text).unwrap()).collect();
     let conflicts = CONFLICTING_EDITS.iter().flat_map(|(old, new)| {
         let other = examine(&VALID_CONFIG.replace(old, new)).unwrap();
         compare(&[("a.yaml", &examine(VALID_CONFIG).unwrap()), ("b.yaml", &other), ("c.yaml", &other)])

@@ -109,7 +109,7 @@ fn encoded_configurations_are_read_without_fixes() {
 fn email_quoting_and_ellipses_are_ignored() {
     let quoted = CONFIG.lines().map(|line| format!("> {line}\n")).collect::<String>();
     let elided = format!("...\n{}...\n", CONFIG.replace("memberlist", "...\nmemberlist"));
-    let curly = CONFIG.replace("[\"", "[\u{201c}").replace("\"]", "\u{201d}]");
+    let curly = CONFIG.replace("[\"", "[“").replace("\"]", "”]");
     for text in [quoted, elided, curly] {
         let report = examine_ok(&text);
         assert_eq!(effective_text(&report, FACTOR_KEY), "2", "{text}");
@@ -146,7 +146,7 @@ fn prose_around_a_configuration_is_ignored() {
 #[test]
 fn keys_are_checked_against_the_loki_version_in_the_text() {
     let rules =
-        |text: &str| Vec::from_iter(examine_ok(text).findings.into_iter().map(|finding| finding.rule));
+        |text: &str| examine_ok(text).findings.into_iter().map(|finding| finding.rule).collect::<Vec<_>>();
     let old = "ingester: {max_transfer_retries: 0}\ncommon: {replication_factor: 1}\n";
     let new = "common: {replication_factor: 1, scratch_path: /tmp}\n";
     let zero_timeout = "common: {replication_factor: 1}\ndistributor: {ring: {heartbeat_timeout: 0}}\n";
@@ -170,7 +170,7 @@ fn flags_are_read_with_their_lines_and_the_rest_stays_unknown() {
     let compose = "services:\n  loki:\n    image: grafana/loki:3.4.2\n    command:\n      - -config.file=/etc/loki/loki.yaml\n      \
                    - -memberlist.join=http://loki:7946\n";
     let report = examine_ok(compose);
-    let findings = Vec::from_iter(report.findings.iter().map(|finding| (finding.rule, finding.line)));
+    let findings: Vec<_> = report.findings.iter().map(|finding| (finding.rule, finding.line)).collect();
     assert_eq!(findings, [("JOIN-FORM", Some(6)), ("FLAGS-ONLY", Some(5))]);
     assert_eq!(effective_text(&report, FACTOR_KEY), "?");
     let message = examine("services:\n  loki:\n    command: -config.file=/etc/loki/loki.yaml\n")
@@ -202,7 +202,7 @@ fn sibling_products_are_detected_by_their_keys() {
     ] {
         let report = examine_ok(&format!("{text}memberlist: {{join_members: [\"dns+x\"]}}\n"));
         assert_eq!(report.flavour, ConfigFlavour::Sibling(product));
-        let rules = Vec::from_iter(report.findings.iter().map(|finding| finding.rule));
+        let rules: Vec<_> = report.findings.iter().map(|finding| finding.rule).collect();
         assert_eq!(rules, ["JOIN-PORT-MISSING", "OTHER-PRODUCT", "LABEL-NONE"]);
     }
     let chart = "mimir:\n  structuredConfig:\n    memberlist: {join_members: [a]}\ningester: {replicas: 3}\n";

@@ -13,9 +13,9 @@ const MAX_LISTED_ADDRESSES: usize = 3;
 /// Substrings of an error, and the phrase that describes them for one address and for several.
 const OUTCOMES: [(&[&str], [&str; 2]); 4] = [
     (&["refused"], ["refuses connections", "refuse connections"]),
-    (&["timeout", "timed out", "deadline"], ["isn\u{2019}t responding", "aren\u{2019}t responding"]),
-    (&["no route to host", "unreachable"], ["can\u{2019}t be reached", "can\u{2019}t be reached"]),
-    (&["no such host"], ["can\u{2019}t be found in DNS", "can\u{2019}t be found in DNS"]),
+    (&["timeout", "timed out", "deadline"], ["isn’t responding", "aren’t responding"]),
+    (&["no route to host", "unreachable"], ["can’t be reached", "can’t be reached"]),
+    (&["no such host"], ["can’t be found in DNS", "can’t be found in DNS"]),
 ];
 const FALLBACK_PHRASES: [&str; 2] = ["fails", "fail"];
 
@@ -39,13 +39,13 @@ pub(crate) fn describe_outcomes(analysis: &LogAnalysis<'_>, incident: &Incident)
     }
     let clauses = by_outcome.into_iter().map(|(outcome, peers)| {
         let phrases = OUTCOMES.get(outcome).map_or(FALLBACK_PHRASES, |(_, phrases)| *phrases);
-        let peers = Vec::from_iter(peers);
+        let peers: Vec<_> = peers.into_iter().collect();
         format!(
             "{} {}",
             format_short_list(&peers, MAX_LISTED_ADDRESSES),
             phrases[usize::from(peers.len() > 1)]
         )
     });
-    let description = Vec::from_iter(clauses).join(", ");
+    let description = clauses.into_iter().collect::<Vec<_>>().join(", ");
     (!description.is_empty()).then_some(description)
 }

@@ -175,7 +175,7 @@ impl LineGroups {
     /// Frees space where a limit is reached. Groups in the older half go first: those that a later group of
     /// the same process repeats, then those that are routine.
     pub(crate) fn evict(&mut self, is_routine: impl Fn(u32) -> bool) {
-        let mut order = Vec::from_iter(0..self.all.len());
+        let mut order: Vec<_> = (0..self.all.len()).collect();
         let all = &self.all;
         order.sort_by_key(|index| Reverse((all[*index].last, all[*index].last_position)));
         let mut seen = BTreeSet::new();
@@ -243,7 +243,7 @@ impl LineGroups {
                 let (a, b) = (&self.all[*a as usize], &self.all[*b as usize]);
                 a.last.map(|last| last.plus_secs(GROUP_GAP_SECS)) >= b.first
             };
-            let chains = Vec::from_iter(indexes.chunk_by(is_adjacent).map(<[u32]>::to_vec));
+            let chains: Vec<_> = indexes.chunk_by(is_adjacent).map(<[u32]>::to_vec).collect();
             for chain in chains {
                 let groups = || chain.iter().map(|index| &self.all[*index as usize]);
                 let first = groups().filter_map(|group| group.first).min();

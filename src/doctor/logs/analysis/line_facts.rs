@@ -154,9 +154,10 @@ impl LogObservations {
         }
         if let Some(request) = facts.failed_request {
             let (first, last) = self.failed_requests.entry(request).or_insert((time, time));
-            match *last < time.map(|time| time.plus_secs(-WINDOW_GAP_SECS)) {
-                true => (*first, *last) = (time, time),
-                false => (*first, *last) = ((*first).min(time), (*last).max(time)),
+            if *last < time.map(|time| time.plus_secs(-WINDOW_GAP_SECS)) {
+                (*first, *last) = (time, time)
+            } else {
+                (*first, *last) = ((*first).min(time), (*last).max(time))
             }
         }
         if let Some((store, error)) = &facts.store {
@@ -340,12 +341,12 @@ fn parse_failed_request(msg: &str) -> Option<FailureEffect> {
         return None;
     }
     let path = &head[..status_start];
-    match () {
-        () if path.contains("/api/v1/push") || path.contains("/api/prom/push") => {
-            Some(FailureEffect::PushesFail)
-        }
-        () if path.contains("/api/v1/") || path.contains("/api/prom/") => Some(FailureEffect::QueriesFail),
-        () => None,
+    if path.contains("/api/v1/push") || path.contains("/api/prom/push") {
+        Some(FailureEffect::PushesFail)
+    } else if path.contains("/api/v1/") || path.contains("/api/prom/") {
+        Some(FailureEffect::QueriesFail)
+    } else {
+        None
     }
 }
 
@@ -421,7 +422,7 @@ mod tests {
              1 - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095\\n\"",
             Some(FailureEffect::PushesFail),
         );
-        let hosts = Vec::from_iter(observations.unhealthy.keys().map(|(_, host)| host.as_str()));
+        let hosts: Vec<_> = observations.unhealthy.keys().map(|(_, host)| host.as_str()).collect();
         assert_eq!(hosts, ["10.0.0.2", "10.0.0.3"]);
         assert!(observations.missed_quorums.is_empty());
         let without_list = observe(

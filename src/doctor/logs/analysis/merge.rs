@@ -17,7 +17,7 @@ type RunMapping = BTreeMap<(u32, u32), (u32, u32)>;
 /// Merges processes that are the same, and sorts their runs.
 pub(crate) fn merge(analysis: &mut LogAnalysis<'_>) {
     let roots = find_roots(&analysis.processes);
-    let backwards = Vec::from_iter(analysis.processes.iter().map(LogProcess::is_newest_first));
+    let backwards: Vec<_> = analysis.processes.iter().map(LogProcess::is_newest_first).collect();
     let mut parts_by_root = BTreeMap::<usize, Vec<(u32, LogProcess)>>::new();
     for (process, old_index) in std::mem::take(&mut analysis.processes).into_iter().zip(0_u32..) {
         parts_by_root.entry(roots[old_index as usize]).or_default().push((old_index, process));
@@ -55,7 +55,7 @@ pub(crate) fn merge(analysis: &mut LogAnalysis<'_>) {
 
 /// Returns, for each process, the index of the first process that is the same one.
 fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
-    let mut roots = Vec::from_iter(0..processes.len());
+    let mut roots: Vec<_> = (0..processes.len()).collect();
     let mut by_name = BTreeMap::new();
     for (index, process) in processes.iter().enumerate() {
         let copied = process

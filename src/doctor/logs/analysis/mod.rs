@@ -203,9 +203,10 @@ impl<'o> LogAnalysis<'o> {
     pub(super) fn observed_until(&self, process: u32) -> Option<LogTime> {
         let process = self.processes.get(process as usize)?;
         let run = process.runs.iter().max_by_key(|run| run.last)?;
-        match run.has_logged_exit() {
-            true => run.last,
-            false => run.last.max(self.file_ends.get(process.file as usize).copied().flatten()),
+        if run.has_logged_exit() {
+            run.last
+        } else {
+            run.last.max(self.file_ends.get(process.file as usize).copied().flatten())
         }
     }
 

@@ -331,14 +331,14 @@ mod tests {
     fn a_crash_loop_keeps_its_newest_runs_in_either_order() {
         let marks =
             (0..900).flat_map(|n| [(n * 60, LifecycleMark::Start), (n * 60 + 3, LifecycleMark::Crashed)]);
-        let forwards = Vec::from_iter(marks);
-        let backwards = Vec::from_iter(forwards.iter().copied().rev());
+        let forwards: Vec<_> = marks.into_iter().collect();
+        let backwards: Vec<_> = forwards.iter().copied().rev().collect();
         for lines in [forwards, backwards] {
             let mut process = LogProcess::default();
             for (seconds, mark) in lines {
                 process.record_line(at(seconds), Some(mark));
             }
-            let mut starts = Vec::from_iter(process.runs.iter().filter_map(|run| run.start));
+            let mut starts: Vec<_> = process.runs.iter().filter_map(|run| run.start).collect();
             starts.sort();
             assert_eq!((starts.len(), starts.last().copied()), (MAX_RUNS, at(899 * 60)));
             // The run that was read last may be an older one.

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::LogAnalysis;
 use super::groups::{LineGroup, NO_PEER};
 use super::process::{LogProcess, ProcessRun, strip_random_suffix};
+use crate::doctor::finding::Urgency;
 use crate::doctor::logs::catalogue::{FailureEffect, Rating, RatingRule, RuleCondition};
-use crate::doctor::logs::model::Verdict;
 use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
 
 /// A group's rating, and the rule that gave it.
@@ -20,7 +20,7 @@ pub(crate) struct GroupRating {
 
 impl GroupRating {
     /// The verdict shown to readers.
-    pub(crate) fn verdict(self) -> Verdict {
+    pub(crate) fn verdict(self) -> Urgency {
         self.rating.into()
     }
 }
@@ -168,7 +168,7 @@ fn is_frequent(analysis: &LogAnalysis<'_>, group: &LineGroup, times: u64, within
 fn peer_count(analysis: &LogAnalysis<'_>, group: &LineGroup) -> usize {
     let peers =
         same_entry_groups(analysis, group).map(|group| group.key.peer).filter(|peer| *peer != NO_PEER);
-    BTreeSet::from_iter(peers).len()
+    peers.into_iter().collect::<BTreeSet<_>>().len()
 }
 
 /// Counts the pods that log the entry followed by the expected lines. Returns 0 unless every line of the

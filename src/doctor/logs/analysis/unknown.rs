@@ -41,8 +41,8 @@ impl UnknownLineCounter {
 
     /// Returns the most frequent kinds, and the number of lines that aren't among them.
     pub(crate) fn finish(self) -> (Vec<UnknownLine>, u64) {
-        let mut lines =
-            Vec::from_iter(self.by_kind.into_values().map(|(count, line)| UnknownLine { count, ..line }));
+        let mut lines: Vec<_> =
+            self.by_kind.into_values().map(|(count, line)| UnknownLine { count, ..line }).collect();
         lines.sort_by(|a, b| {
             b.count.cmp(&a.count).then_with(|| a.level.cmp(&b.level)).then_with(|| a.text.cmp(&b.text))
         });
@@ -61,7 +61,7 @@ pub(crate) fn evict_if_full<K: Ord, V, W: Ord + Copy>(
     if map.len() < limit {
         return;
     }
-    let mut priorities = Vec::from_iter(map.values().map(&priority));
+    let mut priorities: Vec<_> = map.values().map(&priority).collect();
     priorities.sort_unstable();
     let (median, mut to_drop) = (priorities[priorities.len() / 2], limit / 2);
     map.retain(|_, value| {
@@ -76,9 +76,10 @@ fn normalize(text: &str) -> String {
     let mut out = String::new();
     let text = &text[..text.floor_char_boundary(MAX_TEXT_CHARS)];
     for word in text.split_inclusive(|c: char| c.is_whitespace() || "()[]{},;=".contains(c)) {
-        match word.contains(|c: char| c.is_ascii_digit() || c == '"' || c == '`') {
-            true => out.push_str("# "),
-            false => out.push_str(word),
+        if word.contains(|c: char| c.is_ascii_digit() || c == '"' || c == '`') {
+            out.push_str("# ")
+        } else {
+            out.push_str(word)
         }
     }
     out
@@ -105,7 +106,7 @@ mod tests {
         let (lines, others) = unknown.finish();
         assert_eq!(others, 0);
         assert_eq!(
-            Vec::from_iter(lines.iter().map(|line| (line.count, line.level.as_str()))),
+            lines.iter().map(|line| (line.count, line.level.as_str())).collect::<Vec<_>>(),
             [(2, "warn"), (1, "error")]
         );
     }

@@ -51,10 +51,12 @@ pub struct Matcher {
 impl Matcher {
     /// Builds a matcher for `patterns`, which are indexed in iteration order.
     pub fn new<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Self {
-        let mut literals = Vec::from_iter(patterns.map(|pattern| {
-            let anchor = pattern.anchor();
-            &anchor[..anchor.len().min(MAX_LITERAL_BYTES)]
-        }));
+        let mut literals: Vec<_> = patterns
+            .map(|pattern| {
+                let anchor = pattern.anchor();
+                &anchor[..anchor.len().min(MAX_LITERAL_BYTES)]
+            })
+            .collect();
         let pattern_count = literals.len();
         literals.extend(SEVERITY_MARKERS.iter().map(|marker| marker.as_bytes()));
         let automaton = DFA::builder()

@@ -259,9 +259,6 @@ impl From<Rating> for Urgency {
     }
 }
 
-/// An alias of [`Rating`], for compatibility with version 0.1.0.
-pub use self::Rating as Kind;
-
 /// What a line says about the lifecycle of the process that logged it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -49,30 +49,32 @@ fn clock_ahead(
             && is_at_startup(listed.first)
             && !is_own(address)
     });
-    let mut stale = BTreeSet::from_iter(listed.map(|((_, address), _)| address.clone()));
+    let mut stale: BTreeSet<_> = listed.map(|((_, address), _)| address.clone()).collect();
     let peers_named = |role: EntryRole, window_secs: i64| {
         let groups = analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
         let early =
             groups.filter(move |group| group.first.is_some_and(|time| time <= start.plus_secs(window_secs)));
         let peers = early.map(|group| host(analysis.groups.peer_name(group.key.peer)).to_owned());
-        BTreeSet::from_iter(peers.filter(|peer| !peer.is_empty() && !is_own(peer)))
+        peers.filter(|peer| !peer.is_empty() && !is_own(peer)).collect::<BTreeSet<_>>()
     };
     stale.extend(peers_named(EntryRole::SeesStale, STARTUP_WINDOW_SECS));
     let forgotten = peers_named(EntryRole::Forgets, STARTUP_WINDOW_SECS + 60);
     let is_reached = |address: &String| run.facts.seeds.contains(address);
     let reached_all_seeds = run.facts.seeds.len() > 2 && run.facts.reached >= run.facts.seeds.len();
-    let alive = match reached_all_seeds {
-        true => Vec::from_iter(stale.into_iter().filter(is_reached)),
+    let alive = if reached_all_seeds {
+        stale.into_iter().filter(is_reached).collect::<Vec<_>>()
+    } else if run.facts.reached > 2 && stale.len() + 1 >= run.facts.reached {
         // A seed that is a DNS name can stand for any number of members.
-        false if run.facts.reached > 2 && stale.len() + 1 >= run.facts.reached => Vec::from_iter(stale),
-        false => Vec::new(),
+        stale.into_iter().collect::<Vec<_>>()
+    } else {
+        Vec::new()
     };
     let (cause, members) = match (alive.len(), forgotten.len()) {
         (2.., _) => ("clock", alive),
-        (_, 2..) => ("clock/removes", Vec::from_iter(forgotten)),
+        (_, 2..) => ("clock/removes", forgotten.into_iter().collect::<Vec<_>>()),
         _ => return None,
     };
-    let members = Vec::from_iter(members.iter().map(|address| analysis.pod_of_peer(address)));
+    let members: Vec<_> = members.iter().map(|address| analysis.pod_of_peer(address)).collect();
     let name = subject_name(analysis, process);
     let args: &TemplateArgs<'_> = &[
         ("name", &name),
@@ -93,11 +95,10 @@ fn writes_ignored(
     let run = process.runs.get(run_index)?;
     let is_before_shutdown =
         |group: &&LineGroup| run.stopping.is_none_or(|stop| group.first < Some(stop.plus_secs(-2)));
-    let groups = Vec::from_iter(
-        analysis
-            .process_groups_with_role(process_index, Some(run_index as u32), EntryRole::Overruled)
-            .filter(is_before_shutdown),
-    );
+    let groups: Vec<_> = analysis
+        .process_groups_with_role(process_index, Some(run_index as u32), EntryRole::Overruled)
+        .filter(is_before_shutdown)
+        .collect();
     let count = groups.iter().map(|group| group.count).sum::<u64>();
     if groups.is_empty() || !(run.failed || count >= MIN_IGNORED_WRITES) {
         return None;

@@ -151,9 +151,12 @@ mod tests {
     fn an_invalid_meaning_is_reported_with_its_problem() {
         let good = r#"{"error": "disk {} is full", "check": "Look at {1}.", "fix": "Enlarge it."}"#;
         let problems_in = |entries: &[&str]| {
-            table_problems(&Vec::from_iter(
-                entries.iter().map(|entry| serde_json::from_str::<ErrorMeaning>(entry).unwrap()),
-            ))
+            table_problems(
+                &entries
+                    .iter()
+                    .map(|entry| serde_json::from_str::<ErrorMeaning>(entry).unwrap())
+                    .collect::<Vec<_>>(),
+            )
         };
         assert_eq!(problems_in(&[good]), [""; 0]);
         for (from, to, expected) in [
@@ -177,7 +180,7 @@ mod tests {
         let explain = |error: &str| advice_for_error(error)?.explanation;
         for (error, detail) in [
             ("flag provided but not defined: -cluster.peer", "-cluster.peer"),
-            ("parsing time \"0\" as \"2006-01-02\": cannot parse", "\u{201c}0\u{201d}"),
+            ("parsing time \"0\" as \"2006-01-02\": cannot parse", "“0”"),
             ("mkdir rules: permission denied", " rules,"),
             ("open /var/loki/wal/0003: no space left on device", "/var/loki/wal "),
         ] {

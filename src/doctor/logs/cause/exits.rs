@@ -4,13 +4,13 @@ use super::error_meanings::{advice_for_error, advice_for_panic};
 use super::invalid_config::rejected_config_cause;
 use super::stores::DEFAULT_CONSUL_ADDR;
 use super::template::{Cause, CauseTemplate, subject_name, time_phrase};
+use crate::doctor::finding::Urgency;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun};
 use crate::doctor::logs::analysis::root_error::RootError;
 use crate::doctor::logs::catalogue::{EntryRole, LifecycleMark, Rating};
-use crate::doctor::logs::model::Verdict;
 use crate::doctor::logs::report::wording::EARLIER_PREFIX;
 
 /// Messages with at most this weight are too general to be the reason for an exit.
@@ -74,7 +74,7 @@ fn exit_cause(
     if failed_runs > 1 {
         cause.incident.title.push_str(&format!(", {failed_runs} times in these logs"));
     } else if is_back {
-        cause.incident.verdict = Verdict::Look;
+        cause.incident.verdict = Urgency::Look;
         cause.incident.title = format!("{EARLIER_PREFIX}{}", cause.incident.title);
         cause.incident.why.push_str(" A new process is up now.");
     }
@@ -134,7 +134,7 @@ fn panic_cause(name: &str, group: &LineGroup, run: &ProcessRun) -> Cause {
 fn duplicate_bind_cause(name: &str, group: &LineGroup) -> Option<Cause> {
     let line = group.evidence.first().map(|line| line.text.as_str())?;
     let (_, addresses) = line.split_once("{[")?;
-    let addresses = Vec::from_iter(addresses.split_once(']')?.0.split(' '));
+    let addresses: Vec<_> = addresses.split_once(']')?.0.split(' ').collect();
     let duplicate =
         addresses.iter().enumerate().find(|(index, address)| addresses[..*index].contains(address));
     let (_, address) = duplicate.filter(|(_, address)| !address.is_empty())?;
@@ -163,8 +163,8 @@ fn error_exit_cause(
     let module = reason.module.as_ref().map_or_else(String::new, |module| format!(" ({module})"));
     let verb = match run.up {
         Some(_) => "exited",
-        None if is_back => "couldn\u{2019}t start",
-        None => "can\u{2019}t start",
+        None if is_back => "couldn’t start",
+        None => "can’t start",
     };
     let error = &reason.text;
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());

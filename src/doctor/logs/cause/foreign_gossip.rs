@@ -2,11 +2,11 @@
 
 use super::template::{Cause, MAX_LISTED_NAMES};
 use crate::base::text::format_short_list;
+use crate::doctor::finding::Urgency;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::process::host;
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, Rating, program};
-use crate::doctor::logs::model::Verdict;
 use crate::doctor::logs::parse::fields::Fields;
 
 /// The IDs of catalogue entries about gossip begin with these letters.
@@ -35,11 +35,10 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
         analysis.groups.all.iter().any(|group| {
             analysis.catalogue.effect(group.key.entry as usize) == Some(FailureEffect::NoAnswer)
         });
-    let consequence =
-        if is_cut_off { "; the Swarm hosts can\u{2019}t reach each other on port 7946" } else { "" };
+    let consequence = if is_cut_off { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
     let mut cause = Cause::new("other", &[("follows", &consequence)]);
     if is_cut_off {
-        cause.incident.verdict = Verdict::Act;
+        cause.incident.verdict = Urgency::Act;
     }
     cause
 }
@@ -47,17 +46,18 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
 /// Alloy instances use their own gossip to share work, with `--cluster.name` as its label.
 fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let entry = |group: &LineGroup| &analysis.catalogue.entries[group.key.entry as usize];
-    let groups = Vec::from_iter(analysis.groups.all.iter().filter(|group| !group.key.is_inner));
+    let groups: Vec<_> = analysis.groups.all.iter().filter(|group| !group.key.is_inner).collect();
     let has_problem = groups.iter().any(|group| entry(group).verdict != Rating::Harmless);
     // Alloy's other messages are about the logs that it sends, so they are diagnosed as usual.
     if !has_problem || !groups.iter().all(|group| entry(group).id.starts_with(GOSSIP_ID_PREFIXES)) {
         return None;
     }
-    let rejections = Vec::from_iter(
-        groups.iter().filter(|group| analysis.catalogue.has_role(&entry(group).id, EntryRole::OtherLabel)),
-    );
+    let rejections: Vec<_> = groups
+        .iter()
+        .filter(|group| analysis.catalogue.has_role(&entry(group).id, EntryRole::OtherLabel))
+        .collect();
     let lines = rejections.iter().flat_map(|group| &group.evidence);
-    let mut nodes = Vec::from_iter(lines.filter_map(|line| parse_rejection(&line.text)));
+    let mut nodes: Vec<_> = lines.filter_map(|line| parse_rejection(&line.text)).collect();
     nodes.sort();
     nodes.dedup();
     let first = rejections.iter().filter_map(|group| group.first).min();
@@ -66,12 +66,12 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         first.zip(last).is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS)
             || rejections.iter().map(|group| group.count).sum::<u64>() >= MIN_PERSISTENT_LINES;
     let runs = analysis.processes.iter().flat_map(|process| &process.runs);
-    let peers = Vec::from_iter(runs.flat_map(|run| &run.facts.seeds));
+    let peers: Vec<_> = runs.flat_map(|run| &run.facts.seeds).collect();
     let (known_peers, strangers) =
         nodes.into_iter().partition::<Vec<_>, _>(|(address, _)| peers.contains(&address));
     let mut cause = match (&known_peers[..], &strangers[..]) {
         ([(_, label), ..], _) => {
-            let addresses = Vec::from_iter(known_peers.iter().map(|(address, _)| address));
+            let addresses: Vec<_> = known_peers.iter().map(|(address, _)| address).collect();
             let peers = if addresses.len() == 1 { "peer" } else { "peers" };
             let peers = format!("{peers} {}", format_short_list(&addresses, MAX_LISTED_NAMES));
             Cause::new("other/alloy-peer", &[("peers", &peers), ("label", &describe_cluster_name(label))])
@@ -83,7 +83,7 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         ([], []) => Cause::new("other/alloy", &[]),
     };
     if is_persistent && !(known_peers.is_empty() && strangers.is_empty()) {
-        cause.incident.verdict = Verdict::Act;
+        cause.incident.verdict = Urgency::Act;
     }
     Some(cause.with_times(first, last).with_evidence(analysis, None))
 }
@@ -91,7 +91,7 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
 fn describe_cluster_name(label: &str) -> String {
     match label {
         "" => "the cluster name is missing".to_owned(),
-        label => format!("the cluster name there is \u{201c}{label}\u{201d}"),
+        label => format!("the cluster name there is “{label}”"),
     }
 }
 

@@ -42,12 +42,12 @@ impl<'e> UnknownKey<'e> {
 }
 
 pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
-    let reasons = Vec::from_iter(run.facts.exit_errors.iter().map(|reason| reason.text.as_str()));
+    let reasons: Vec<_> = run.facts.exit_errors.iter().map(|reason| reason.text.as_str()).collect();
     let specific = reasons.iter().filter(|reason| {
         [" not found in type ", "line ", "CONFIG ERROR"].iter().any(|marker| reason.contains(marker))
     });
-    let specific = Vec::from_iter(specific.copied());
-    let keys = Vec::from_iter(specific.iter().filter_map(|reason| UnknownKey::parse(reason)));
+    let specific: Vec<_> = specific.copied().collect();
+    let keys: Vec<_> = specific.iter().filter_map(|reason| UnknownKey::parse(reason)).collect();
     let quoted_reasons = if specific.is_empty() { &reasons[..reasons.len().min(1)] } else { &specific[..] };
     let message = quoted_reasons.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
     let is_promtail_config = keys.iter().any(|key| PROMTAIL_SECTIONS.contains(&key.name));
@@ -60,7 +60,7 @@ pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
     };
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let (error, quote) = match meaning {
-        Some(_) => (format!("The error is \u{201c}{message}\u{201d}. "), ""),
+        Some(_) => (format!("The error is “{message}”. "), ""),
         None => (String::new(), message.as_str()),
     };
     let what = meaning.as_ref().unwrap_or(&message);
@@ -73,12 +73,12 @@ pub(super) fn rejected_config_cause(name: &str, run: &ProcessRun) -> Cause {
 fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
     let lookup_all = |find: fn(&str, &str) -> Option<&'static KeyChange>| {
         let matches = keys.iter().filter_map(|key| Some((key, find(key.name, key.go_type)?)));
-        Vec::from_iter(matches)
+        matches.into_iter().collect::<Vec<_>>()
     };
     let (removed_keys, added_keys) = (lookup_all(find_removed), lookup_all(find_added));
     let list_keys = |matches: &[(&UnknownKey<'_>, &KeyChange)]| {
         let descriptions = matches.iter().map(|(key, _)| key.describe());
-        format_short_list(&Vec::from_iter(descriptions), MAX_TYPO_KEYS)
+        format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_TYPO_KEYS)
     };
     let list_lines = |line_numbers: &[&str]| match line_numbers {
         [""] => "it".to_owned(),
@@ -86,26 +86,28 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
         all => format!("lines {}", format_short_list(all, 12)),
     };
     if let Some((_, changed)) = removed_keys.first() {
-        let count_prefix = match keys.len() > removed_keys.len() {
-            true => format!("{} keys don\u{2019}t exist in this version; ", keys.len()),
-            false => String::new(),
+        let count_prefix = if keys.len() > removed_keys.len() {
+            format!("{} keys don’t exist in this version; ", keys.len())
+        } else {
+            String::new()
         };
         let release = changed.release.as_str();
         let instead =
             removed_keys.iter().map(|(_, changed)| changed.instead.as_str()).filter(|text| !text.is_empty());
-        let mut instead = Vec::from_iter(instead);
+        let mut instead: Vec<_> = instead.into_iter().collect();
         instead.dedup();
         let instead =
             if instead.is_empty() { String::new() } else { format!(" {}.", capitalize(&instead.join("; "))) };
-        let affected_lines = list_lines(&Vec::from_iter(keys.iter().map(|key| key.line)));
+        let affected_lines = list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>());
         let previous_version = if release == "3.0" { "2.9" } else { "the version before" };
         let (delete_step, downgrade_step) = (
             format!("delete {affected_lines}"),
             format!("go back to {previous_version} (a tag like `latest` always gets the newest version)"),
         );
-        let check = match keys.len() > MAX_TYPO_KEYS {
-            true => format!("{}, or correct {affected_lines}.", capitalize(&downgrade_step)),
-            false => format!("{}, or {downgrade_step}.{instead}", capitalize(&delete_step)),
+        let check = if keys.len() > MAX_TYPO_KEYS {
+            format!("{}, or correct {affected_lines}.", capitalize(&downgrade_step))
+        } else {
+            format!("{}, or {downgrade_step}.{instead}", capitalize(&delete_step))
         };
         return Some(ErrorAdvice {
             explanation: Some(format!("{count_prefix}Loki {release} removed {}", list_keys(&removed_keys))),
@@ -126,7 +128,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
         check: format!(
             "Upgrade to Loki {} or later, or remove {}.",
             changed.release,
-            list_lines(&Vec::from_iter(keys.iter().map(|key| key.line)))
+            list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>())
         ),
         fix: "Use examples for your own version. Those on the main branch are for the next one.".to_owned(),
     })
@@ -135,11 +137,11 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
 /// Returns advice for keys that no Loki version has in that section.
 fn typo_advice(first: &UnknownKey<'_>, keys: &[UnknownKey<'_>]) -> ErrorAdvice {
     let UnknownKey { line, name, .. } = first;
-    let descriptions = || Vec::from_iter(keys.iter().map(UnknownKey::describe));
+    let descriptions = || keys.iter().map(UnknownKey::describe).collect::<Vec<_>>();
     ErrorAdvice {
         explanation: (keys.len() > MAX_TYPO_KEYS).then(|| {
             format!(
-                "{} keys don\u{2019}t exist there: {}",
+                "{} keys don’t exist there: {}",
                 keys.len(),
                 format_short_list(&descriptions(), MAX_TYPO_KEYS)
             )

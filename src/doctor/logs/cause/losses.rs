@@ -50,9 +50,10 @@ pub(super) fn find(analysis: &LogAnalysis<'_>, impact: &UserImpact, reported: &[
 /// Members that were stopped or crashed are only reported as lost if requests fail.
 fn needs_report(gone: &[&MemberLoss], impact: &UserImpact) -> bool {
     let first = gone.iter().filter_map(|loss| loss.at).min();
-    match gone.iter().any(|loss| !matches!(loss.kind, ExitKind::Stopped | ExitKind::Crashed)) {
-        true => true,
-        false => !gone.is_empty() && impact.is_ongoing() && impact.failed_since(first),
+    if gone.iter().any(|loss| !matches!(loss.kind, ExitKind::Stopped | ExitKind::Crashed)) {
+        true
+    } else {
+        !gone.is_empty() && impact.is_ongoing() && impact.failed_since(first)
     }
 }
 
@@ -62,7 +63,7 @@ fn still_gone_cause(
     all: &[MemberLoss],
     impact: &UserImpact,
 ) -> Cause {
-    let names = Vec::from_iter(gone.iter().map(|loss| loss.name.as_str()));
+    let names: Vec<_> = gone.iter().map(|loss| loss.name.as_str()).collect();
     let since = gone.iter().filter_map(|loss| loss.at).min();
     let is_stale = gone.iter().all(|loss| loss.kind == ExitKind::Stale);
     let subject = match gone {
@@ -78,9 +79,10 @@ fn still_gone_cause(
         _ => format!("{}: {}", describe_count(analysis, &names), list_losses(gone)),
     };
     let consequence = impact.describe_for_cause(since);
-    let mut why = Vec::from_iter(explanations(gone));
+    let mut why: Vec<_> = explanations(gone).collect();
     let is_gone = |loss: &&MemberLoss| gone.iter().any(|gone| gone.name == loss.name && gone.at == loss.at);
-    let earlier = Vec::from_iter(all.iter().filter(|loss| loss.kind != ExitKind::Stopped && !is_gone(loss)));
+    let earlier: Vec<_> =
+        all.iter().filter(|loss| loss.kind != ExitKind::Stopped && !is_gone(loss)).collect();
     if !earlier.is_empty() {
         why.push(format!("Lost before that: {}.", list_losses(&earlier)));
     }
@@ -100,10 +102,10 @@ fn restarting_cause(gone: &[&MemberLoss], impact: &UserImpact) -> Cause {
     let since = gone.iter().filter_map(|loss| loss.starting_since).max();
     let have = if gone.len() == 1 { "has" } else { "have" };
     let args: &TemplateArgs<'_> = &[
-        ("who", &format_short_list(&Vec::from_iter(descriptions), MAX_LISTED_NAMES)),
+        ("who", &format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_LISTED_NAMES)),
         ("have", &have),
         ("since", &time_phrase("since", since)),
-        ("reasons", &Vec::from_iter(explanations(gone)).join(" ")),
+        ("reasons", &explanations(gone).collect::<Vec<_>>().join(" ")),
     ];
     let first = gone.iter().filter_map(|loss| loss.at).min();
     new_cause("lost/starting", gone, args)
@@ -146,7 +148,7 @@ fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> 
         ExitKind::Stopped => false,
         _ => loss.back_at.is_some(),
     };
-    let back = Vec::from_iter(losses.iter().filter(is_recovered));
+    let back: Vec<_> = losses.iter().filter(is_recovered).collect();
     let first_back = back.first()?;
     if impact.is_ongoing() {
         return None;
@@ -181,14 +183,14 @@ fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> 
 
 /// The members were stopped on request, while the others kept running.
 fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> {
-    let stopped = Vec::from_iter(losses.iter().filter(|loss| loss.kind == ExitKind::Stopped));
+    let stopped: Vec<_> = losses.iter().filter(|loss| loss.kind == ExitKind::Stopped).collect();
     let (first, last) = (*stopped.first()?, *stopped.last()?);
     if impact.is_ongoing() {
         return None;
     }
     let names_where = |predicate: fn(&MemberLoss) -> bool| {
         let matching = stopped.iter().filter(|loss| predicate(loss)).map(|loss| loss.name.as_str());
-        Vec::from_iter(BTreeSet::from_iter(matching))
+        matching.into_iter().collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>()
     };
     let (names, missing) = (names_where(|_| true), names_where(|loss| loss.back_at.is_none()));
     let auxiliary = if names.len() == 1 { "was" } else { "were" };
@@ -200,11 +202,8 @@ fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause>
     let verb = if missing.is_empty() { "restarted" } else { "told to stop" };
     let outcome = match missing.len() {
         0 => format!("came back{}", time_phrase("at", first.back_at.filter(|_| stopped.len() == 1))),
-        count if count == names.len() => format!("these logs don\u{2019}t show {them} coming back"),
-        _ => format!(
-            "these logs don\u{2019}t show {} coming back",
-            format_short_list(&missing, MAX_LISTED_NAMES)
-        ),
+        count if count == names.len() => format!("these logs don’t show {them} coming back"),
+        _ => format!("these logs don’t show {} coming back", format_short_list(&missing, MAX_LISTED_NAMES)),
     };
     let subject = format!("{} {auxiliary} {verb}{when}", format_short_list(&names, MAX_LISTED_NAMES));
     let cause = new_cause("lost/stopped", &stopped, &[("who", &subject), ("then", &outcome)]);
@@ -217,15 +216,16 @@ fn describe_count(analysis: &LogAnalysis<'_>, lost: &[&str]) -> String {
     let group = lost.first().map(|name| base(name)).unwrap_or_default();
     let same_statefulset =
         !group.is_empty() && group.ends_with('-') && lost.iter().all(|name| base(name) == group);
-    let mut names = Vec::from_iter(analysis.processes.iter().map(|process| process.display_name()));
+    let mut names: Vec<_> = analysis.processes.iter().map(|process| process.display_name()).collect();
     let has_logs = names.iter().filter(|name| base(name) == group).count() > 1;
     names.extend(lost);
     names.retain(|name| base(name) == group);
     names.sort_unstable();
     names.dedup();
-    match same_statefulset && has_logs && names.len() > lost.len() {
-        true => format!("{} of {} ingesters were lost", lost.len(), names.len()),
-        false => format!("{} instances were lost", lost.len()),
+    if same_statefulset && has_logs && names.len() > lost.len() {
+        format!("{} of {} ingesters were lost", lost.len(), names.len())
+    } else {
+        format!("{} instances were lost", lost.len())
     }
 }
 
@@ -254,12 +254,12 @@ fn loss_phrase(loss: &MemberLoss) -> String {
         ExitKind::Killed => format!("stopped without a clean shutdown{}", time_phrase("at", loss.at)),
         ExitKind::Stopped => format!("was told to stop{}", time_phrase("at", loss.at)),
         ExitKind::Crashed => format!("crashed{}", time_phrase("at", loss.at)),
-        ExitKind::Unreachable => format!("didn\u{2019}t respond to the others{}", format_period(loss)),
+        ExitKind::Unreachable => format!("didn’t respond to the others{}", format_period(loss)),
         ExitKind::DeclaredDead if loss.back_at.is_some() => {
             format!("stopped responding{} and was declared dead", time_phrase("at", loss.at))
         }
         ExitKind::DeclaredDead => {
-            format!("hasn\u{2019}t responded{} and was declared dead", time_phrase("since", loss.at))
+            format!("hasn’t responded{} and was declared dead", time_phrase("since", loss.at))
         }
         ExitKind::Stale => format!("had no recent heartbeat in the ring{}", time_phrase("at", loss.at)),
     }
@@ -275,7 +275,7 @@ fn format_period(loss: &MemberLoss) -> String {
 /// Returns a list such as `loki-1 (crashed at 10:16:12) and loki-2 (shut down)`.
 fn list_losses(losses: &[&MemberLoss]) -> String {
     let descriptions = losses.iter().map(|loss| format!("{} ({})", loss.name, short_loss_phrase(loss)));
-    format_short_list(&Vec::from_iter(descriptions), MAX_LISTED_NAMES)
+    format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_LISTED_NAMES)
 }
 
 /// Returns the short form of a loss, for use in parentheses: `crashed at 10:16:12`.
@@ -296,7 +296,7 @@ fn short_loss_phrase(loss: &MemberLoss) -> String {
 fn explanations(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
     let explain = |kind: ExitKind, render: fn(&str) -> String| {
         let names = losses.iter().filter(|loss| loss.kind == kind).map(|loss| loss.name.as_str());
-        let mut names = Vec::from_iter(names);
+        let mut names: Vec<_> = names.into_iter().collect();
         names.dedup();
         (!names.is_empty()).then(|| render(&format_short_list(&names, MAX_LISTED_NAMES)))
     };
@@ -316,14 +316,14 @@ fn explanations(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
     });
     let declared = explain(ExitKind::DeclaredDead, |names| {
         format!(
-            "After a clean shutdown, {names} wouldn\u{2019}t have been declared dead. Likely causes are SIGKILL, a paused \
+            "After a clean shutdown, {names} wouldn’t have been declared dead. Likely causes are SIGKILL, a paused \
              process, or a broken network."
         )
     });
     let stale = explain(ExitKind::Stale, |names| {
         format!(
             "The ring still lists {names}, but without a recent heartbeat. Either there was no clean shutdown, or the heartbeats \
-             don\u{2019}t arrive."
+             don’t arrive."
         )
     });
     [killed, stopped, left_entry, unheard, declared, stale].into_iter().flatten()
@@ -335,16 +335,13 @@ fn check_and_fix(losses: &[&MemberLoss]) -> (String, String) {
     let name = &loss.name;
     let (argument, address) = (name_or(name, "POD"), address_or(name, "ADDRESS"));
     let is_address = name.contains('.') || name.contains(':');
-    let pod_check = match is_address {
-        true => {
-            format!(
-                "Does a pod still have the address {name}? `kubectl get pods -A -o wide | grep {address}`"
-            )
-        }
-        false => format!(
+    let pod_check = if is_address {
+        format!("Does a pod still have the address {name}? `kubectl get pods -A -o wide | grep {address}`")
+    } else {
+        format!(
             "Look at the last state (OOMKilled, exit code), the restarts and the events of the pod: `kubectl -n loki describe pod \
              {argument}`"
-        ),
+        )
     };
     let is_single_member = losses.iter().all(|other| other.name == *name);
     let pronoun = if is_single_member { "it" } else { "them" };
@@ -379,8 +376,8 @@ fn check_and_fix(losses: &[&MemberLoss]) -> (String, String) {
             format!("Fix what makes {name} exit. Its old names disappear by themselves."),
         ),
         _ => {
-            let fix = "If it\u{2019}s running, fix the network path to it. If it crashed, bring it back. Forget its entry on /ring \
-                       only if it\u{2019}s gone for good.";
+            let fix = "If it’s running, fix the network path to it. If it crashed, bring it back. Forget its entry on /ring \
+                       only if it’s gone for good.";
             let fix_for_each = format!("For each of them: {}", fix.replacen("If", "if", 1));
             (pod_check, if is_single_member { fix.to_owned() } else { fix_for_each })
         }

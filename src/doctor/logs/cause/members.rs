@@ -135,8 +135,8 @@ pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
 /// Rings identify members by address, and memberlist by name. A stale address is dropped if a named member
 /// was lost at about the same time, because both are the same member.
 fn deduplicate(losses: Vec<MemberLoss>) -> Vec<MemberLoss> {
-    let mut named_times =
-        Vec::from_iter(losses.iter().filter(|loss| loss.kind != ExitKind::Stale).map(|loss| loss.at));
+    let mut named_times: Vec<_> =
+        losses.iter().filter(|loss| loss.kind != ExitKind::Stale).map(|loss| loss.at).collect();
     let is_duplicate = |loss: &MemberLoss, named_times: &mut Vec<Option<LogTime>>| {
         let near = |at: &Option<LogTime>| {
             at.zip(loss.at).is_none_or(|(a, b)| a.seconds_since(b).abs() <= SAME_LOSS_SECS)

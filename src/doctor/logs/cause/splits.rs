@@ -40,16 +40,16 @@ fn label_mismatch(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     if by_label.len() < 2 || analysis.groups_with_role(EntryRole::OtherLabel).next().is_none() {
         return None;
     }
-    let mut sides = Vec::from_iter(by_label);
+    let mut sides: Vec<_> = by_label.into_iter().collect();
     sides.sort_by_key(|(label, names)| (names.len(), *label));
     let descriptions = sides.iter().map(|(label, names)| {
-        let names = Vec::from_iter(names.iter().copied());
+        let names: Vec<_> = names.iter().copied().collect();
         let has = if names.len() == 1 { "has" } else { "have" };
-        let label = if label.is_empty() { "none".to_owned() } else { format!("\u{201c}{label}\u{201d}") };
+        let label = if label.is_empty() { "none".to_owned() } else { format!("“{label}”") };
         format!("{} {has} {label}", format_short_list(&names, MAX_LISTED_NAMES))
     });
-    let minority = Vec::from_iter(sides[0].1.iter().map(|name| (*name).to_owned()));
-    let sides = format_list(&Vec::from_iter(descriptions));
+    let minority: Vec<_> = sides[0].1.iter().map(|name| (*name).to_owned()).collect();
+    let sides = format_list(&descriptions.into_iter().collect::<Vec<_>>());
     let cause = Cause::new("label", &[("since", &time_phrase("since", since)), ("sides", &sides)]);
     Some(cause.with_pods(minority).with_times(since, None).with_evidence(analysis, None))
 }
@@ -68,9 +68,12 @@ fn duplicate_instance_id(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         let mut pairs = pairs.filter_map(|(a, b)| Some(((a.0, b.0), overlap_start(a.1, b.1)?)));
         pairs.next().map(|(pair, since)| (*id, pair, since))
     })?;
-    let name = |process: &LogProcess| match process.display_name() == id {
-        true => process.addresses.first().cloned().unwrap_or_else(|| process.name.clone()),
-        false => process.display_name().to_owned(),
+    let name = |process: &LogProcess| {
+        if process.display_name() == id {
+            process.addresses.first().cloned().unwrap_or_else(|| process.name.clone())
+        } else {
+            process.display_name().to_owned()
+        }
     };
     let names = [name(pair.0), name(pair.1)];
     let args: &TemplateArgs<'_> =

@@ -28,8 +28,8 @@ pub(super) fn find(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         (false, true) => "store/before",
     };
     let outage_text = match store.first {
-        Some(_) => format!("hasn\u{2019}t responded{}", time_phrase("since", store.first)),
-        None => "isn\u{2019}t responding".to_owned(),
+        Some(_) => format!("hasn’t responded{}", time_phrase("since", store.first)),
+        None => "isn’t responding".to_owned(),
     };
     let args: &TemplateArgs<'_> = &[
         ("store", &format!("{kind}{location}")),

@@ -7,12 +7,12 @@ use serde::Deserialize;
 
 use super::error_meanings::ErrorAdvice;
 use crate::base::text::{capitalize, fill_template};
-use crate::doctor::finding::scenarios;
 use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
+use crate::doctor::finding::{Urgency, scenarios};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::program;
-use crate::doctor::logs::model::{EvidenceLine, Incident, Verdict};
+use crate::doctor::logs::model::{EvidenceLine, Incident};
 use crate::doctor::logs::timestamp::LogTime;
 
 const CAUSES_JSON: &str = include_str!("causes.json");
@@ -25,7 +25,7 @@ pub(super) const MAX_LISTED_NAMES: usize = 3;
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct CauseTemplate {
     name: String,
-    verdict: Verdict,
+    verdict: Urgency,
     /// Order among incidents with the same verdict, highest first.
     pub(crate) weight: u8,
     /// The catalogue entries that this cause explains, besides those with an effect; `*` means all.
@@ -137,8 +137,8 @@ impl Cause {
     /// Adds the lines that show the cause, from one process or from all.
     pub(super) fn with_evidence(mut self, analysis: &LogAnalysis<'_>, process: Option<u32>) -> Self {
         const MAX_EVIDENCE_LINES: usize = 4;
-        let entries =
-            Vec::from_iter(self.template.lines.iter().filter_map(|id| analysis.catalogue.index(id)));
+        let entries: Vec<_> =
+            self.template.lines.iter().filter_map(|id| analysis.catalogue.index(id)).collect();
         let groups = analysis.groups.all.iter().filter(|group| {
             entries.contains(&(group.key.entry as usize))
                 && process.is_none_or(|process| group.key.process == process)
@@ -158,9 +158,10 @@ impl Cause {
 /// only one unnamed process.
 pub(super) fn subject_name(analysis: &LogAnalysis<'_>, process: &LogProcess) -> String {
     let files = &analysis.totals.files;
-    match process.logged_name.is_none() && files.len() == 1 && files.contains(&process.name) {
-        true => process.program.unwrap_or(program::UNKNOWN_PROGRAM).to_owned(),
-        false => process.display_name().to_owned(),
+    if process.logged_name.is_none() && files.len() == 1 && files.contains(&process.name) {
+        process.program.unwrap_or(program::UNKNOWN_PROGRAM).to_owned()
+    } else {
+        process.display_name().to_owned()
     }
 }
 
@@ -192,7 +193,7 @@ mod tests {
         for CauseTemplate { name, explains, passing, lines, .. } in &causes {
             let mut ids = explains.iter().chain(passing).chain(lines).filter(|id| *id != "*");
             let unknown = ids.find(|id| Catalogue::embedded().index(id).is_none());
-            assert_eq!(unknown, None, "{name} names an entry that isn\u{2019}t in the catalogue");
+            assert_eq!(unknown, None, "{name} names an entry that isn’t in the catalogue");
         }
     }
 }

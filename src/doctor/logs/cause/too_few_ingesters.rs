@@ -66,9 +66,10 @@ fn describe_missing(analysis: &LogAnalysis<'_>, zones: bool) -> String {
         matches!((numbers.next(), numbers.next()), (Some(Ok(major)), Some(Ok(minor))) if (major, minor) < (2, 4))
     };
     let versions = &analysis.totals.versions;
-    match versions.is_empty() || versions.iter().any(is_old) {
-        true => format!("{} UNHEALTHY or missing from the ring.", capitalize(others_are)),
-        false => format!("None is listed as unhealthy, so {others_are} missing from the ring."),
+    if versions.is_empty() || versions.iter().any(is_old) {
+        format!("{} UNHEALTHY or missing from the ring.", capitalize(others_are))
+    } else {
+        format!("None is listed as unhealthy, so {others_are} missing from the ring.")
     }
 }
 
@@ -90,7 +91,7 @@ fn resolved_by_joins(
     let had_dns_failures =
         analysis.process_groups_with_role(process, None, EntryRole::Unresolved).next().is_some();
     let because = if had_dns_failures && joined.is_some() {
-        ", because the names in its join list didn\u{2019}t resolve at first"
+        ", because the names in its join list didn’t resolve at first"
     } else {
         ""
     };
@@ -106,13 +107,13 @@ fn stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Ca
     let keys = analysis.groups.all.iter().map(|group| &group.key);
     let keys =
         keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(FailureEffect::NoCompaction));
-    let waiting = BTreeSet::from_iter(keys.map(|key| key.process));
+    let waiting: BTreeSet<_> = keys.map(|key| key.process).collect();
     let listed = analysis
         .signs
         .unhealthy
         .iter()
         .filter(|((reporter, _), listed)| !listed.in_ingester_ring && waiting.contains(reporter));
-    let hosts = Vec::from_iter(listed.map(|((_, host), _)| host.as_str()));
+    let hosts: Vec<_> = listed.map(|((_, host), _)| host.as_str()).collect();
     let first = hosts.first()?;
     let args: &TemplateArgs<'_> = &[
         ("since", &since.map_or_else(String::new, |at| format!(" since {}", at.time_of_day()))),

@@ -147,10 +147,14 @@ impl UserImpact {
                 windows().map(|window| window.last).max()?,
             ))
         };
-        let format_period = |(is_ongoing, first, last): (bool, LogTime, LogTime)| match is_ongoing {
-            true => format!("have failed since {}", first.time_of_day()),
-            false if last.seconds_since(first) < 2 => format!("failed at {}", first.time_of_day()),
-            false => format!("failed from {} to {}", first.time_of_day(), last.time_of_day()),
+        let format_period = |(is_ongoing, first, last): (bool, LogTime, LogTime)| {
+            if is_ongoing {
+                format!("have failed since {}", first.time_of_day())
+            } else if last.seconds_since(first) < 2 {
+                format!("failed at {}", first.time_of_day())
+            } else {
+                format!("failed from {} to {}", first.time_of_day(), last.time_of_day())
+            }
         };
         match (summarize(FailureEffect::PushesFail), summarize(FailureEffect::QueriesFail)) {
             (Some(push), Some(query))

@@ -263,7 +263,7 @@ fn strip_markup(text: &str) -> Cow<'_, str> {
     while let Some(quoted) = text.strip_prefix("> ") {
         text = quoted.trim_start();
     }
-    let text = text.trim_matches(['\u{2502}', '\u{2503}']).trim();
+    let text = text.trim_matches(['│', '┃']).trim();
     if text.starts_with("```") {
         return if text.contains(' ') { text } else { "" }.into();
     }
@@ -272,7 +272,7 @@ fn strip_markup(text: &str) -> Cow<'_, str> {
     if !item.starts_with('`') {
         return text.into();
     }
-    let pieces = Vec::from_iter(item.split('`').skip(1).step_by(2).filter(|piece| !piece.is_empty()));
+    let pieces: Vec<_> = item.split('`').skip(1).step_by(2).filter(|piece| !piece.is_empty()).collect();
     match pieces[..] {
         [piece] => piece.into(),
         _ => pieces.join(": ").into(),
@@ -281,8 +281,8 @@ fn strip_markup(text: &str) -> Cow<'_, str> {
 
 /// Straightens the quotes around values, which forums make curly.
 fn straighten_quotes(text: &str) -> Cow<'_, str> {
-    const CURLY_VALUE_START: &str = "=\u{201c}";
-    const CURLY_QUOTES: [char; 2] = ['\u{201c}', '\u{201d}'];
+    const CURLY_VALUE_START: &str = "=“";
+    const CURLY_QUOTES: [char; 2] = ['“', '”'];
 
     if !text.contains(CURLY_VALUE_START) {
         return text.into();
@@ -298,7 +298,7 @@ fn straighten_quotes(text: &str) -> Cow<'_, str> {
             after.trim().is_empty() || field.is_some_and(|field| after[1 + field.len()..].starts_with('='))
         };
         let end = value.match_indices(CURLY_QUOTES).find(is_closing).map_or((value.len(), ""), |end| end);
-        let inside = value[..end.0].replace("\\\u{201c}", "\u{201c}").replace("\\\u{201d}", "\u{201d}");
+        let inside = value[..end.0].replace("\\“", "“").replace("\\”", "”");
         out.push_str(&inside.replace(CURLY_QUOTES, "\\\""));
         out.push('"');
         rest = &value[end.0 + end.1.len()..];
@@ -467,12 +467,10 @@ mod tests {
 
     #[test]
     fn curly_quotes_are_read_as_quotes() {
-        let unwrapped = unwrap_line(
-            "level=error msg=\u{201c}x y\u{201d} err=\u{201c}Get \u{201c}http://a/b\u{201d}: no\u{201d}",
-        );
+        let unwrapped = unwrap_line("level=error msg=“x y” err=“Get “http://a/b”: no”");
         let fields = unwrapped.body.fields();
         assert_eq!((fields.msg.as_ref(), fields.get("err")), ("x y", Some("Get \"http://a/b\": no")));
-        for line in ["a=\u{201c}", "=\u{201c}x\u{201d}=\u{201c}"] {
+        for line in ["a=“", "=“x”=“"] {
             unwrap_line(line);
         }
     }

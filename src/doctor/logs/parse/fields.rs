@@ -115,15 +115,15 @@ pub(crate) fn cluster_label(line: &str) -> Option<String> {
 fn parse_level(word: &str) -> Level {
     let starts_with =
         |prefix: &str| word.get(..prefix.len()).is_some_and(|head| head.eq_ignore_ascii_case(prefix));
-    match () {
-        () if starts_with("warn") => Level::Warn,
-        () if ["err", "fatal", "crit", "panic", "emerg", "alert", "dpanic"]
-            .iter()
-            .any(|name| starts_with(name)) =>
-        {
-            Level::Error
-        }
-        () => Level::Info,
+    if starts_with("warn") {
+        Level::Warn
+    } else if ["err", "fatal", "crit", "panic", "emerg", "alert", "dpanic"]
+        .iter()
+        .any(|name| starts_with(name))
+    {
+        Level::Error
+    } else {
+        Level::Info
     }
 }
 
@@ -222,7 +222,7 @@ mod tests {
         ] {
             let fields = Fields::parse(line);
             assert_eq!((fields.level, fields.msg.as_ref()), (Level::Warn, "x \"y\""), "{line}");
-            assert_eq!(Vec::from_iter(fields.errors()), ["z"]);
+            assert_eq!(fields.errors().into_iter().collect::<Vec<_>>(), ["z"]);
             assert_eq!(fields.time, LogTime::parse("2026-11-22T10:15:37Z"));
             assert!(!fields.is_incomplete);
         }

@@ -171,7 +171,7 @@ mod tests {
             (203, ParseReason::Candidate),
             (205, ParseReason::Candidate),
         ];
-        assert_eq!(Vec::from_iter(parsed), numbers);
+        assert_eq!(parsed.into_iter().collect::<Vec<_>>(), numbers);
         for chunk in [1, 2, 3, 64, 1000, 70_000] {
             assert_eq!(split_lines(text.as_bytes(), chunk), expected, "chunks of {chunk}");
         }

@@ -45,10 +45,13 @@ pub(crate) fn find(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
             record(connection_failure(analysis, group), span);
         }
     }
-    let mut failures = Vec::from_iter(spans.into_iter().map(|(failure, spans)| {
-        let (first, last) = latest_period(spans);
-        RecentFailure { what: failure, first, last }
-    }));
+    let mut failures: Vec<_> = spans
+        .into_iter()
+        .map(|(failure, spans)| {
+            let (first, last) = latest_period(spans);
+            RecentFailure { what: failure, first, last }
+        })
+        .collect();
     failures.sort_by_key(|failure| std::cmp::Reverse(failure.last));
     failures.truncate(MAX_FAILURES);
     failures
@@ -67,12 +70,12 @@ fn connection_failure(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<L
             contains_any(&["failing healthcheck"]) && contains_any(&["DeadlineExceeded"]) && has_port(peer);
         return is_check_timeout.then(|| LoggedFailure::Unanswered(peer.to_owned()));
     };
-    match () {
-        () if contains_any(&["connection refused"]) => Some(LoggedFailure::Refused(address.to_owned())),
-        () if contains_any(&["i/o timeout", "no route to host"]) => {
-            Some(LoggedFailure::Unanswered(address.to_owned()))
-        }
-        () => None,
+    if contains_any(&["connection refused"]) {
+        Some(LoggedFailure::Refused(address.to_owned()))
+    } else if contains_any(&["i/o timeout", "no route to host"]) {
+        Some(LoggedFailure::Unanswered(address.to_owned()))
+    } else {
+        None
     }
 }
 
@@ -88,11 +91,12 @@ fn latest_period(mut spans: Vec<TimeRange>) -> TimeRange {
         return (None, None);
     }
     spans.sort_by_key(|(_, last)| std::cmp::Reverse(*last));
-    let extend = |(first, last): TimeRange, (other_first, other_last): TimeRange| match other_last
-        >= first.map(|first| first.plus_secs(-WINDOW_GAP_SECS))
-    {
-        true => (first.min(other_first), last),
-        false => (first, last),
+    let extend = |(first, last): TimeRange, (other_first, other_last): TimeRange| {
+        if other_last >= first.map(|first| first.plus_secs(-WINDOW_GAP_SECS)) {
+            (first.min(other_first), last)
+        } else {
+            (first, last)
+        }
     };
     spans.into_iter().reduce(extend).unwrap_or_default()
 }

@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::ranking::{self, RatedIncident};
 use super::{commands, failures, wording};
+use crate::doctor::finding::Urgency;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::merge::merge;
 use crate::doctor::logs::analysis::rating::{GroupRating, rate_group};
 use crate::doctor::logs::catalogue::{LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
 use crate::doctor::logs::model::{
-    EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines, Verdict,
+    EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines,
 };
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
@@ -32,7 +33,7 @@ const MAX_CAUSE_CHAIN: usize = 16;
 /// A report, and (group ID, entry, verdict) for each group.
 pub(crate) struct LogSummary {
     pub(crate) report: LogReport,
-    pub(crate) verdicts: Vec<(u32, u32, Verdict)>,
+    pub(crate) verdicts: Vec<(u32, u32, Urgency)>,
 }
 
 /// An incident that is still being assembled.
@@ -54,7 +55,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     merge(&mut analysis);
     analysis.totals.place.port =
         program::shared_http_port(analysis.processes.iter().filter_map(|process| process.program));
-    let ratings = Vec::from_iter(analysis.groups.all.iter().map(|group| rate_group(&analysis, group)));
+    let ratings: Vec<_> = analysis.groups.all.iter().map(|group| rate_group(&analysis, group)).collect();
     let (mut drafts, draft_by_group) = build_drafts(&analysis, &ratings);
     find_causes(&analysis, &mut drafts);
     let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft)| {
@@ -63,10 +64,9 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
             draft.and_then(|draft| drafts[draft].cause).filter(|_| group_rating.rating == Rating::Secondary);
         cause.map_or(group_rating.verdict(), |cause| drafts[cause].incident.verdict)
     });
-    let verdicts = Vec::from_iter(verdicts);
-    let consequences = Vec::from_iter(
-        drafts.iter().filter_map(|draft| Some((draft.cause?, draft.entry, draft.incident.count))),
-    );
+    let verdicts: Vec<_> = verdicts.into_iter().collect();
+    let consequences: Vec<_> =
+        drafts.iter().filter_map(|draft| Some((draft.cause?, draft.entry, draft.incident.count))).collect();
     for (cause, entry, count) in consequences {
         *drafts[cause].symptoms.entry(entry).or_default() += count;
     }
@@ -83,7 +83,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
         first.asks_rings = true;
     }
     incidents.iter_mut().for_each(|incident| commands::localize_commands(&analysis, incident));
-    let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Verdict, _)| {
+    let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Urgency, _)| {
         let entry = analysis.catalogue.canonical(group.key.entry as usize);
         let verdict = symptom_verdicts.get(&entry).map_or(verdict, |cause| verdict.min(*cause));
         (group.id, group.key.entry, verdict)
@@ -98,14 +98,14 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     let (unknown, unknown_others) = analysis.unknown.finish();
     let verdict = match incidents.iter().map(|incident| incident.verdict).max() {
         // A log with only harmless lines doesn't prove that the cluster is healthy.
-        Some(Verdict::Harmless) => Verdict::NothingFound,
+        Some(Urgency::Harmless) => Urgency::NothingFound,
         worst => worst.unwrap_or_default(),
     };
     // An unknown error isn't necessarily harmless.
     let has_errors = unknown.iter().any(|line| line.level == "error");
-    let verdict = if has_errors { verdict.max(Verdict::Look) } else { verdict };
+    let verdict = if has_errors { verdict.max(Urgency::Look) } else { verdict };
     let (headline, why) = wording::headline(verdict, &incidents, &unknown, totals.unknown);
-    let avoid = incidents.first().filter(|_| verdict == Verdict::Act).and_then(|first| first.avoid.clone());
+    let avoid = incidents.first().filter(|_| verdict == Urgency::Act).and_then(|first| first.avoid.clone());
     let report = LogReport {
         verdict,
         headline: headline.text,
@@ -167,7 +167,7 @@ impl IncidentDraft {
         let definition = &analysis.catalogue.entries[entry];
         let verdict = group_rating.verdict();
         let is_info = definition.level.starts_with("info") || definition.level.starts_with("debug");
-        let waits = verdict == Verdict::Wait && !definition.until.is_empty();
+        let waits = verdict == Urgency::Wait && !definition.until.is_empty();
         let incident = Incident {
             id: definition.id.clone(),
             verdict,
@@ -176,7 +176,7 @@ impl IncidentDraft {
             asks_rings: definition.asks_rings,
             fix: definition.fix.clone(),
             avoid: definition.avoid.clone(),
-            routine: verdict == Verdict::Harmless && is_info,
+            routine: verdict == Urgency::Harmless && is_info,
             links: definition.links.clone(),
             scenario: definition.scenario.clone(),
             versions: definition.versions.clone(),
@@ -235,9 +235,10 @@ impl IncidentDraft {
         };
         let same_peer =
             self.peers.keys().any(|peer| cause.peers.keys().any(|other| wording::same_peer(peer, other)));
-        let related = match self.peers.is_empty() || cause.peers.is_empty() {
-            true => self.pods.intersection(&cause.pods).next().is_some(),
-            false => same_peer,
+        let related = if self.peers.is_empty() || cause.peers.is_empty() {
+            self.pods.intersection(&cause.pods).next().is_some()
+        } else {
+            same_peer
         };
         urgent_enough && near && related
     }
@@ -262,7 +263,8 @@ fn find_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
             causes.max_by_key(|other| drafts[*other].incident.verdict)
         })
     };
-    let causes = Vec::from_iter(drafts.iter().enumerate().map(|(index, draft)| nearest_cause(index, draft)));
+    let causes: Vec<_> =
+        drafts.iter().enumerate().map(|(index, draft)| nearest_cause(index, draft)).collect();
     for index in 0..drafts.len() {
         let (mut root, mut steps) = (causes[index], 0);
         while let Some(next) = root.and_then(|root| causes[root])
@@ -305,8 +307,10 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
         all
     };
     let mut incident = draft.incident;
-    let (pods, mut peers) =
-        (draft.pods, Vec::from_iter(draft.peers.into_iter().map(|(name, count)| PeerCount { name, count })));
+    let (pods, mut peers) = (
+        draft.pods,
+        draft.peers.into_iter().map(|(name, count)| PeerCount { name, count }).collect::<Vec<_>>(),
+    );
     peers.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.name.cmp(&b.name)));
     incident.pods = pods.into_iter().collect();
     incident.happened = wording::describe_occurrence(&incident, &peers);
@@ -336,7 +340,7 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
             }
         }
     }
-    if incident.until.is_none() && incident.verdict == Verdict::Wait {
+    if incident.until.is_none() && incident.verdict == Urgency::Wait {
         incident.until =
             Some("2 minutes have passed. Then read the log again, with its new lines".to_owned());
     }

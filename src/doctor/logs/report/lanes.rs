@@ -54,7 +54,7 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
     }
     let mut snapshot = Snapshot { now: history.explored, ..Snapshot::default() };
     snapshot.zones.push("".into());
-    let mut names = Vec::from_iter(lane_indices);
+    let mut names: Vec<_> = lane_indices.into_iter().collect();
     names.sort_by_key(|(_, index)| *index);
     snapshot.nodes = names.into_iter().map(|(name, _)| Node::from_name(&name.into())).collect();
     Some((snapshot, history))
@@ -87,13 +87,13 @@ mod tests {
             event(140, LogEventKind::Start, "loki-0"),
         ];
         let (snapshot, history) = build_lanes(&events).unwrap();
-        assert_eq!(Vec::from_iter(snapshot.nodes.iter().map(|node| &*node.name)), ["loki-0", "loki-1"]);
+        assert_eq!(snapshot.nodes.iter().map(|node| &*node.name).collect::<Vec<_>>(), ["loki-0", "loki-1"]);
         let at = |seconds: u64| Instant::from_nanos(seconds * 1_000_000_000);
         let phases = [(at(0), Phase::Up), (at(30), Phase::Down), (at(40), Phase::Up)];
         assert_eq!(history.lanes[0].phases(), phases);
         assert_eq!(history.lanes[1].phases(), [(at(1), Phase::Up)]);
         assert_eq!(
-            Vec::from_iter(history.milestones.iter().map(|milestone| milestone.is_fault)),
+            history.milestones.iter().map(|milestone| milestone.is_fault).collect::<Vec<_>>(),
             [false, true, true, false]
         );
         assert_eq!(history.explored, at(40));
@@ -109,7 +109,7 @@ mod tests {
     #[test]
     fn no_timeline_for_too_few_events_or_too_many_pods() {
         assert!(build_lanes(&[event(1, LogEventKind::Up, "a")]).is_none());
-        let many = Vec::from_iter((0..100).map(|n| event(n, LogEventKind::Up, &format!("loki-{n}"))));
+        let many: Vec<_> = (0..100).map(|n| event(n, LogEventKind::Up, &format!("loki-{n}"))).collect();
         assert!(build_lanes(&many).is_none());
     }
 }

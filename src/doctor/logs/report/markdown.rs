@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 
 use crate::base::markdown::{escape, inline_code};
 use crate::base::text::capitalize;
-use crate::doctor::logs::model::{Incident, LogReport, RelatedLines, Verdict};
+use crate::doctor::finding::Urgency;
+use crate::doctor::logs::model::{Incident, LogReport, RelatedLines};
 
 /// Only the latest events of the timeline are shown.
 const MAX_TIMELINE_EVENTS: usize = 40;
@@ -80,7 +81,7 @@ fn write_incident(out: &mut String, incident: &Incident) {
         let _ = writeln!(out, "- **Wait until:** {}", escape(until));
     }
     for (name, text) in [("Check", &incident.check), ("Do", &incident.advice())] {
-        if incident.verdict > Verdict::Harmless && !text.is_empty() {
+        if incident.verdict > Urgency::Harmless && !text.is_empty() {
             let _ = writeln!(out, "- **{name}:** {}", escape(text));
         }
     }
@@ -93,7 +94,7 @@ fn write_incident(out: &mut String, incident: &Incident) {
             );
         }
     }
-    if !incident.links.is_empty() && incident.verdict > Verdict::Harmless {
+    if !incident.links.is_empty() && incident.verdict > Urgency::Harmless {
         let _ = writeln!(out, "- **Threads:** {}", incident.links.join(" "));
     }
     for evidence in &incident.evidence {

@@ -73,7 +73,7 @@ pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
         start.rsplit_once(' ').map_or(start, |(words, _)| words).trim_end_matches(TRAILING_PUNCTUATION);
     let rest = key_parts.iter().map(|(from, to)| &text[*from..*to]);
     let parts = std::iter::once(start).chain(rest).filter(|part| !part.is_empty());
-    let joined = Vec::from_iter(parts).join(" \u{2026} ");
+    let joined = parts.into_iter().collect::<Vec<_>>().join(" … ");
     truncate(&joined, joined.len())
 }
 
@@ -91,7 +91,7 @@ fn find_key_parts(text: &str) -> Vec<(usize, usize)> {
         .rfind(": ")
         .map(|offset| (offset + 2, text.len()))
         .filter(|(from, to)| to - from <= MAX_PART_BYTES);
-    let mut ranges = Vec::from_iter(marked.chain(innermost));
+    let mut ranges: Vec<_> = marked.chain(innermost).collect();
     ranges.sort_unstable();
     let mut merged = Vec::<(usize, usize)>::new();
     for (from, to) in ranges {
@@ -110,7 +110,7 @@ fn find_key_parts(text: &str) -> Vec<(usize, usize)> {
 pub(crate) fn without_long_quote(quote: &str, text: &str) -> Option<String> {
     const MAX_HEADLINE_QUOTE_CHARS: usize = 60;
     quote.chars().nth(MAX_HEADLINE_QUOTE_CHARS)?;
-    let marked = text.split_once(&format!(": \u{201c}{quote}\u{201d}"));
+    let marked = text.split_once(&format!(": “{quote}”"));
     let (before, after) = marked.or_else(|| text.split_once(&format!(": {quote}")))?;
     Some(format!("{before}{after}"))
 }
@@ -158,8 +158,8 @@ mod tests {
     #[test]
     fn a_text_without_key_parts_is_only_truncated() {
         assert_eq!(shorten(" a\tb ", 10), "a b");
-        assert_eq!(shorten(&"ab ".repeat(10), 5), "ab ab\u{2026}");
-        for text in ["\u{e9}".repeat(900), format!("{}: ", "\u{e9} ".repeat(900)), "user: ".repeat(900)] {
+        assert_eq!(shorten(&"ab ".repeat(10), 5), "ab ab…");
+        for text in ["é".repeat(900), format!("{}: ", "é ".repeat(900)), "user: ".repeat(900)] {
             assert!(shorten(&text, 200).chars().count() <= 420, "{text}");
         }
     }
@@ -169,7 +169,7 @@ mod tests {
         let long = "limit exceeded, ".repeat(8);
         for (text, brief) in [
             (format!("Refused: {long} (loki-0)."), Some("Refused (loki-0).")),
-            (format!("One line is strange: \u{201c}{long}\u{201d}."), Some("One line is strange.")),
+            (format!("One line is strange: “{long}”."), Some("One line is strange.")),
             ("Nothing of it.".to_owned(), None),
         ] {
             assert_eq!(without_long_quote(&long, &text).as_deref(), brief, "{text}");

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::quote::{is_about_limit, shorten, with_tenant};
 use super::rejections;
 use crate::base::text::{capitalize, format_short_list};
+use crate::doctor::finding::Urgency;
 use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
 use crate::doctor::logs::analysis::{LogAnalysis, addresses};
 use crate::doctor::logs::catalogue::{
@@ -13,7 +14,7 @@ use crate::doctor::logs::catalogue::{
 };
 use crate::doctor::logs::cause;
 use crate::doctor::logs::cause::{Cause, UserImpact};
-use crate::doctor::logs::model::{ConfigClue, Incident, RelatedLines, Verdict};
+use crate::doctor::logs::model::{ConfigClue, Incident, RelatedLines};
 use crate::doctor::logs::parse::fields::Fields;
 use crate::doctor::logs::parse::kubernetes_events;
 
@@ -56,7 +57,7 @@ struct RankedIncident {
 pub(crate) fn rank(
     analysis: &LogAnalysis<'_>,
     rated: Vec<RatedIncident>,
-) -> (Vec<Incident>, BTreeMap<usize, Verdict>) {
+) -> (Vec<Incident>, BTreeMap<usize, Urgency>) {
     let entries = &analysis.catalogue.entries;
     let recognised = rated.into_iter().map(|RatedIncident { mut incident, rule }| {
         let entry = analysis.catalogue.index(&incident.id);
@@ -68,12 +69,12 @@ pub(crate) fn rank(
         let weight = entry.map_or(MIN_CAUSE_WEIGHT, |entry| entries[entry].weight);
         RankedIncident { incident, entry, weight, template: None }
     });
-    let mut recognised = Vec::from_iter(recognised);
+    let mut recognised: Vec<_> = recognised.into_iter().collect();
     let has_better_message = |cause: &Cause| {
         recognised.iter().any(|item| {
             let is_symptom = item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
             let same_pod = item.incident.pods.iter().any(|pod| cause.incident.pods.contains(pod));
-            let outweighs = item.incident.verdict == Verdict::Act && item.weight >= cause.template.weight;
+            let outweighs = item.incident.verdict == Urgency::Act && item.weight >= cause.template.weight;
             outweighs && !is_symptom && (same_pod || item.incident.pods == analysis.totals.files)
         })
     };
@@ -92,7 +93,7 @@ pub(crate) fn rank(
             (Reverse(incident.verdict), incident.routine, item.weight < MIN_CAUSE_WEIGHT, is_symptom(item));
         (urgency, Reverse(item.weight), incident.first.is_none(), incident.first, item.entry)
     };
-    let mut causes = Vec::from_iter(causes);
+    let mut causes: Vec<_> = causes.into_iter().collect();
     causes.sort_by_key(sort_key);
     recognised.sort_by_key(sort_key);
     let mut symptom_verdicts = BTreeMap::new();
@@ -109,7 +110,7 @@ pub(crate) fn rank(
         }
     }
     top_level.sort_by_key(sort_key);
-    let mut incidents = Vec::from_iter(top_level.into_iter().map(|item| item.incident));
+    let mut incidents: Vec<_> = top_level.into_iter().map(|item| item.incident).collect();
     if let Some(first) = incidents.first_mut().filter(|first| !first.told && !first.routine) {
         let is_request = |id: &str| {
             let effect = analysis.catalogue.index(id).and_then(|entry| analysis.catalogue.effect(entry));
@@ -152,8 +153,9 @@ fn add_details(
         let lines = incident.evidence.iter().map(|line| Fields::parse(&line.text));
         let first_word =
             |line: Fields<'_>| line.msg.split_whitespace().find(|word| *word != "|").map(str::to_owned);
-        let names = BTreeSet::from_iter(lines.filter_map(first_word).filter(|name| !name.ends_with(':')));
-        (!names.is_empty()).then(|| format_short_list(&Vec::from_iter(names), MAX_NAMED_MEMBERS))
+        let names: BTreeSet<_> = lines.filter_map(first_word).filter(|name| !name.ends_with(':')).collect();
+        (!names.is_empty())
+            .then(|| format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMED_MEMBERS))
     };
     let quoted = || {
         match entry.quote.first().map(String::as_str) {
@@ -169,7 +171,7 @@ fn add_details(
         let text = text.or_else(|| (!line.is_structured).then_some(&*line.msg))?;
         Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &line))
     };
-    if entry.by_error && incident.verdict > Verdict::Harmless {
+    if entry.by_error && incident.verdict > Urgency::Harmless {
         return explain_by_error(analysis, incident, rule);
     }
     let mut title_is_sentence = false;
@@ -184,14 +186,14 @@ fn add_details(
     };
     let detail = match entry.mark {
         _ if peer_detail.is_some() => peer_detail,
-        _ if !entry.quote.is_empty() && incident.verdict > Verdict::Harmless => quoted(),
+        _ if !entry.quote.is_empty() && incident.verdict > Urgency::Harmless => quoted(),
         _ if entry.from == KUBERNETES_SOURCE => pods_of_events(incident),
         Some(LifecycleMark::Crashed) => reason().filter(|reason| {
             let reason = reason.to_lowercase();
             !entry.patterns.iter().any(|pattern| pattern.to_lowercase().contains(&reason))
         }),
-        _ if is_about_peer && incident.verdict > Verdict::Harmless && !incident.peers.is_empty() => {
-            let names = Vec::from_iter(incident.peers.iter().map(|peer| peer.name.as_str()));
+        _ if is_about_peer && incident.verdict > Urgency::Harmless && !incident.peers.is_empty() => {
+            let names: Vec<_> = incident.peers.iter().map(|peer| peer.name.as_str()).collect();
             let names = format_short_list(&names, 2);
             // A number alone could be a count.
             Some(match (entry.peer.first().map(String::as_str), incident.peers.len()) {
@@ -214,8 +216,8 @@ fn add_details(
     incident.clue = rejections::divided_rate_limit(&detail).map(ConfigClue::SharedLimit);
     if incident.clue.is_some() {
         incident.why.push_str(
-            " The limit isn\u{2019}t a round number, so it\u{2019}s a share: with ingestion_rate_strategy: global, which is \
-             Loki\u{2019}s default, the distributors divide ingestion_rate_mb among themselves.",
+            " The limit isn’t a round number, so it’s a share: with ingestion_rate_strategy: global, which is \
+             Loki’s default, the distributors divide ingestion_rate_mb among themselves.",
         );
     }
     incident.add_quote(detail);
@@ -245,7 +247,7 @@ fn insert_pod_name(analysis: &LogAnalysis<'_>, incident: &mut Incident) {
 /// Lists the pods that the incident's Kubernetes events are about.
 fn pods_of_events(incident: &Incident) -> Option<String> {
     let events = incident.evidence.iter().filter_map(|line| kubernetes_events::parse(&line.text));
-    let pods = Vec::from_iter(BTreeSet::from_iter(events.map(|event| event.pod)));
+    let pods: Vec<_> = events.map(|event| event.pod).collect::<BTreeSet<_>>().into_iter().collect();
     (!pods.is_empty()).then(|| format_short_list(&pods, MAX_NAMED_MEMBERS))
 }
 
@@ -277,7 +279,7 @@ fn reason_phrase<'a>(analysis: &LogAnalysis<'a>, incident: &Incident) -> Option<
     let related = incident.reasons.iter().chain(&incident.symptoms);
     let entries = related.filter_map(|related| analysis.catalogue.index(&related.id));
     let reasons = entries.map(|entry| &analysis.catalogue.entries[entry]);
-    let reasons = reasons.filter(|entry| !entry.as_reason.is_empty() && incident.verdict == Verdict::Act);
+    let reasons = reasons.filter(|entry| !entry.as_reason.is_empty() && incident.verdict == Urgency::Act);
     reasons.max_by_key(|entry| entry.weight).map(|entry| entry.as_reason.as_str())
 }
 
@@ -300,9 +302,11 @@ fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Opti
     // for indirect probes.
     let max_count =
         counts.values().copied().max().filter(|_| counts.len() > MAX_NAMED_MEMBERS).unwrap_or_default();
-    let names = Vec::from_iter(
-        counts.into_iter().filter(|(_, count)| count * NOISE_RATIO >= max_count).map(|(name, _)| name),
-    );
+    let names: Vec<_> = counts
+        .into_iter()
+        .filter(|(_, count)| count * NOISE_RATIO >= max_count)
+        .map(|(name, _)| name)
+        .collect();
     (1..=MAX_NAMED_MEMBERS).contains(&names.len()).then(|| format_short_list(&names, MAX_NAMED_MEMBERS))
 }
 
@@ -364,7 +368,7 @@ fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: O
 /// Whether `item` follows from `cause`.
 fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> bool {
     let (cause_incident, candidate) = (&cause.incident, &item.incident);
-    if candidate.verdict <= Verdict::Harmless {
+    if candidate.verdict <= Urgency::Harmless {
         return false;
     }
     let in_time = cause_incident
@@ -373,14 +377,14 @@ fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> 
         .is_none_or(|(first, last)| last >= first.plus_secs(-CAUSE_LAG_SECS));
     if cause_incident.told {
         let is_transient = |template: &cause::CauseTemplate| {
-            candidate.verdict < Verdict::Act && template.is_transient(&candidate.id)
+            candidate.verdict < Urgency::Act && template.is_transient(&candidate.id)
         };
         let is_listed =
             cause.template.is_some_and(|template| template.explains(&candidate.id) || is_transient(template));
         return in_time && is_symptom || is_listed;
     }
     // A known message explains the symptoms of the same pods.
-    let is_cause = cause_incident.verdict == Verdict::Act
+    let is_cause = cause_incident.verdict == Urgency::Act
         && cause.weight >= MIN_CAUSE_WEIGHT
         && cause.entry != item.entry;
     let same_pods = candidate.pods.iter().all(|pod| cause_incident.pods.contains(pod));

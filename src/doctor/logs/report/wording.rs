@@ -5,9 +5,9 @@ use std::time::Duration;
 use super::quote::without_long_quote;
 use crate::base::go::duration;
 use crate::base::text::{format_short_list, join_sentences};
-use crate::doctor::finding::Headline;
+use crate::doctor::finding::{Headline, Urgency};
 use crate::doctor::logs::analysis::process::host;
-use crate::doctor::logs::model::{Incident, PeerCount, UnknownLine, Verdict};
+use crate::doctor::logs::model::{Incident, PeerCount, UnknownLine};
 use crate::doctor::logs::timestamp::LogTime;
 
 /// Further names in a sentence are only counted.
@@ -17,7 +17,7 @@ const MAX_LISTED_NAMES: usize = 3;
 pub(crate) const EARLIER_PREFIX: &str = "Earlier: ";
 
 /// Added if a log shows no problems.
-const NO_PROOF_NOTE: &str = "Logs don\u{2019}t show everything, so this doesn\u{2019}t prove that the cluster is healthy. Check \
+const NO_PROOF_NOTE: &str = "Logs don’t show everything, so this doesn’t prove that the cluster is healthy. Check \
                         that /ring on each pod lists all your ingesters as ACTIVE.";
 
 /// Describes which pods logged an incident, how often, about which peers, and when.
@@ -25,10 +25,13 @@ pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> S
     let about = match peers {
         [] => String::new(),
         peers => {
-            let names = Vec::from_iter(peers.iter().map(|peer| match peers.len() {
-                1 => peer.name.clone(),
-                _ => format!("{} ({}×)", peer.name, peer.count),
-            }));
+            let names: Vec<_> = peers
+                .iter()
+                .map(|peer| match peers.len() {
+                    1 => peer.name.clone(),
+                    _ => format!("{} ({}×)", peer.name, peer.count),
+                })
+                .collect();
             format!(" about {}", list_names(&names))
         }
     };
@@ -42,13 +45,13 @@ pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> S
 
 /// Returns the headline and the explanation for a whole report.
 pub(crate) fn headline(
-    verdict: Verdict,
+    verdict: Urgency,
     incidents: &[Incident],
     unknown: &[UnknownLine],
     unknown_count: u64,
 ) -> (Headline, String) {
     let errors = describe_unknown_errors(unknown);
-    let first = incidents.first().filter(|first| first.verdict > Verdict::Harmless || errors.is_none());
+    let first = incidents.first().filter(|first| first.verdict > Urgency::Harmless || errors.is_none());
     let Some(first) = first else {
         let text = no_match_headline(incidents, errors, unknown_count);
         let error = unknown.iter().find(|line| line.level == "error").map_or("", |line| line.text.as_str());
@@ -58,43 +61,44 @@ pub(crate) fn headline(
         );
     };
     let others = incidents.iter().skip(1).filter(|other| other.verdict == verdict && !other.routine);
-    let others = Vec::from_iter(others.map(|other| other.title.as_str()));
+    let others: Vec<_> = others.map(|other| other.title.as_str()).collect();
     let also = match &others[..] {
         [] => String::new(),
-        _ if verdict < Verdict::Look => String::new(),
+        _ if verdict < Urgency::Look => String::new(),
         [title] => format!("Also: {title}."),
         [title, rest @ ..] => format!("Also: {title}; and {} more.", rest.len()),
     };
     let also = match errors {
-        Some(errors) if verdict < Verdict::Act => join_sentences([&*also, &errors]),
+        Some(errors) if verdict < Urgency::Act => join_sentences([&*also, &errors]),
         _ => also,
     };
     let pods = Some(list_names(&first.pods)).filter(|_| !first.names_pod && !first.pods.is_empty());
     let at = first.first.map(|at| format!("{} UTC", at.time_of_day()));
-    let origin = Vec::from_iter(pods.into_iter().chain(at)).join(", ");
+    let origin = pods.into_iter().chain(at).collect::<Vec<_>>().join(", ");
     let origin = if origin.is_empty() { origin } else { format!(" ({origin})") };
     let consequence =
         if first.consequence.is_empty() { String::new() } else { format!("; {}", first.consequence) };
     let result = match verdict {
         _ if first.told => Headline::new(format!("{}{consequence}.", first.title), &also),
-        Verdict::NothingFound if first.routine => {
+        Urgency::NothingFound if first.routine => {
             "No known problems. Ringside recognised only routine lines.".into()
         }
-        Verdict::NothingFound => {
+        Urgency::NothingFound => {
             Headline::new("No lasting problem.", &format!("{}{origin}{consequence}.", first.title))
         }
         _ => Headline::new(format!("{}{origin}{consequence}.", first.title), &also),
     };
-    let result = match first.told || verdict > Verdict::NothingFound {
-        true => with_brief(result, &format!("{}{consequence}.", first.title), &first.quote),
-        false => result,
+    let result = if first.told || verdict > Urgency::NothingFound {
+        with_brief(result, &format!("{}{consequence}.", first.title), &first.quote)
+    } else {
+        result
     };
     let why = match verdict {
-        Verdict::Wait => {
+        Urgency::Wait => {
             format!("{} Wait until {}.", first.why, first.until.as_deref().unwrap_or("these lines stop"))
         }
         // The advice is left out, because it is always shown separately.
-        Verdict::Look | Verdict::Act => first.why.clone(),
+        Urgency::Look | Urgency::Act => first.why.clone(),
         _ => format!("{NO_PROOF_NOTE}{}", unknown_lines_note(unknown_count)),
     };
     (result, why)
@@ -114,9 +118,9 @@ fn describe_unknown_errors(unknown: &[UnknownLine]) -> Option<String> {
     let most_frequent = errors().next()?;
     let count = errors().map(|line| line.count).sum::<u64>();
     Some(match count {
-        1 => format!("1 error line is unknown: \u{201c}{}\u{201d}.", most_frequent.text),
+        1 => format!("1 error line is unknown: “{}”.", most_frequent.text),
         _ => format!(
-            "{count} error lines are unknown. The most frequent one, logged {}: \u{201c}{}\u{201d}.",
+            "{count} error lines are unknown. The most frequent one, logged {}: “{}”.",
             format_times(most_frequent.count),
             most_frequent.text
         ),
@@ -127,10 +131,9 @@ fn no_match_headline(incidents: &[Incident], errors: Option<String>, unknown_cou
     match errors {
         Some(errors) => errors,
         None if incidents.is_empty() && unknown_count > 0 => {
-            "There are no known messages about Loki\u{2019}s rings or memberlist, only unknown warnings."
-                .to_owned()
+            "There are no known messages about Loki’s rings or memberlist, only unknown warnings.".to_owned()
         }
-        None => "There are no known messages about Loki\u{2019}s rings or memberlist.".to_owned(),
+        None => "There are no known messages about Loki’s rings or memberlist.".to_owned(),
     }
 }
 
@@ -155,9 +158,9 @@ fn no_match_explanation(incidents: &[Incident], unknown_count: u64) -> String {
 fn unknown_lines_note(count: u64) -> String {
     match count {
         0 => String::new(),
-        1 => " 1 line at warn or error is unknown. It\u{2019}s listed, not interpreted.".to_owned(),
+        1 => " 1 line at warn or error is unknown. It’s listed, not interpreted.".to_owned(),
         count => {
-            format!(" {count} lines at warn or error are unknown. They\u{2019}re listed, not interpreted.")
+            format!(" {count} lines at warn or error are unknown. They’re listed, not interpreted.")
         }
     }
 }

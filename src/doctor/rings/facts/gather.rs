@@ -201,7 +201,7 @@ pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence
 /// Adds the state of each source at the end of a recording.
 pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result<(), RecordingError> {
     let recorded = recording::parse(text, heartbeat_gap(RingAssumptions::default().ring.heartbeat_timeout))?;
-    let sources = Vec::from_iter(recorded.into_iter().map(Source::from));
+    let sources: Vec<_> = recorded.into_iter().map(Source::from).collect();
     // Pages without a timestamp are valid at any time.
     let end = sources.iter().filter_map(|source| source.history.last_poll_at()).max();
     let end = end.unwrap_or(WallTime::from_unix_secs(0));
@@ -403,7 +403,7 @@ mod tests {
                 let pages = process.answer.as_ref().unwrap();
                 (pages.ring.is_some(), pages.memberlist.is_some(), process.readiness.is_some())
             };
-            Vec::from_iter(processes.iter().map(page_kinds))
+            processes.iter().map(page_kinds).collect::<Vec<_>>()
         };
         assert_eq!(group_pages(&[ring, members, ready]), [(true, true, true)]);
         assert_eq!(group_pages(&[ring, members, ring]), [(true, true, false), (true, false, false)]);
@@ -424,7 +424,7 @@ mod tests {
                 Ok(_) => (process.name, "ring".to_owned()),
                 Err(reason) => (process.name, reason),
             };
-            Vec::from_iter(processes.into_iter().map(summarize))
+            processes.into_iter().map(summarize).collect::<Vec<_>>()
         };
         let ring = "{\"shards\":[{\"id\":\"a\",\"state\":\"ACTIVE\",\"tokens\":[1]}],\"now\":\"2026-11-22T10:11:36Z\"}";
         let refused = "Error from server (ServiceUnavailable): error trying to reach service: dial tcp 10.0.0.2:3100: \
@@ -432,7 +432,7 @@ mod tests {
         let unknown = "Error from server (NotFound): pods \"c\" not found";
         let forbidden = "Error from server (Forbidden): pods \"d\" is forbidden";
         let results = parse_output(&[("a", ring), ("b", refused), ("c", unknown), ("d", forbidden)]);
-        let names = Vec::from_iter(results.iter().map(|(name, reason)| (&**name, &**reason)));
+        let names: Vec<_> = results.iter().map(|(name, reason)| (&**name, &**reason)).collect();
         let reason = "dial tcp 10.0.0.2:3100: connect: connection refused";
         assert_eq!(names, [("a", "ring"), ("b", reason), ("c", NOT_FOUND)]);
         assert_eq!(parse_output(&[("c", unknown)]), [], "another namespace has no such pod either");
@@ -474,7 +474,7 @@ mod tests {
             add_source(&mut processes, source(host, ring));
         }
         let others = |process: &ProcessEvidence| process.answer.as_ref().unwrap().others.len();
-        assert_eq!(Vec::from_iter(processes.iter().map(others)), [1, 0, 1]);
+        assert_eq!(processes.iter().map(others).collect::<Vec<_>>(), [1, 0, 1]);
     }
 
     #[test]

@@ -49,10 +49,12 @@ impl ConnectionFailure {
     fn from_error(error: &str) -> Self {
         let error = error.to_lowercase();
         let contains_any = |needles: &[&str]| needles.iter().any(|needle| error.contains(needle));
-        match () {
-            () if contains_any(&["refused"]) => Self::Refused,
-            () if contains_any(&["504", "timeout", "timed out", "deadline"]) => Self::TimedOut,
-            () => Self::Unknown,
+        if contains_any(&["refused"]) {
+            Self::Refused
+        } else if contains_any(&["504", "timeout", "timed out", "deadline"]) {
+            Self::TimedOut
+        } else {
+            Self::Unknown
         }
     }
 }
@@ -187,10 +189,13 @@ pub(crate) fn collect_evidence(
             }
         }
     }
-    let addresses = Vec::from_iter(by_id.values().map(|instance| {
-        let addr = instance.addrs.first().cloned().unwrap_or_default();
-        (Arc::clone(&instance.id), addr)
-    }));
+    let addresses: Vec<_> = by_id
+        .values()
+        .map(|instance| {
+            let addr = instance.addrs.first().cloned().unwrap_or_default();
+            (Arc::clone(&instance.id), addr)
+        })
+        .collect();
     for process in processes {
         let own_id = instance_of(process, addresses.iter().map(|(id, addr)| (id, &**addr)));
         let Some(instance) = own_id.and_then(|id| by_id.get_mut(&id)) else { continue };
@@ -258,11 +263,12 @@ fn apply_log_evidence(
         let has_recovered = last
             .zip(log_failures.now)
             .is_some_and(|(last, now)| last_alive_at > last + TOLERANCE_SECS && now - last > grace_secs);
-        match !responded_without_time
+        if !responded_without_time
             && first.map_or(!instance.responds, |first| last_alive_at <= first + TOLERANCE_SECS)
         {
-            true => instance.signs.push(DownSign::PortClosed(is_refused)),
-            false => instance.is_cut_off = !has_recovered,
+            instance.signs.push(DownSign::PortClosed(is_refused))
+        } else {
+            instance.is_cut_off = !has_recovered
         }
     }
     let timeout = assumptions.ring.heartbeat_timeout.as_secs() as i64;
@@ -296,7 +302,7 @@ fn is_missing_from_memberlist(processes: &[ProcessEvidence], instance: &Instance
             (None, None) => None,
         }
     };
-    let votes = Vec::from_iter(processes.iter().filter_map(|process| lacks_instance(process.pages()?)));
+    let votes: Vec<_> = processes.iter().filter_map(|process| lacks_instance(process.pages()?)).collect();
     !votes.is_empty() && votes.iter().all(|is_missing| *is_missing)
 }
 
@@ -347,9 +353,9 @@ fn stale_heartbeat_sign(
         None => skews.iter().any(|skew| matches!(skew.isolation, Isolation::Possible | Isolation::Confirmed)),
     };
     let reliable = views.iter().zip(cutoffs).filter(|(view, _)| !is_unreliable(view));
-    let ages = Vec::from_iter(
-        reliable.filter_map(|(view, cutoff)| Some((view.heartbeat_age(&instance.id)?, view, cutoff))),
-    );
+    let ages: Vec<_> = reliable
+        .filter_map(|(view, cutoff)| Some((view.heartbeat_age(&instance.id)?, view, cutoff)))
+        .collect();
     let age = Duration::from_secs(ages.iter().map(|(age, ..)| *age).min()?.max(0) as u64);
     let is_unhealthy = |(age, view, cutoff): &(i64, &ProcessView<'_>, &Option<i64>)| {
         view.marks_unhealthy(&instance.id, assumptions.ring.heartbeat_timeout)

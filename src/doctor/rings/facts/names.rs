@@ -47,7 +47,7 @@ impl PodNames {
     /// A sentence that maps addresses to pods, for a text that only has addresses: `10.0.0.2:9095 is loki-2.`
     pub(crate) fn explain<'p>(&self, addresses: impl Iterator<Item = &'p str>) -> String {
         let clauses = addresses.filter_map(|address| Some(format!("{address} is {}", self.pod_at(address)?)));
-        let clauses = Vec::from_iter(clauses);
+        let clauses: Vec<_> = clauses.into_iter().collect();
         if clauses.is_empty() { String::new() } else { format!("{}.", format_names(&clauses)) }
     }
 }

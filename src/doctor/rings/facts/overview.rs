@@ -102,12 +102,12 @@ impl<'w> ClusterEvidence<'w> {
             !has_ready || is_ready(view) || size(view) > max_ready_size && knows_all(view)
         };
         let has_current_view = self.views.iter().any(|view| is_relevant(view) && !self.is_lagging(view));
-        let all_outcomes = Vec::from_iter(self.views.iter().map(|view| (view, outcome_for(view))));
+        let all_outcomes: Vec<_> = self.views.iter().map(|view| (view, outcome_for(view))).collect();
         let relevant = all_outcomes
             .iter()
             .filter(|(view, _)| is_relevant(view) && !(has_current_view && self.is_lagging(view)));
-        let outcomes =
-            Vec::from_iter(relevant.map(|(view, own)| (*view, with_queriers(view, *own, &all_outcomes))));
+        let outcomes: Vec<_> =
+            relevant.map(|(view, own)| (*view, with_queriers(view, *own, &all_outcomes))).collect();
         let [pushes, queries] = split_by_role(&outcomes);
         let (_, push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
         let (_, query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
@@ -121,7 +121,7 @@ impl<'w> ClusterEvidence<'w> {
             outcome,
             push_processes: names_with_outcome(&pushes, gets_traffic, |other| other.push == outcome.push),
             query_processes: names_with_outcome(&queries, gets_traffic, |other| other.query == outcome.query),
-            failing_queriers: BTreeSet::from_iter(failing_queriers.map(|(view, _)| view.name.as_str())),
+            failing_queriers: failing_queriers.map(|(view, _)| view.name.as_str()).collect(),
         })
     }
 
@@ -230,10 +230,10 @@ fn split_by_role<'v, 'w>(
     outcomes: &[(&'v ProcessView<'w>, RequestOutcome)],
 ) -> [Vec<(&'v ProcessView<'w>, RequestOutcome)>; 2] {
     let with_role = |has_role: fn(&ProcessView<'_>) -> bool| {
-        Vec::from_iter(outcomes.iter().filter(|(view, _)| has_role(view)).copied())
+        outcomes.iter().filter(|(view, _)| has_role(view)).copied().collect::<Vec<_>>()
     };
     let best = |service: fn(&RequestOutcome) -> Availability| {
-        Vec::from_iter(outcomes.iter().max_by_key(|(_, outcome)| service(outcome)).copied())
+        outcomes.iter().max_by_key(|(_, outcome)| service(outcome)).copied().into_iter().collect::<Vec<_>>()
     };
     match (with_role(|view| view.takes_pushes), with_role(|view| view.takes_queries)) {
         (pushes, queries) if pushes.is_empty() && queries.is_empty() => {
@@ -253,10 +253,7 @@ fn names_with_outcome<'v>(
 ) -> Vec<&'v str> {
     let serving = outcomes.iter().filter(|(view, _)| gets_traffic(view));
     let (matching, others) = serving.partition::<Vec<_>, _>(|(_, outcome)| is_match(outcome));
-    match others.is_empty() {
-        true => Vec::new(),
-        false => matching.iter().map(|(view, _)| view.name.as_str()).collect(),
-    }
+    if others.is_empty() { Vec::new() } else { matching.iter().map(|(view, _)| view.name.as_str()).collect() }
 }
 
 /// The worst outcome of requests through any process, and the processes that have it.
@@ -294,9 +291,12 @@ impl WorstOutcome<'_> {
             _ if are_already_named => "queries that run on them".to_owned(),
             _ => format!("queries that run on {query_names}"),
         };
-        let both = |pushes: String| match self.outcome.failing_share >= 1.0 {
-            true => format!("{pushes}, and so do {queries}"),
-            false => format!("{pushes}, and {queries} fail"),
+        let both = |pushes: String| {
+            if self.outcome.failing_share >= 1.0 {
+                format!("{pushes}, and so do {queries}")
+            } else {
+                format!("{pushes}, and {queries} fail")
+            }
         };
         match (pushes, self.outcome.query == Availability::Fails) {
             (Some(pushes), true) => both(pushes),
@@ -328,13 +328,15 @@ fn state_label(lost: &[&InstanceEvidence]) -> &'static str {
             || instance.signs.contains(&DownSign::Stopping)
             || has_closed_port(instance)
     };
-    match lost.iter().all(is_confirmed) {
-        // With no other sign, the process may be running behind a closed port.
-        true if lost.iter().all(|instance| has_closed_port(instance) && instance.signs.len() == 1) => {
+    if lost.iter().all(is_confirmed) {
+        if lost.iter().all(|instance| has_closed_port(instance) && instance.signs.len() == 1) {
+            // With no other sign, the process may be running behind a closed port.
             "unreachable"
+        } else {
+            "down"
         }
-        true => "down",
-        false => "UNHEALTHY",
+    } else {
+        "UNHEALTHY"
     }
 }
 
@@ -344,10 +346,14 @@ pub fn process_states(
     processes: &[ProcessEvidence],
     assumptions: &RingAssumptions,
 ) -> BTreeMap<Arc<str>, ProcessState> {
-    let state_of = |instance: &InstanceEvidence| match () {
-        () if instance.is_down() => ProcessState::Down,
-        () if instance.may_be_down() => ProcessState::Unknown,
-        () => ProcessState::Up,
+    let state_of = |instance: &InstanceEvidence| {
+        if instance.is_down() {
+            ProcessState::Down
+        } else if instance.may_be_down() {
+            ProcessState::Unknown
+        } else {
+            ProcessState::Up
+        }
     };
     ClusterEvidence::new(processes, assumptions, None)
         .instance
@@ -381,7 +387,7 @@ mod tests {
                 let outcome = RequestOutcome { push: services[push], failing_share: refused, query };
                 let _ = writeln!(table, "\npushes {:?} ({refused}), queries {query:?}", services[push]);
                 for [pushing, querying, late] in process_sets {
-                    let late = BTreeSet::from_iter(late.iter().copied());
+                    let late: BTreeSet<_> = late.iter().copied().collect();
                     let worst = WorstOutcome {
                         outcome,
                         push_processes: pushing.to_vec(),

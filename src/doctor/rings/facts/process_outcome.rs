@@ -51,7 +51,7 @@ pub(crate) fn after_forgetting(
             let matches_index = |index: u32| {
                 instances.iter().any(|instance| instance.id == *ring.id(index) && predicate(instance))
             };
-            Vec::from_iter((0..ring.instances().len() as u32).map(matches_index))
+            (0..ring.instances().len() as u32).map(matches_index).collect::<Vec<_>>()
         };
         let (down, flushing) = (mask(&is_down), mask(&InstanceEvidence::is_stopping));
         let current = evaluate(&ring, view, |index| !down[index as usize]);
@@ -106,7 +106,7 @@ fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool 
         };
         is_joining && instances.iter().any(is_active_elsewhere)
     });
-    let has_joined = Vec::from_iter(has_joined);
+    let has_joined: Vec<_> = has_joined.into_iter().collect();
     for (entry, _) in desc.ingesters.values_mut().zip(&has_joined).filter(|(_, joined)| **joined) {
         entry.state = InstanceState::Active;
     }
@@ -119,7 +119,7 @@ fn ring_as_seen_by(view: &ProcessView<'_>, config: &RingConfig, desc: &Desc) -> 
     let mut desc = desc.clone();
     let unhealthy =
         desc.ingesters.keys().map(|id| view.unhealthy_after(id, config.heartbeat_timeout).is_some());
-    let unhealthy = Vec::from_iter(unhealthy);
+    let unhealthy: Vec<_> = unhealthy.into_iter().collect();
     for (entry, is_unhealthy) in desc.ingesters.values_mut().zip(unhealthy) {
         entry.timestamp = if is_unhealthy { 0 } else { view.now.unix_secs() };
     }

@@ -53,7 +53,7 @@ pub(crate) fn impact_of_loss(name: &str) -> Option<(bool, &'static str)> {
         _ if has_segment(name, &["cache", "memcached"]) => {
             Some((false, "Queries are slower without it, but nothing fails."))
         }
-        _ => Some((false, "Pushes and queries don\u{2019}t need it.")),
+        _ => Some((false, "Pushes and queries don’t need it.")),
     }
 }
 

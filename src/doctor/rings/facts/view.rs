@@ -67,8 +67,8 @@ pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_
         let now = page.now.or(pages.at)?;
         Some((process, page, now))
     });
-    let with_ring = Vec::from_iter(with_ring);
-    let entries = Vec::from_iter(with_ring.iter().flat_map(|(_, page, _)| page.desc.ingesters.iter()));
+    let with_ring: Vec<_> = with_ring.into_iter().collect();
+    let entries: Vec<_> = with_ring.iter().flat_map(|(_, page, _)| page.desc.ingesters.iter()).collect();
     let find_own_id =
         |process: &ProcessEvidence| instance_of(process, entries.iter().map(|(id, desc)| (*id, &*desc.addr)));
     let views = with_ring.iter().map(|(process, page, now)| {

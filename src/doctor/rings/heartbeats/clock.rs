@@ -45,13 +45,13 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
     for view in views {
         let now = view.now.unix_secs();
         let others = view.page.desc.ingesters.iter().filter(|(id, _)| Some(*id) != view.own_id.as_ref());
-        let ahead = Vec::from_iter(others.map(|(id, desc)| (id, desc.timestamp - now)));
+        let ahead: Vec<_> = others.map(|(id, desc)| (id, desc.timestamp - now)).collect();
         let future = ahead.iter().filter(|(_, seconds)| *seconds > MAX_NORMAL_SKEW_SECS);
         // An instance that died long ago doesn't agree with any clock.
         let agreeing = ahead
             .iter()
             .filter(|(_, seconds)| (-MAX_HEARTBEAT_AGE_SECS..=MAX_NORMAL_SKEW_SECS).contains(seconds));
-        let agreeing = Vec::from_iter(agreeing.map(|(id, _)| *id));
+        let agreeing: Vec<_> = agreeing.map(|(id, _)| *id).collect();
         // If the source of a page is unknown, attribute it to the only instance whose heartbeat agrees with
         // the page's clock.
         let reader = match (&view.own_id, &agreeing[..]) {
@@ -89,7 +89,7 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
             ClockSkew { id, seconds, isolation: Isolation::Connected }
         })
     };
-    let mut skews = Vec::from_iter(votes.into_iter().filter_map(to_skew));
+    let mut skews: Vec<_> = votes.into_iter().filter_map(to_skew).collect();
     if let ([view], true) = (views, skews.is_empty()) {
         skews.extend(isolated_or_ahead(processes, view));
     }
@@ -103,7 +103,7 @@ fn detect_clock_ahead(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Opti
     let own = view.own_id.as_ref().filter(|_| views.len() > 2)?;
     let ahead = offset_from_median(views, own).filter(|ahead| *ahead > MAX_HEARTBEAT_AGE_SECS)?;
     let others = view.page.desc.ingesters.keys().filter(|id| *id != own);
-    let ages = Vec::from_iter(others.filter_map(|id| view.heartbeat_age(id)));
+    let ages: Vec<_> = others.filter_map(|id| view.heartbeat_age(id)).collect();
     let do_ages_match = ages.len() > 1
         && ages.iter().all(|age| (ahead - MAX_NORMAL_SKEW_SECS..ahead + HEARTBEAT_SPREAD_SECS).contains(age));
     do_ages_match.then(|| (Arc::clone(own), ahead))
@@ -134,7 +134,7 @@ fn offset_from_median(views: &[ProcessView<'_>], id: &Arc<str>) -> Option<i64> {
 fn other_clocks(views: &[ProcessView<'_>], id: &Arc<str>, own_view: &ProcessView<'_>) -> Vec<i64> {
     let others =
         views.iter().filter(|view| view.own_id.as_ref() != Some(id)).map(|view| view.now.unix_secs());
-    let mut others = Vec::from_iter(others.chain(local_clock(views, own_view)));
+    let mut others: Vec<_> = others.chain(local_clock(views, own_view)).collect();
     others.sort_unstable();
     others
 }

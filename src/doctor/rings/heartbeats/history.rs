@@ -32,7 +32,7 @@ const TRANSIENT_STATES: [(InstanceState, &str, u64, &str); 3] = [
         InstanceState::Pending,
         "long-pending",
         60,
-        "An ingester is PENDING for a second or two after its start. If it stays PENDING, it found no tokens or can\u{2019}t write to \
+        "An ingester is PENDING for a second or two after its start. If it stays PENDING, it found no tokens or can’t write to \
          the ring.",
     ),
     (
@@ -114,9 +114,8 @@ fn alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Fin
 fn frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let server_time = frame.server_now?;
     let earlier = history.frames().rev().skip_while(|other| other.at > frame.at);
-    let fetch_times = Vec::from_iter(
-        earlier.take_while(|other| other.server_now == Some(server_time)).map(|other| other.at),
-    );
+    let fetch_times: Vec<_> =
+        earlier.take_while(|other| other.server_now == Some(server_time)).map(|other| other.at).collect();
     let lasted = frame.at.since(*fetch_times.last()?)?;
     (fetch_times.len() >= MIN_FROZEN_RESPONSES && lasted >= Duration::from_secs(10)).then(|| {
         Finding::new(
@@ -143,8 +142,8 @@ fn skew_from_local_clock(name: &str, frame: &RingFrame) -> Option<Finding> {
     let finding = Finding::new(
         "clock-here",
         Verdict::Healthy,
-        format!("The clock of {name} is {offset_text} {direction} this machine\u{2019}s."),
-        "One of the two is wrong. If it is the process\u{2019}s clock, it may see running ingesters as UNHEALTHY, or dead ones as \
+        format!("The clock of {name} is {offset_text} {direction} this machine’s."),
+        "One of the two is wrong. If it is the process’s clock, it may see running ingesters as UNHEALTHY, or dead ones as \
          ACTIVE.",
         fetch_all_rings_step(),
     );
@@ -171,7 +170,7 @@ fn stuck_in_state(
         };
         (lasted > Duration::from_secs(max_secs)).then_some((lasted, &*entry.id))
     });
-    let mut stuck = Vec::from_iter(stuck);
+    let mut stuck: Vec<_> = stuck.into_iter().collect();
     stuck.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
     let (longest, id) = *stuck.first()?;
     let ids = format_names(stuck.iter().map(|(_, id)| *id));
@@ -219,7 +218,7 @@ fn flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     // If the reader's timeout is too short, that is reported instead.
     let premature = premature_timeouts(history, frame);
     let flaps = |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
-    let ids = Vec::from_iter(counts.into_iter().filter(flaps).map(|(id, _)| id));
+    let ids: Vec<_> = counts.into_iter().filter(flaps).map(|(id, _)| id).collect();
     let id = *ids.first()?;
     let keep = if ids.len() == 1 { "keeps" } else { "keep" };
     let finding = Finding::new(
@@ -314,8 +313,8 @@ mod tests {
     #[test]
     fn repeatedly_unhealthy_instance_is_flapping() {
         let states = ["ACTIVE", "UNHEALTHY", "ACTIVE", "UNHEALTHY", "ACTIVE"];
-        let pages =
-            Vec::from_iter(states.iter().zip(0..).map(|(state, i)| (100 + i * 60, 100 + i * 60, *state, 1)));
+        let pages: Vec<_> =
+            states.iter().zip(0..).map(|(state, i)| (100 + i * 60, 100 + i * 60, *state, 1)).collect();
         assert_eq!(finding_keys(&history_of(&pages))[0], "flapping");
         assert_eq!(finding_keys(&history_of(&pages[..4])), [""; 0]);
     }

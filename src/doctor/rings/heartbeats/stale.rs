@@ -31,7 +31,7 @@ fn two_clocks_differ(first_id: &str, second_id: &str, offset_text: &str, is_harm
         if is_harmful { Verdict::Act } else { Verdict::Harmless },
         format!("The clocks of {first_id} and {second_id} are {offset_text} apart."),
         format!(
-            "With only 2 clocks, it\u{2019}s unclear which one is wrong. The one that is ahead marks the other ingester UNHEALTHY {offset_text} \
+            "With only 2 clocks, it’s unclear which one is wrong. The one that is ahead marks the other ingester UNHEALTHY {offset_text} \
              too early. Compare the time on both nodes with that of a third machine, and fix NTP on the wrong one."
         ),
         fetch_all_rings_step(),
@@ -51,13 +51,13 @@ impl ClusterEvidence<'_> {
         let ambiguity = match alone {
             Isolation::Connected => None,
             Isolation::Possible => {
-                Some(("clock", "Either its clock is ahead, or it\u{2019}s cut off, or all others are down."))
+                Some(("clock", "Either its clock is ahead, or it’s cut off, or all others are down."))
             }
             Isolation::HeartbeatsMissing => Some((
                 "clock",
-                "Either its clock is ahead, or the heartbeats of the others aren\u{2019}t reaching it.",
+                "Either its clock is ahead, or the heartbeats of the others aren’t reaching it.",
             )),
-            Isolation::Confirmed => Some(("alone", "Either it\u{2019}s cut off, or all others are down.")),
+            Isolation::Confirmed => Some(("alone", "Either it’s cut off, or all others are down.")),
         };
         let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
         let is_harmful = seconds.abs() * 2 >= timeout;
@@ -71,20 +71,21 @@ impl ClusterEvidence<'_> {
                 .map_or(*seconds, |age| age.max(*seconds));
             let silence_text = duration::format(Duration::from_secs(silent_secs.unsigned_abs()));
             let has_own_page = self.views.iter().any(|view| view.own_id.as_ref() == Some(id));
-            let headline = match has_own_page {
-                true => Headline::new(
-                    format!("{id} hasn\u{2019}t heard from any other ingester for {silence_text}."),
+            let headline = if has_own_page {
+                Headline::new(
+                    format!("{id} hasn’t heard from any other ingester for {silence_text}."),
                     explanation,
-                ),
-                false => Headline::new(
+                )
+            } else {
+                Headline::new(
                     format!("Only {id} has sent a heartbeat in the last {silence_text}."),
                     if are_heartbeats_missing {
                         explanation
                     } else {
-                        "If this is its own page, either its clock is ahead, or it\u{2019}s cut off. Otherwise all others are \
+                        "If this is its own page, either its clock is ahead, or it’s cut off. Otherwise all others are \
                          down."
                     },
-                ),
+                )
             };
             let reader = if has_own_page { &**id } else { "The process that shows this ring" };
             return Finding::new(
@@ -97,7 +98,7 @@ impl ClusterEvidence<'_> {
                 fetch_all_rings_step(),
             )
             .with_instances([id])
-            .with_warning("Don\u{2019}t restart pods or remove ring entries until you know whether the others are running.");
+            .with_warning("Don’t restart pods or remove ring entries until you know whether the others are running.");
         }
         let is_gone = self.instance.iter().any(|instance| instance.id == *id && instance.is_down());
         let others = self.instances_where(|instance| {
@@ -113,7 +114,7 @@ impl ClusterEvidence<'_> {
         });
         let impact = match (exceeds_timeout, is_unready) {
             (true, true) => {
-                format!("{id} sees the others as UNHEALTHY, so it isn\u{2019}t ready and gets no pushes.")
+                format!("{id} sees the others as UNHEALTHY, so it isn’t ready and gets no pushes.")
             }
             (true, false) => format!("{id} sees the others as UNHEALTHY. Pushes through it fail."),
             (false, _) => {
@@ -123,21 +124,26 @@ impl ClusterEvidence<'_> {
             }
         };
         let stale_entry_note = format!(
-            "its entry shows as ACTIVE for {offset_text} longer than usual, and can\u{2019}t be forgotten before that."
+            "its entry shows as ACTIVE for {offset_text} longer than usual, and can’t be forgotten before that."
         );
-        let (direction, consequence) = match *seconds > 0 {
-            true if is_gone => (
-                "ahead",
-                format!("{id} is down, but its last heartbeat is in the future: {stale_entry_note}"),
-            ),
-            true => ("ahead", format!("{impact} If it crashes, {stale_entry_note}")),
-            false => (
+        let (direction, consequence) = if *seconds > 0 {
+            if is_gone {
+                (
+                    "ahead",
+                    format!("{id} is down, but its last heartbeat is in the future: {stale_entry_note}"),
+                )
+            } else {
+                ("ahead", format!("{impact} If it crashes, {stale_entry_note}"))
+            }
+        } else {
+            (
                 "behind",
-                match exceeds_timeout {
-                    true => format!("The others see {id} as UNHEALTHY, although it is running."),
-                    false => format!("The others mark {id} UNHEALTHY {offset_text} too early."),
+                if exceeds_timeout {
+                    format!("The others see {id} as UNHEALTHY, although it is running.")
+                } else {
+                    format!("The others mark {id} UNHEALTHY {offset_text} too early.")
                 } + " After a restart it may not get back into the ring.",
-            ),
+            )
         };
         let scheduler_note = if *seconds > AUTO_FORGET_TIMEOUTS * timeout {
             format!(
@@ -168,9 +174,10 @@ impl ClusterEvidence<'_> {
             },
         )
         .with_instances([id])
-        .with_warning(match is_gone {
-            true => "Fix its clock before you start it again.",
-            false => "Leave its entry in the ring, and don\u{2019}t restart it.",
+        .with_warning(if is_gone {
+            "Fix its clock before you start it again."
+        } else {
+            "Leave its entry in the ring, and don’t restart it."
         })
     }
 
@@ -273,23 +280,21 @@ impl ClusterEvidence<'_> {
         };
         let explanation = match (never_sent, is_written) {
             (true, _) => {
-                "None has arrived since the ingester registered: either its heartbeat_period is 0, or it\u{2019}s longer than \
+                "None has arrived since the ingester registered: either its heartbeat_period is 0, or it’s longer than \
                  the heartbeat_timeout."
             }
             (false, true) => {
-                "The ingester sends heartbeats, but gossip doesn\u{2019}t deliver them to the others. Check port 7946."
+                "The ingester sends heartbeats, but gossip doesn’t deliver them to the others. Check port 7946."
             }
             (false, false) => {
-                "The ingester hasn\u{2019}t sent a heartbeat lately. Either its heartbeat_period is too long for the \
+                "The ingester hasn’t sent a heartbeat lately. Either its heartbeat_period is too long for the \
                  heartbeat_timeout, or it was paused, is short of CPU or has only just started."
             }
         };
-        let store_hint = match are_all_expired || affected.len() > 1 && affected.len() == self.instance.len()
-        {
-            true => {
-                "All ingesters are affected, so check whether the store of the ring (Consul, etcd) is up."
-            }
-            false => "",
+        let store_hint = if are_all_expired || affected.len() > 1 && affected.len() == self.instance.len() {
+            "All ingesters are affected, so check whether the store of the ring (Consul, etcd) is up."
+        } else {
+            ""
         };
         let next_step = self.blocked_gossip_port().map_or_else(
             || {
@@ -343,8 +348,8 @@ impl ClusterEvidence<'_> {
         let first = hanging.first()?;
         let ids = format_names(&hanging);
         let (it, is_hung, is_lost, is_blocked) = match hanging.len() {
-            1 => ("it", "it is hung", "its node is down", "it can\u{2019}t be reached from here"),
-            _ => ("them", "they are hung", "their nodes are down", "they can\u{2019}t be reached from here"),
+            1 => ("it", "it is hung", "its node is down", "it can’t be reached from here"),
+            _ => ("them", "they are hung", "their nodes are down", "they can’t be reached from here"),
         };
         let worst = self.worst_outcome(|view| {
             process_outcome::if_down(
@@ -355,18 +360,17 @@ impl ClusterEvidence<'_> {
             )
         })?;
         let do_pushes_fail = worst.outcome.push == Availability::Fails || self.log_failures.pushes_fail;
-        let push_note = match do_pushes_fail {
-            true => String::new(),
-            false => format!("Pushes don\u{2019}t wait for {it}. "),
-        };
+        let push_note =
+            if do_pushes_fail { String::new() } else { format!("Pushes don’t wait for {it}. ") };
         let remaining = self.time_until_unhealthy(first);
         let expiry_note = remaining.map_or(String::new(), |remaining| {
             format!(" The ring marks {} UNHEALTHY in {remaining}.", first.id)
         });
         // Without further evidence, the connection from here may be the problem.
-        let reasons = match hanging.iter().all(|instance| instance.is_down()) {
-            true => format!("either {is_hung}, or {is_lost}"),
-            false => format!("either {is_hung}, or {is_lost}, or {is_blocked}"),
+        let reasons = if hanging.iter().all(|instance| instance.is_down()) {
+            format!("either {is_hung}, or {is_lost}")
+        } else {
+            format!("either {is_hung}, or {is_lost}, or {is_blocked}")
         };
         let finding = Finding::new(
             "hanging",

@@ -18,18 +18,18 @@ impl ClusterEvidence<'_> {
             let is_ready = matches!(view.process.readiness, None | Some(Readiness::Ready));
             view.own_id.is_none() && is_ready && is_named_like_ingester(&view.name)
         });
-        let unlisted = Vec::from_iter(unlisted.map(|view| view.name.as_str()));
+        let unlisted: Vec<_> = unlisted.map(|view| view.name.as_str()).collect();
         let first_name = unlisted.first()?;
         let are_running = match unlisted.len() {
-            1 => "is running but isn\u{2019}t in the ring",
-            _ => "are running but aren\u{2019}t in the ring",
+            1 => "is running but isn’t in the ring",
+            _ => "are running but aren’t in the ring",
         };
         let finding = Finding::new(
             "unlisted",
             Verdict::CantTell,
             format!("{} {are_running}.", format_names(&unlisted)),
-            "That\u{2019}s normal for a minute or two after a start. Otherwise a pod may have joined with the instance_id of \
-             another one. Then the two overwrite each other\u{2019}s entry, and queries miss logs.",
+            "That’s normal for a minute or two after a start. Otherwise a pod may have joined with the instance_id of \
+             another one. Then the two overwrite each other’s entry, and queries miss logs.",
             NextStep::with_command(
                 format!("See the name under which {first_name} joined"),
                 format!("kubectl -n loki logs {} | grep 'instance='", shell_safe_name(first_name)),
@@ -41,27 +41,27 @@ impl ClusterEvidence<'_> {
     /// Reports processes that neither respond nor have a ring entry. They were shut down for good, or fail
     /// before they join.
     pub(crate) fn down_and_unregistered(&self) -> Option<Finding> {
-        let addresses = Vec::from_iter(
-            self.instance
-                .iter()
-                .flat_map(|instance| instance.addrs.iter().map(move |addr| (&instance.id, &**addr))),
-        );
+        let addresses: Vec<_> = self
+            .instance
+            .iter()
+            .flat_map(|instance| instance.addrs.iter().map(move |addr| (&instance.id, &**addr)))
+            .collect();
         let is_down_ring_member =
             |process: &&ProcessEvidence| process.is_unresponsive() && role::runs_loki(&process.name);
         let unresponsive = self.processes.iter().filter(is_down_ring_member);
         let absent = unresponsive.filter(|process| instance_of(process, addresses.iter().copied()).is_none());
         let names = PodNames::new(self);
-        let absent = Vec::from_iter(absent.map(|process| (names.resolve(&process.name), process.pod())));
+        let absent: Vec<_> = absent.map(|process| (names.resolve(&process.name), process.pod())).collect();
         let (first_name, pod) = absent.first()?;
         let ids = || absent.iter().map(|(name, _)| *name);
         let (are_absent, explanation) = match absent.len() {
             1 => (
-                "isn\u{2019}t responding and isn\u{2019}t in any ring",
+                "isn’t responding and isn’t in any ring",
                 "Either it crashed and its entry was forgotten, or it fails before it joins. Its own log says why. If you \
                  removed the pod on purpose, this is normal.",
             ),
             _ => (
-                "aren\u{2019}t responding and aren\u{2019}t in any ring",
+                "aren’t responding and aren’t in any ring",
                 "Either they crashed and their entries were forgotten, or they fail before they join. Their own logs say why. If \
                  you removed the pods on purpose, this is normal.",
             ),

@@ -30,7 +30,7 @@ impl ClusterEvidence<'_> {
                 .iter()
                 .any(|instance| Some(&instance.id) == view.own_id.as_ref() && !self.is_rejoining(instance))
         };
-        let mismatches = Vec::from_iter(self.views.iter().filter(is_settled).filter_map(find_mismatch));
+        let mismatches: Vec<_> = self.views.iter().filter(is_settled).filter_map(find_mismatch).collect();
         let (id, advertised, actual) = mismatches.first()?;
         let has_wrong_address =
             |instance: &InstanceEvidence| mismatches.iter().any(|(id, ..)| *id == instance.id);
@@ -48,7 +48,7 @@ impl ClusterEvidence<'_> {
             Verdict::Act,
             Headline::new(
                 format!("{ids} {has} the address {advertised} in the ring."),
-                &format!("If {it} can\u{2019}t be reached there, {}.", worst.describe()),
+                &format!("If {it} can’t be reached there, {}.", worst.describe()),
             ),
             format!(
                 "Pushes and queries go to that address.{responded_at} Loki takes it from ingester.lifecycler.address, otherwise from the \

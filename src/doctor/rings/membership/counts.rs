@@ -20,7 +20,7 @@ pub(crate) fn diagnose_without_rings(
     if let Some(finding) = processes.iter().find_map(|process| too_few_ingesters(process, assumptions)) {
         return Some(finding);
     }
-    let unresponsive = Vec::from_iter(processes.iter().filter(|process| process.is_unresponsive()));
+    let unresponsive: Vec<_> = processes.iter().filter(|process| process.is_unresponsive()).collect();
     let unresponsive_ids = || unresponsive.iter().map(|process| process.name.as_str());
     let not_responding =
         || format!("{} {}.", format_names(unresponsive_ids()), not_responding_text(unresponsive.len()));
@@ -43,7 +43,7 @@ pub(crate) fn diagnose_without_rings(
             "silence",
             verdict,
             Headline::new(not_responding(), consequence),
-            format!("Either {they_are} down, or {they} can\u{2019}t be reached from here.{error_note}"),
+            format!("Either {they_are} down, or {they} can’t be reached from here.{error_note}"),
             NextStep::with_command(
                 format!("See whether {they_are} running"),
                 "kubectl -n loki get pods -o wide",
@@ -60,22 +60,24 @@ pub(crate) fn diagnose_without_rings(
         1 => format!("{} sees no other process in memberlist.", process.name),
         _ => format!("{count} processes are in memberlist."),
     };
-    let consequence = match is_quorum_lost {
-        true => format!(
+    let consequence = if is_quorum_lost {
+        format!(
             "{} If {}, {}.",
             not_responding(),
             if unresponsive.len() == 1 { "it is an ingester" } else { "they are ingesters" },
             describe_failures(true, count < query_quorum(count + unresponsive.len(), factor))
-        ),
-        false => "No ring page yet.".to_owned(),
+        )
+    } else {
+        "No ring page yet.".to_owned()
     };
-    let mut sizes = Vec::from_iter(&largest.sizes);
+    let mut sizes: Vec<_> = largest.sizes.iter().collect();
     sizes.sort_by_key(|(_, size)| Reverse(**size));
-    let sizes =
-        Vec::from_iter(sizes.iter().map(|(key, size)| format!("{key} ({})", format_bytes(**size as usize))));
-    let keys = match sizes.is_empty() {
-        true => String::new(),
-        false => format!("Keys in memberlist: {}.", format_short_list(&sizes, 4)),
+    let sizes: Vec<_> =
+        sizes.iter().map(|(key, size)| format!("{key} ({})", format_bytes(**size as usize))).collect();
+    let keys = if sizes.is_empty() {
+        String::new()
+    } else {
+        format!("Keys in memberlist: {}.", format_short_list(&sizes, 4))
     };
     let explanation = format!(
         "Memberlist still lists a process for half a minute after it died, and not every process is in a ring. With replication \
@@ -105,37 +107,39 @@ fn too_few_ingesters(process: &ProcessEvidence, assumptions: &RingAssumptions) -
     let readable = active + count(&["LEAVING", "PENDING"]);
     let total = readable + unhealthy + count(&["JOINING"]);
     // With zone awareness, all unhealthy ingesters may be in one zone.
-    let do_queries_fail = match assumptions.ring.zone_awareness_enabled {
-        true => readable == 0,
-        false => readable < query_quorum(total, factor),
+    let do_queries_fail = if assumptions.ring.zone_awareness_enabled {
+        readable == 0
+    } else {
+        readable < query_quorum(total, factor)
     };
-    let consequence = match () {
-        () if total == 0 => return None,
-        () if active < needed => format!("{}.", capitalize(describe_failures(true, do_queries_fail))),
-        () if do_queries_fail => {
-            "If zone awareness is off, queries fail, and so do pushes to some streams.".to_owned()
-        }
-        () => return None,
+    let consequence = if total == 0 {
+        return None;
+    } else if active < needed {
+        format!("{}.", capitalize(describe_failures(true, do_queries_fail)))
+    } else if do_queries_fail {
+        "If zone awareness is off, queries fail, and so do pushes to some streams.".to_owned()
+    } else {
+        return None;
     };
-    let headline = match active == total && active < needed {
-        true => [
+    let headline = if active == total && active < needed {
+        [
             format!("{} sees only {}.", process.name, plain_plural(total, "ingester")),
             format!(
                 "Replication factor {factor} needs {needed}, so {}.",
                 describe_failures(true, do_queries_fail)
             ),
-        ],
-        false if total == 1 => {
-            [format!("The only ingester isn\u{2019}t ACTIVE, according to {}.", process.name), consequence]
-        }
-        false => [
+        ]
+    } else if total == 1 {
+        [format!("The only ingester isn’t ACTIVE, according to {}.", process.name), consequence]
+    } else {
+        [
             format!(
                 "{active} of {total} ingesters {} ACTIVE, according to {}.",
                 is_or_are(active),
                 process.name
             ),
             consequence,
-        ],
+        ]
     };
     Some(Finding::new(
         "counted",
@@ -157,16 +161,15 @@ fn has_no_memberlist(process: &ProcessEvidence) -> bool {
 
 /// Used when there is no ring page.
 pub(crate) fn find(processes: &[ProcessEvidence]) -> Option<Finding> {
-    let matching = Vec::from_iter(processes.iter().filter(|process| has_no_memberlist(process)));
+    let matching: Vec<_> = processes.iter().filter(|process| has_no_memberlist(process)).collect();
     let first = matching.first()?;
-    let (do_not, their) =
-        if matching.len() == 1 { ("doesn\u{2019}t", "its") } else { ("don\u{2019}t", "their") };
+    let (do_not, their) = if matching.len() == 1 { ("doesn’t", "its") } else { ("don’t", "their") };
     let names = format_names(matching.iter().map(|process| &process.name));
     Some(Finding::new(
         "no-memberlist",
         Verdict::CantTell,
         format!("{names} {do_not} use memberlist: {their} rings are in memory, in Consul or in etcd."),
-        "kvstore.store on /config says which. Rings in memory only work for a single process: several wouldn\u{2019}t see each other.",
+        "kvstore.store on /config says which. Rings in memory only work for a single process: several wouldn’t see each other.",
         NextStep::with_command("Ask the same process for its ring", fetch_ring_command(Some(first))),
     ))
 }

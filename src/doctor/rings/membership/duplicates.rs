@@ -14,8 +14,8 @@ pub(crate) const DUPLICATE_ID_KEY: &str = "duplicate-id";
 
 /// The finding for two processes that write the same ring entry.
 pub(crate) fn duplicate_id_finding<'a>(id: &str, addrs: impl IntoIterator<Item = &'a str>) -> Finding {
-    let addrs = BTreeSet::from_iter(addrs);
-    let hosts = BTreeSet::from_iter(addrs.iter().map(|addr| host_of(addr)));
+    let addrs: BTreeSet<_> = addrs.into_iter().collect();
+    let hosts: BTreeSet<_> = addrs.iter().map(|addr| host_of(addr)).collect();
     // Two processes on one machine only differ in their ports.
     let locations = if hosts.len() < addrs.len() { addrs } else { hosts };
     Finding::new(
@@ -23,11 +23,11 @@ pub(crate) fn duplicate_id_finding<'a>(id: &str, addrs: impl IntoIterator<Item =
         Verdict::Act,
         format!("2 processes use the name {id}: {}.", format_names(locations)),
         format!(
-            "They overwrite each other\u{2019}s entry in the ring, so each push and query reaches only one of them, and queries miss \
+            "They overwrite each other’s entry in the ring, so each push and query reaches only one of them, and queries miss \
              logs. One of the addresses belongs to the pod {id}. Give the other process its own \
              ingester.lifecycler.instance_id. The default is the hostname."
         ),
-        NextStep::with_command("Find out which one doesn\u{2019}t belong here", "kubectl get pods -A -o wide | grep -i loki"),
+        NextStep::with_command("Find out which one doesn’t belong here", "kubectl get pods -A -o wide | grep -i loki"),
     )
     .with_instances([id])
 }
@@ -37,7 +37,7 @@ impl ClusterEvidence<'_> {
     pub(crate) fn duplicate_instance_id(&self) -> Option<Finding> {
         let hosts = |id: &Arc<str>| {
             let own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(id));
-            BTreeSet::from_iter(own_views.filter_map(|view| machine_ip(view.process.host.as_deref()?)))
+            own_views.filter_map(|view| machine_ip(view.process.host.as_deref()?)).collect::<BTreeSet<_>>()
         };
         let hosts_by_id = self.instance.iter().map(|instance| (&instance.id, hosts(&instance.id)));
         let duplicate = hosts_by_id
@@ -102,8 +102,8 @@ impl ClusterEvidence<'_> {
             addrs.entry(&member.name).or_default().insert(&member.addr);
         }
         let responding = self.processes.iter().filter(|process| process.pages().is_some());
-        let responding_hosts =
-            BTreeSet::from_iter(responding.filter_map(|process| machine_ip(process.host.as_deref()?)));
+        let responding_hosts: BTreeSet<_> =
+            responding.filter_map(|process| machine_ip(process.host.as_deref()?)).collect();
         // After a restart, no process responds at the old address.
         let (name, addrs) = addrs
             .into_iter()

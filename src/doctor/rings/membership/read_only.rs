@@ -10,7 +10,7 @@ use crate::dskit::lifecycle::RingKind;
 /// Names the read-only instances of a ring and explains the effect.
 pub(crate) fn find(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Option<Finding> {
     let read_only = page.desc.ingesters.iter().filter(|(_, desc)| desc.read_only);
-    let read_only = Vec::from_iter(read_only);
+    let read_only: Vec<_> = read_only.into_iter().collect();
     let oldest = read_only.iter().map(|(_, desc)| desc.read_only_updated_timestamp).min()?;
     let since = (oldest > 0).then(|| WallTime::from_unix_secs(oldest));
     let age = since.and_then(|since| now.since(since));
@@ -22,7 +22,7 @@ pub(crate) fn find(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Op
     let explanation = match kind {
         Some(RingKind::Ingester) => {
             "For ingesters that changes nothing. A read-only instance gets no new tenants where each tenant uses only some instances, \
-             but Loki\u{2019}s tenants use all ingesters."
+             but Loki’s tenants use all ingesters."
         }
         _ => "It gets no new tenants, but continues to serve those it has.",
     };

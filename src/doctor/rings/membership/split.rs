@@ -112,9 +112,8 @@ impl ClusterEvidence<'_> {
             ),
             _ => {
                 let (shared, alone) = sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
-                let mut clauses = Vec::from_iter(
-                    shared.iter().take(MAX_NAMES).map(|side| format!("{} share one", names(side))),
-                );
+                let mut clauses: Vec<_> =
+                    shared.iter().take(MAX_NAMES).map(|side| format!("{} share one", names(side))).collect();
                 if shared.len() > MAX_NAMES {
                     clauses.push(format!("{} more are shared", shared.len() - MAX_NAMES));
                 }
@@ -132,42 +131,41 @@ impl ClusterEvidence<'_> {
                 view.name
             ),
             None if let Some((id, _)) = &blocked_port => format!(
-                "The log shows that gossip can\u{2019}t reach {id} on port {GOSSIP_PORT}. Check network policies, firewalls and the service \
+                "The log shows that gossip can’t reach {id} on port {GOSSIP_PORT}. Check network policies, firewalls and the service \
                  mesh."
             ),
-            None if has_new_process => format!("If they don\u{2019}t, {GOSSIP_CHECKLIST}"),
+            None if has_new_process => format!("If they don’t, {GOSSIP_CHECKLIST}"),
             None => capitalize(GOSSIP_CHECKLIST),
         };
         let consequence = "Each side only finds logs that were pushed to it.";
-        let (verdict, step_text, explanation) = match has_new_process {
-            true => (
+        let (verdict, step_text, explanation) = if has_new_process {
+            (
                 Verdict::Wait,
                 "If it lasts longer than a minute, see whether all pods have the same cluster_label",
                 format!(
                     "They started a moment ago and may find each other within a minute. {reason} {consequence}"
                 ),
-            ),
-            false => {
-                let smaller = Vec::from_iter(others.iter().flatten().copied());
-                let restart = match (self.tolerates_restarts(largest_side), &smaller[..]) {
-                    (true, _) if others.len() == 1 => "restart the pods in the smaller ring".to_owned(),
-                    (true, _) => "restart the pods in the smaller rings".to_owned(),
-                    (false, [only]) => format!("restart {}. Pushes fail until it is back", only.name),
-                    (false, views) => {
-                        // List every name, because the reader has to restart each pod.
-                        let pod_names = Vec::from_iter(views.iter().map(|view| &view.name));
-                        format!(
-                            "restart {}, one at a time. Pushes fail while one restarts",
-                            format_list(&pod_names)
-                        )
-                    }
-                };
-                let explanation = format!(
-                    "The rings can\u{2019}t reach each other. {reason} {consequence} The rings don\u{2019}t merge again by themselves \
+            )
+        } else {
+            let smaller: Vec<_> = others.iter().flatten().copied().collect();
+            let restart = match (self.tolerates_restarts(largest_side), &smaller[..]) {
+                (true, _) if others.len() == 1 => "restart the pods in the smaller ring".to_owned(),
+                (true, _) => "restart the pods in the smaller rings".to_owned(),
+                (false, [only]) => format!("restart {}. Pushes fail until it is back", only.name),
+                (false, views) => {
+                    // List every name, because the reader has to restart each pod.
+                    let pod_names: Vec<_> = views.iter().map(|view| &view.name).collect();
+                    format!(
+                        "restart {}, one at a time. Pushes fail while one restarts",
+                        format_list(&pod_names)
+                    )
+                }
+            };
+            let explanation = format!(
+                "The rings can’t reach each other. {reason} {consequence} The rings don’t merge again by themselves \
                      unless memberlist.rejoin_interval is set. Fix the cause, then {restart}."
-                );
-                (Verdict::Act, "See whether all pods have the same cluster_label", explanation)
-            }
+            );
+            (Verdict::Act, "See whether all pods have the same cluster_label", explanation)
         };
         // A port that is known to be closed takes priority over a search for causes.
         let next_step = blocked_port.map(|(_, next_step)| next_step).unwrap_or_else(|| {

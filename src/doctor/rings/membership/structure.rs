@@ -49,7 +49,7 @@ pub(crate) fn empty_or_stale_ring(
             Verdict::Act,
             format!("{name} sees an empty ring, so pushes and queries through it fail."),
             "Either no ingester has registered yet, for example because all are replaying their write-ahead log, or this process \
-             hasn\u{2019}t heard of them.",
+             hasn’t heard of them.",
             NextStep::with_command(
                 "See whether it has found the others",
                 fetch_page_command(Some(first.process), "memberlist", ""),
@@ -67,7 +67,7 @@ pub(crate) fn empty_or_stale_ring(
         "old-copy",
         Verdict::CantTell,
         format!("The last heartbeat was {age} ago: all ingesters are down, or this page is that old."),
-        "The page doesn\u{2019}t have its own time, so its heartbeats are compared with this machine\u{2019}s clock.",
+        "The page doesn’t have its own time, so its heartbeats are compared with this machine’s clock.",
         NextStep::with_command(
             "Get the ring together with its time",
             fetch_ring_command(Some(first.process)),
@@ -106,12 +106,12 @@ fn foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
         .max_by_key(|product| count(product))
         .filter(|product| count(product) > 0)?;
     let foreign_ids = ids().filter(|id| product(id).is_some_and(|other| other != main_product));
-    let foreign_ids = Vec::from_iter(foreign_ids.map(|id| &**id));
+    let foreign_ids: Vec<_> = foreign_ids.map(|id| &**id).collect();
     let foreign_product = product(foreign_ids.first()?)?;
     let (foreign_product, main_product) = (capitalize(foreign_product), capitalize(main_product));
     let are_named = match foreign_ids.len() {
-        1 => format!("is in {main_product}\u{2019}s ring but has the name of a {foreign_product} pod"),
-        _ => format!("are in {main_product}\u{2019}s ring but have the names of {foreign_product} pods"),
+        1 => format!("is in {main_product}’s ring but has the name of a {foreign_product} pod"),
+        _ => format!("are in {main_product}’s ring but have the names of {foreign_product} pods"),
     };
     let finding = Finding::new(
         "foreign",
@@ -136,7 +136,7 @@ fn shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Opti
     const MAX_MOVE_SECS: u64 = 600;
 
     let addressed = view.page.desc.ingesters.iter().filter(|(_, desc)| !desc.addr.is_empty());
-    let mut entries = Vec::from_iter(addressed);
+    let mut entries: Vec<_> = addressed.into_iter().collect();
     entries.sort_by_key(|(_, desc)| (&desc.addr, desc.timestamp));
     let pair = entries.windows(2).find(|pair| pair[0].1.addr == pair[1].1.addr)?;
     let ((old, old_entry), (new, new_entry)) = (pair[0], pair[1]);
@@ -194,7 +194,7 @@ fn without_tokens(view: &ProcessView<'_>) -> Option<Finding> {
         Verdict::NoSpare,
         format!("{id} is ACTIVE but has no tokens."),
         "It gets no streams, so the other ingesters have more to do. Queries ask it like any other. That happens if it starts with a \
-         copy of another ingester\u{2019}s token file.",
+         copy of another ingester’s token file.",
         NextStep::with_command(
             "See what happened to its tokens",
             format!("kubectl -n loki logs {} | grep -iE 'token|ring' | tail -50", shell_safe_name(id)),
@@ -226,7 +226,7 @@ fn contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
         if is_settling { Verdict::Wait } else { Verdict::Harmless },
         format!("{id} and {other} claim the same {}.", if contested == 1 { "token" } else { "tokens" }),
         format!(
-            "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That\u{2019}s normal for seconds \
+            "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That’s normal for seconds \
              after 2 ingesters start at once. If it stays, they started with copies of one token file.",
             plural(contested as u64, "token"),
             is_or_are(contested)
@@ -352,7 +352,7 @@ mod tests {
                 r#"{{"id":"{id}","state":"{state}","address":"{address}","zone":"{zone}","timestamp":{heartbeat},"registered_timestamp":5,"tokens":{tokens:?}}}"#
             )
         };
-        let shards = Vec::from_iter(rows.iter().map(shard)).join(",");
+        let shards = rows.iter().map(shard).collect::<Vec<_>>().join(",");
         format!(r#"{{"shards":[{shards}],"now":{NOW}}}"#)
     }
 

@@ -35,8 +35,8 @@ impl ClusterEvidence<'_> {
         let oldest = self.views.iter().filter_map(age).max();
         let names = || self.views.iter().map(|view| view.name.as_str());
         let (ready, until) = match self.views.len() {
-            1 => ("isn\u{2019}t ready yet and gets", "it is"),
-            _ => ("aren\u{2019}t ready yet and get", "they are"),
+            1 => ("isn’t ready yet and gets", "it is"),
+            _ => ("aren’t ready yet and get", "they are"),
         };
         let finding = Finding::new(
             "nobody-ready",
@@ -56,7 +56,7 @@ impl ClusterEvidence<'_> {
     /// help.
     pub(crate) fn readiness_blocked(&self) -> Option<Finding> {
         let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
-        let waiting = Vec::from_iter(self.views.iter().filter(is_waiting));
+        let waiting: Vec<_> = self.views.iter().filter(is_waiting).collect();
         let timeout = self.assumptions.ring.heartbeat_timeout;
         let is_blocking = |instance: &InstanceEvidence| {
             instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id, timeout))
@@ -68,7 +68,7 @@ impl ClusterEvidence<'_> {
             "held-up",
             Verdict::Act,
             format!(
-                "{} can\u{2019}t become ready while {} {} UNHEALTHY in the ring.",
+                "{} can’t become ready while {} {} UNHEALTHY in the ring.",
                 format_names(names()),
                 format_names(&blockers),
                 is_or_are(blockers.len())
@@ -144,7 +144,7 @@ impl ClusterEvidence<'_> {
             }
             _ => "",
         };
-        let mut reasons = Vec::from_iter(instances.iter().map(|instance| reason(instance.state)));
+        let mut reasons: Vec<_> = instances.iter().map(|instance| reason(instance.state)).collect();
         reasons.sort_unstable();
         reasons.dedup();
         let explanation = Some(join_sentences(reasons)).filter(|explanation| !explanation.is_empty())?;
@@ -178,11 +178,11 @@ fn join_clauses(clauses: &[String]) -> String {
 
 /// One clause for each state, naming the instances that are in it.
 fn state_clauses(instances: &[&InstanceEvidence]) -> Vec<String> {
-    let mut states = Vec::from_iter(instances.iter().map(|instance| instance.state));
+    let mut states: Vec<_> = instances.iter().map(|instance| instance.state).collect();
     states.sort_unstable();
     states.dedup();
     let clauses = states.iter().map(|state| {
-        let in_state = Vec::from_iter(instances.iter().filter(|instance| instance.state == *state));
+        let in_state: Vec<_> = instances.iter().filter(|instance| instance.state == *state).collect();
         format!("{} {} {state}", format_names(&in_state), is_or_are(in_state.len()))
     });
     clauses.collect()

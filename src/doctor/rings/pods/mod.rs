@@ -39,14 +39,16 @@ pub(super) fn not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
     let has_same_reason = |other: &ListedPod| {
         (&other.is_down, other.is_killed_by_probe) == (&pod.is_down, pod.is_killed_by_probe)
     };
-    let not_running = if down.len() == 1 { "isn\u{2019}t running" } else { "aren\u{2019}t running" };
-    let headline = match down.iter().all(|(_, other)| has_same_reason(other)) {
-        true => format!("{} {not_running}: {}.", format_names(pod_names(&down)), down_reason(pod)),
-        false => {
-            let descriptions =
-                down.iter().map(|(process, pod)| format!("{} ({})", process.name, down_reason(pod)));
-            format!("{} {not_running}.", format_short_list(&Vec::from_iter(descriptions), MAX_NAMES))
-        }
+    let not_running = if down.len() == 1 { "isn’t running" } else { "aren’t running" };
+    let headline = if down.iter().all(|(_, other)| has_same_reason(other)) {
+        format!("{} {not_running}: {}.", format_names(pod_names(&down)), down_reason(pod))
+    } else {
+        let descriptions =
+            down.iter().map(|(process, pod)| format!("{} ({})", process.name, down_reason(pod)));
+        format!(
+            "{} {not_running}.",
+            format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_NAMES)
+        )
     };
     let reason = reasons::lookup(pod);
     let (verdict, consequence) = match role::impact_of_loss(&first.name) {
@@ -81,17 +83,17 @@ pub(super) fn down_reason(pod: &ListedPod) -> &str {
 
 /// Reports that all pods are running, which doesn't show whether requests work.
 pub(super) fn all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
-    let pods = Vec::from_iter(listed_pods(processes));
+    let pods: Vec<_> = listed_pods(processes).collect();
     let (_, first) = pods.first()?;
     let pods_where = |predicate: fn(&ListedPod) -> bool| {
-        Vec::from_iter(pods.iter().copied().filter(|(_, pod)| predicate(pod)))
+        pods.iter().copied().filter(|(_, pod)| predicate(pod)).collect::<Vec<_>>()
     };
     let starting = pods_where(|pod| pod.has_restarted() && pod.is_unready && !pod.is_killed_by_probe);
     if let Some((process, _)) = starting.first() {
         let names = format_names(pod_names(&starting));
         let headline = match starting.len() {
-            1 => format!("{names} restarted and isn\u{2019}t ready yet."),
-            _ => format!("{names} restarted and aren\u{2019}t ready yet."),
+            1 => format!("{names} restarted and isn’t ready yet."),
+            _ => format!("{names} restarted and aren’t ready yet."),
         };
         let explanation = format!(
             "An ingester first replays its write-ahead log, which can take many minutes. Until it is ready, it takes no requests. `{}` \
@@ -140,7 +142,7 @@ pub(super) fn all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
                 format!("{names} {} running but not ready.", is_or_are(unready.len())),
                 NEEDS_RING_PAGES,
             ),
-            "That\u{2019}s normal while a process starts or replays its write-ahead log.",
+            "That’s normal while a process starts or replays its write-ahead log.",
             NextStep::with_command(
                 format!("See what {} is waiting for", process.name),
                 pod.platform().localize_commands(&command),

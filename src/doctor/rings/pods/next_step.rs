@@ -67,7 +67,7 @@ impl ClusterEvidence<'_> {
         });
         match absent {
             Some(absent) => NextStep::with_command(
-                format!("See why {} isn\u{2019}t in the ring", absent.name),
+                format!("See why {} isn’t in the ring", absent.name),
                 format!("kubectl -n loki logs {} --tail=100", shell_safe_name(&absent.name)),
             ),
             None if self.instance.iter().any(|instance| instance.is_unverified()) => fetch_all_rings_step(),
@@ -98,7 +98,7 @@ pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> NextStep {
     if instance.is_stopping() {
         return check_progress(&instance.id);
     }
-    let problem = if instance.is_starting() { "isn\u{2019}t ready yet" } else { "isn\u{2019}t coming back" };
+    let problem = if instance.is_starting() { "isn’t ready yet" } else { "isn’t coming back" };
     NextStep::with_command(format!("See why {} {problem}", instance.id), describe_pod_command(&instance.id))
 }
 

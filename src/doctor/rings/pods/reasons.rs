@@ -84,7 +84,7 @@ mod tests {
     #[test]
     fn no_built_in_reason_is_shadowed() {
         let ReasonTable { reasons, .. } = serde_json::from_str(REASONS_JSON).unwrap();
-        let prefixes = Vec::from_iter(reasons.iter().flat_map(|reason| &reason.words));
+        let prefixes: Vec<_> = reasons.iter().flat_map(|reason| &reason.words).collect();
         for (index, prefix) in prefixes.iter().enumerate() {
             let shadowed_by = prefixes[..index].iter().find(|earlier| prefix.starts_with(earlier.as_str()));
             assert_eq!(shadowed_by, None, "{prefix} is never reached");

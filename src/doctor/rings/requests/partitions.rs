@@ -45,7 +45,7 @@ impl ClusterEvidence<'_> {
     /// log contradicts the result.
     pub(crate) fn partition_service(&self) -> Option<Finding> {
         let now = self.now()?;
-        let mut partition_sets = Vec::from_iter(self.processes.iter().filter_map(ingester_partitions));
+        let mut partition_sets: Vec<_> = self.processes.iter().filter_map(ingester_partitions).collect();
         // Most processes show the same partitions.
         partition_sets.dedup();
         let findings = partition_sets.into_iter().map(|partitions| self.diagnose_partitions(partitions, now));
@@ -57,24 +57,28 @@ impl ClusterEvidence<'_> {
         if let Some(finding) = no_active_partition(partitions, Some(now)) {
             return finding;
         }
-        let queried = Vec::from_iter(partitions.iter().filter(|partition| is_queried(partition, now)));
+        let queried: Vec<_> = partitions.iter().filter(|partition| is_queried(partition, now)).collect();
         let best_owner = |partition: &Partition| {
             partition.owners().iter().map(|id| self.owner_health(id)).max().unwrap_or(OwnerHealth::Down)
         };
         let with_best_owner = |health: OwnerHealth| {
-            Vec::from_iter(queried.iter().copied().filter(move |partition| best_owner(partition) == health))
+            queried
+                .iter()
+                .copied()
+                .filter(move |partition| best_owner(partition) == health)
+                .collect::<Vec<_>>()
         };
-        let names =
-            BTreeSet::from_iter(partitions.iter().flat_map(Partition::owners).map(|id| instance_of(id)));
+        let names: BTreeSet<_> =
+            partitions.iter().flat_map(Partition::owners).map(|id| instance_of(id)).collect();
         let owners = || self.instance.iter().filter(|instance| names.contains(&*instance.id));
-        let down = Vec::from_iter(owners().filter(|instance| instance.is_unreachable()));
+        let down: Vec<_> = owners().filter(|instance| instance.is_unreachable()).collect();
         let loss_text = (!down.is_empty()).then(|| self.describe_lost(&down));
 
         let unserved = with_best_owner(OwnerHealth::Down);
         if let Some(first) = unserved.first() {
             let query_text =
                 format!("Queries fail: no healthy ingester reads {}.", format_partitions(&unserved));
-            let push_text = "Pushes don\u{2019}t need an ingester: they go to Kafka.".to_owned();
+            let push_text = "Pushes don’t need an ingester: they go to Kafka.".to_owned();
             let headline = Headline::from_sentences(loss_text.into_iter().chain([query_text, push_text]));
             let explanation = format!(
                 "{NO_OWNER_EXPLANATION} If querier.query_partition_ingesters is off, queries use the ring of the ingesters instead."
@@ -89,9 +93,9 @@ impl ClusterEvidence<'_> {
         }
         let at_risk = with_best_owner(OwnerHealth::MaybeDown);
         if !at_risk.is_empty() {
-            let maybe_down = Vec::from_iter(
-                owners().filter(|instance| !instance.is_unreachable() && instance.may_be_unreachable()),
-            );
+            let maybe_down: Vec<_> = owners()
+                .filter(|instance| !instance.is_unreachable() && instance.may_be_unreachable())
+                .collect();
             let consequence =
                 format!("queries fail, because no other ingester reads {}", format_partitions(&at_risk));
             let headline = self.uncertain_headline(&down, &maybe_down, &consequence);
@@ -135,7 +139,7 @@ impl ClusterEvidence<'_> {
         let has_no_spare = |partition: &&&Partition| {
             partition.owners().iter().filter(|id| self.owner_health(id) > OwnerHealth::Down).count() < 2
         };
-        let without_spare = Vec::from_iter(queried.iter().filter(has_no_spare).copied());
+        let without_spare: Vec<_> = queried.iter().filter(has_no_spare).copied().collect();
         let service = if without_spare.is_empty() { Availability::Works } else { Availability::NoSpare };
         let service_text = match service {
             Availability::Works => "Pushes and queries work.".to_owned(),
@@ -215,7 +219,7 @@ fn ingester_partitions(process: &ProcessEvidence) -> Option<&[Partition]> {
 
 /// `partition 2`, `partitions 2, 5 and 7`
 fn format_partitions(partitions: &[&Partition]) -> String {
-    let ids = Vec::from_iter(partitions.iter().map(|partition| partition.id.to_string()));
+    let ids: Vec<_> = partitions.iter().map(|partition| partition.id.to_string()).collect();
     let noun = if ids.len() == 1 { "partition" } else { "partitions" };
     format!("{noun} {}", format_short_list(&ids, 5))
 }
@@ -229,9 +233,10 @@ fn no_active_partition(partitions: &[Partition], now: Option<WallTime>) -> Optio
         let age = now.map(|now| now.unix_secs() - partition.state_timestamp);
         partition.state == PartitionState::Pending && age.is_some_and(|age| age < ACTIVATION_SECS)
     };
-    let (verdict, headline) = match partitions.iter().any(is_new) {
-        true => (Verdict::Wait, "No partition is Active yet, and pushes to Kafka fail until one is."),
-        false => (Verdict::Act, "No partition is Active, so pushes to Kafka fail."),
+    let (verdict, headline) = if partitions.iter().any(is_new) {
+        (Verdict::Wait, "No partition is Active yet, and pushes to Kafka fail until one is.")
+    } else {
+        (Verdict::Act, "No partition is Active, so pushes to Kafka fail.")
     };
     let step = NextStep::with_command(
         "See which ingesters are running",
@@ -252,9 +257,8 @@ fn diagnose_without_ring(
     }
     let gets_queries =
         |partition: &&Partition| now.map_or_else(|| partition.is_active(), |now| is_queried(partition, now));
-    let unserved = Vec::from_iter(
-        partitions.iter().filter(gets_queries).filter(|partition| partition.owners().is_empty()),
-    );
+    let unserved: Vec<_> =
+        partitions.iter().filter(gets_queries).filter(|partition| partition.owners().is_empty()).collect();
     let Some(first) = unserved.first() else {
         return Finding::new(
             "unasked",
@@ -263,7 +267,7 @@ fn diagnose_without_ring(
                 "Every partition has an owner.",
                 "Only the ring of the ingesters shows whether these owners are healthy.",
             ),
-            "With Kafka, pushes don\u{2019}t need an ingester, but a query needs a healthy owner of every partition.",
+            "With Kafka, pushes don’t need an ingester, but a query needs a healthy owner of every partition.",
             NextStep::with_command(
                 "Also ask the same process for the ring of the ingesters",
                 fetch_ring_command(Some(process)),
@@ -308,10 +312,8 @@ fn stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Find
     if age < Duration::from_secs(ACTIVATION_SECS as u64) {
         return None;
     }
-    let lock_note = match first.state_change_locked {
-        true => " Its state is locked, and has to be unlocked first.",
-        false => "",
-    };
+    let lock_note =
+        if first.state_change_locked { " Its state is locked, and has to be unlocked first." } else { "" };
     let owner = first.owners().first().map_or("", |owner| instance_of(owner));
     let step = match owner {
         "" => check_owner_step(partitions, first).unwrap_or_default(),
@@ -330,14 +332,13 @@ fn stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Find
 
 /// Reports owners of partitions that don't exist.
 fn unknown_partitions(partitions: &[Partition]) -> Option<Finding> {
-    let missing =
-        Vec::from_iter(partitions.iter().filter(|partition| partition.state == PartitionState::Unknown));
-    let owners = Vec::from_iter(
-        missing.iter().flat_map(|partition| partition.owners()).map(|owner| instance_of(owner)),
-    );
+    let missing: Vec<_> =
+        partitions.iter().filter(|partition| partition.state == PartitionState::Unknown).collect();
+    let owners: Vec<_> =
+        missing.iter().flat_map(|partition| partition.owners()).map(|owner| instance_of(owner)).collect();
     let first = owners.first()?;
     let own = if owners.len() == 1 { "owns" } else { "own" };
-    let exist = if missing.len() == 1 { "doesn\u{2019}t exist" } else { "don\u{2019}t exist" };
+    let exist = if missing.len() == 1 { "doesn’t exist" } else { "don’t exist" };
     let finding = Finding::new(
         "partition-unknown",
         Verdict::CantTell,

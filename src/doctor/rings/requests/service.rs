@@ -25,12 +25,13 @@ use crate::dskit::ring::{InstanceState, RingConfig, push_quorum};
 use crate::loki::service::{Availability, describe_failures};
 
 /// The warning for every entry whose process may be down.
-pub(crate) const FORGET_WARNING: &str = "Forgetting an entry doesn\u{2019}t bring the pod back. Forget an entry only if its pod is gone for good.";
+pub(crate) const FORGET_WARNING: &str =
+    "Forgetting an entry doesn’t bring the pod back. Forget an entry only if its pod is gone for good.";
 
 /// The warning while one more loss would break requests.
-const RESTART_WARNING: &str = "Don\u{2019}t restart other ingesters until this is fixed.";
+const RESTART_WARNING: &str = "Don’t restart other ingesters until this is fixed.";
 /// Replaces `RESTART_WARNING` if nothing needs fixing, as during an orderly shutdown.
-const WAIT_WARNING: &str = "Don\u{2019}t restart other ingesters meanwhile.";
+const WAIT_WARNING: &str = "Don’t restart other ingesters meanwhile.";
 
 impl ClusterEvidence<'_> {
     /// Reports whether pushes and queries work. `cause` is the most urgent finding so far. If no ingester is
@@ -82,7 +83,7 @@ impl ClusterEvidence<'_> {
         let headline = match (is_uncertain, down.is_empty()) {
             (true, _) => self.uncertain_headline(&down, &maybe_down, &request_text),
             (false, false) => {
-                let starting = Vec::from_iter(down.iter().filter(|instance| instance.is_starting()));
+                let starting: Vec<_> = down.iter().filter(|instance| instance.is_starting()).collect();
                 let ids = format_names(&starting);
                 // The outcome that remains once the starting ingesters are ready.
                 let lasting_outcome = || {
@@ -154,7 +155,7 @@ impl ClusterEvidence<'_> {
         // Requests survive a process that is down, but time out on one that is hung.
         let may_hang =
             is_uncertain && maybe_down.iter().any(|instance| instance.connection_failure().is_none());
-        let lost = Vec::from_iter(down.into_iter().chain(maybe_down.into_iter().filter(|_| is_uncertain)));
+        let lost: Vec<_> = down.into_iter().chain(maybe_down.into_iter().filter(|_| is_uncertain)).collect();
         let since = lost.iter().map(|instance| instance.heartbeat).max().filter(|_| self.skews.is_empty());
         let are_stopping = are_all_stopping(&lost);
         let (explanation, warnings) = match logged_failure.filter(|_| lost.is_empty()) {
@@ -198,10 +199,14 @@ impl ClusterEvidence<'_> {
         let finding = Finding::new("service", verdict, headline, explanation, next_step);
         let is_single_replica = lost.is_empty() && verdict == Verdict::Act && self.instance.len() == 1;
         let is_outage = lost.len() > 1 && verdict == Verdict::Act;
-        let scenario = match is_outage {
-            false => is_single_replica.then_some("single-replica-rf3"),
-            true if lost.iter().all(|instance| instance.is_starting()) => Some("wal-replay-blackout"),
-            true => (worst.outcome.failing_share >= 1.0).then_some("two-of-three-killed"),
+        let scenario = if is_outage {
+            if lost.iter().all(|instance| instance.is_starting()) {
+                Some("wal-replay-blackout")
+            } else {
+                (worst.outcome.failing_share >= 1.0).then_some("two-of-three-killed")
+            }
+        } else {
+            is_single_replica.then_some("single-replica-rf3")
         };
         let scenario = scenario.map(str::to_owned);
         Some(Finding { since, avoid: warnings, scenario, ..finding.with_instances(&lost) })
@@ -211,19 +216,21 @@ impl ClusterEvidence<'_> {
     fn unexplained_failure_step(&self) -> NextStep {
         let RecentLogFailures { last, newest_page_at: asked, .. } = self.log_failures;
         let query_all = fetch_all_rings_step();
-        match last > asked {
-            true => NextStep {
+        if last > asked {
+            NextStep {
                 what: format!(
                     "Ask all pods again and paste the output. The {} older than the log, so what fails now may not show there",
                     if self.views.len() == 1 { "ring page is" } else { "ring pages are" }
                 ),
                 ..query_all
-            },
-            false if self.instance.iter().any(InstanceEvidence::is_unverified) => query_all,
-            false => NextStep::with_command(
+            }
+        } else if self.instance.iter().any(InstanceEvidence::is_unverified) {
+            query_all
+        } else {
+            NextStep::with_command(
                 "Find the error in the logs of the pods that take pushes",
                 "kubectl -n loki logs -l app.kubernetes.io/name=loki --prefix --since=2m | grep 'push (500)' | tail",
-            ),
+            )
         }
     }
 
@@ -244,11 +251,12 @@ impl ClusterEvidence<'_> {
                 .any(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
         });
         let unhealthy = format_names(unhealthy);
-        let unhealthy_note = match unhealthy.is_empty() {
-            true => String::new(),
-            false => format!(
+        let unhealthy_note = if unhealthy.is_empty() {
+            String::new()
+        } else {
+            format!(
                 " The process that logged them sees {unhealthy} as UNHEALTHY. Its clock may be ahead, or it may be cut off."
-            ),
+            )
         };
         format!(
             "The log shows failing requests. The ring only sees heartbeats. An ingester that died still shows as ACTIVE for {}; one \
@@ -441,12 +449,13 @@ impl ClusterEvidence<'_> {
     pub(crate) fn explain_losses(&self, lost: &[&InstanceEvidence]) -> String {
         if lost.is_empty() {
             let factor = self.assumptions.ring.replication_factor;
-            let missing_note = match self.instance.len() < factor {
-                true => "An ingester that was shut down or forgotten is no longer in the ring. ",
-                false => "",
+            let missing_note = if self.instance.len() < factor {
+                "An ingester that was shut down or forgotten is no longer in the ring. "
+            } else {
+                ""
             };
             return format!(
-                "{missing_note}A ring doesn\u{2019}t show whether the ingesters\u{2019} gRPC port, 9095, can be reached. If pushes fail \
+                "{missing_note}A ring doesn’t show whether the ingesters’ gRPC port, 9095, can be reached. If pushes fail \
                  anyway, read the log of a distributor."
             );
         }
@@ -454,13 +463,14 @@ impl ClusterEvidence<'_> {
             let remaining = self
                 .time_until_unhealthy(instance)
                 .map(|remaining| format!("; the ring marks it UNHEALTHY in {remaining}"));
-            let entry_note = match instance.signs.contains(&DownSign::Leaving) {
-                true => " With unregister_on_shutdown off, its entry stays.",
-                false => "",
+            let entry_note = if instance.signs.contains(&DownSign::Leaving) {
+                " With unregister_on_shutdown off, its entry stays."
+            } else {
+                ""
             };
             format!("{}{}.{entry_note}", describe_signs(instance), remaining.unwrap_or_default())
         });
-        let signs = Vec::from_iter(signs).join(" ");
+        let signs = signs.into_iter().collect::<Vec<_>>().join(" ");
         let is_shown_active = |instance: &&&InstanceEvidence| {
             instance.closed_port().is_some() && !instance.is_marked_unhealthy()
         };
@@ -475,15 +485,15 @@ impl ClusterEvidence<'_> {
             instance.connection_failure() == Some(ConnectionFailure::TimedOut)
                 && instance.is_marked_unhealthy()
         };
-        let hung = Vec::from_iter(lost.iter().filter(is_hung).map(|instance| &*instance.id));
+        let hung: Vec<_> = lost.iter().filter(is_hung).map(|instance| &*instance.id).collect();
         let hung_note = match &hung[..] {
             [] => String::new(),
             [id] => format!(
-                " If Kubernetes shows {id} as running, it\u{2019}s probably hung or cut off: check the network first, then \
+                " If Kubernetes shows {id} as running, it’s probably hung or cut off: check the network first, then \
                  restart only that pod."
             ),
             _ => format!(
-                " If Kubernetes shows {} as running, they\u{2019}re probably hung or cut off: check the network first, then \
+                " If Kubernetes shows {} as running, they’re probably hung or cut off: check the network first, then \
                  restart only those pods, one at a time.",
                 format_names(&hung)
             ),
@@ -572,12 +582,16 @@ fn describe_signs(instance: &InstanceEvidence) -> String {
     });
     let signs =
         instance.signs.iter().filter(|sign| !matches!(sign, DownSign::LateHeartbeat(_) | DownSign::Leaving));
-    let signs = format_list(&Vec::from_iter(signs.map(|sign| describe_sign(sign, instance))));
+    let signs = format_list(&signs.map(|sign| describe_sign(sign, instance)).collect::<Vec<_>>());
     let id = &instance.id;
-    let sentence = match instance.signs.contains(&DownSign::Leaving) {
-        true if signs.is_empty() => format!("{id} was shutting down"),
-        true => format!("{id} was shutting down. Now it {signs}"),
-        false => format!("{id} {signs}"),
+    let sentence = if instance.signs.contains(&DownSign::Leaving) {
+        if signs.is_empty() {
+            format!("{id} was shutting down")
+        } else {
+            format!("{id} was shutting down. Now it {signs}")
+        }
+    } else {
+        format!("{id} {signs}")
     };
     match heartbeat_age {
         Some(age) if signs.is_empty() && sentence.ends_with(' ') => {
@@ -595,9 +609,9 @@ fn describe_sign(sign: &DownSign, instance: &InstanceEvidence) -> String {
             format!("is down ({})", down_reason(pod))
         }
         DownSign::Unresponsive(ConnectionFailure::Refused) => "refuses connections".to_owned(),
-        DownSign::Unresponsive(_) => "isn\u{2019}t responding".to_owned(),
+        DownSign::Unresponsive(_) => "isn’t responding".to_owned(),
         DownSign::PortClosed(true) => "refuses connections (see the log)".to_owned(),
-        DownSign::PortClosed(false) => "doesn\u{2019}t accept connections (see the log)".to_owned(),
+        DownSign::PortClosed(false) => "doesn’t accept connections (see the log)".to_owned(),
         DownSign::Stopping => "is stopping".to_owned(),
         DownSign::Starting => "is starting".to_owned(),
         DownSign::Leaving => "was shutting down".to_owned(),

@@ -14,10 +14,10 @@ impl ClusterEvidence<'_> {
         let ids = format_names(&cut_off);
         // Only a page proves that a process is running. A heartbeat may come from a clock that is ahead.
         let headline = match (cut_off.iter().all(|instance| instance.responds), cut_off.len()) {
-            (true, 1) => format!("{ids} is running, but requests can\u{2019}t reach its gRPC port."),
-            (true, _) => format!("{ids} are running, but requests can\u{2019}t reach their gRPC port."),
-            (false, 1) => format!("{ids} sends heartbeats, but requests can\u{2019}t reach its gRPC port."),
-            (false, _) => format!("{ids} send heartbeats, but requests can\u{2019}t reach their gRPC port."),
+            (true, 1) => format!("{ids} is running, but requests can’t reach its gRPC port."),
+            (true, _) => format!("{ids} are running, but requests can’t reach their gRPC port."),
+            (false, 1) => format!("{ids} sends heartbeats, but requests can’t reach its gRPC port."),
+            (false, _) => format!("{ids} send heartbeats, but requests can’t reach their gRPC port."),
         };
         let (host, port) = first.addrs.first().map_or(("LOKI", DEFAULT_GRPC_PORT), |addr| {
             let port = addr.rsplit_once(':').map(|(_, port)| port);

@@ -44,8 +44,8 @@ fn the_command_for_all_rings_keeps_its_errors_in_a_file() {
     let summarize = |process: ProcessEvidence| {
         (process.name, process.answer.map_or_else(|error| error, |_| "a ring".to_owned()))
     };
-    let summaries = Vec::from_iter(processes.into_iter().map(summarize));
-    let results = Vec::from_iter(summaries.iter().map(|(name, result)| (name.as_str(), result.as_str())));
+    let summaries: Vec<_> = processes.into_iter().map(summarize).collect();
+    let results: Vec<_> = summaries.iter().map(|(name, result)| (name.as_str(), result.as_str())).collect();
     let refused = "dial tcp 10.0.0.2:3100: connect: connection refused";
     assert_eq!(results, [("loki-0", "a ring"), ("loki-1", refused), ("loki-2", "timed out")], "{output}");
 }
@@ -56,7 +56,7 @@ fn empty_output_counts_as_down_only_if_another_pod_responded() {
     let responses = |text: &str| {
         let mut processes = Vec::new();
         assert!(gather::add_pages(&mut processes, "rings.txt", text));
-        Vec::from_iter(processes.iter().map(|process| (process.name.clone(), process.answer.is_ok())))
+        processes.iter().map(|process| (process.name.clone(), process.answer.is_ok())).collect::<Vec<_>>()
     };
     let one_empty = format!("==> pod/loki-0 <==\n{ring}\n\n==> pod/loki-1 <==\n\n");
     assert_eq!(responses(&one_empty), [("loki-0".to_owned(), true), ("loki-1".to_owned(), false)]);

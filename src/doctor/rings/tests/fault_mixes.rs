@@ -63,8 +63,8 @@ fn query_ingesters(conditions: [&IngesterCondition; 3], count: usize) -> Vec<Pro
         let members =
             NAMES.into_iter().zip(conditions).filter(|(_, other)| other.is_member).map(|(name, _)| name);
         with_members(
-            process_with_skew(name, own.skew_secs, &Vec::<Row>::from_iter(rows)),
-            &Vec::from_iter(members),
+            process_with_skew(name, own.skew_secs, &rows.into_iter().collect::<Vec<Row>>()),
+            &members.into_iter().collect::<Vec<_>>(),
         )
     };
     NAMES.into_iter().zip(conditions).take(count).map(to_process).collect()
@@ -83,13 +83,12 @@ impl SnapshotTable {
     }
 
     fn add(&mut self, label: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
-        let keys = Vec::from_iter(diagnosis.findings.iter().map(|finding| finding.key)).join(" ");
+        let keys = diagnosis.findings.iter().map(|finding| finding.key).collect::<Vec<_>>().join(" ");
         let _ =
             writeln!(self.text, "  {label}: {}, {} [{keys}]", diagnosis.verdict.key(), diagnosis.headline);
         // Warnings belong in `avoid`, not in the explanation.
-        let has_warning = |explanation: &str| {
-            ["Don\u{2019}t ", "Forgetting "].iter().any(|prefix| explanation.contains(prefix))
-        };
+        let has_warning =
+            |explanation: &str| ["Don’t ", "Forgetting "].iter().any(|prefix| explanation.contains(prefix));
         assert!(!diagnosis.findings.iter().any(|finding| has_warning(&finding.why)), "{diagnosis:?}");
         let reasons = diagnosis.findings.iter().map(|finding| (finding.key, format_reason(finding)));
         self.reasons.extend(reasons.map(|(key, reason)| without_digits(&format!("[{key}] {reason}"))));
@@ -165,12 +164,15 @@ fn of_other_rings_alone_and_beside_ingesters_the_same_is_said_as_before() {
         let mut assumptions = RingAssumptions { is_factor_known: true, ..RingAssumptions::default() };
         assumptions.ring.replication_factor = factor;
         for (alive, dead) in [(0, 0), (1, 0), (3, 0), (0, 1), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2)] {
-            let rows = (0..alive + dead).map(|index| match index < dead {
-                true => (NAMES[index], "UNHEALTHY", 300),
-                false => (NAMES[index], "ACTIVE", 5),
+            let rows = (0..alive + dead).map(|index| {
+                if index < dead { (NAMES[index], "UNHEALTHY", 300) } else { (NAMES[index], "ACTIVE", 5) }
             });
-            let auxiliary =
-                process_with_ring_at("loki-1", &format!("/{ring}/ring"), 0, &Vec::<Row>::from_iter(rows));
+            let auxiliary = process_with_ring_at(
+                "loki-1",
+                &format!("/{ring}/ring"),
+                0,
+                &rows.into_iter().collect::<Vec<Row>>(),
+            );
             let mut with_ingesters =
                 ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
             with_ingesters[0].answer.as_mut().unwrap().others = auxiliary.answer.clone().unwrap().others;

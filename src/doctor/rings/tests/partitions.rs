@@ -22,7 +22,7 @@ fn partition_page(rows: PartitionRows<'_>) -> ProcessEvidence {
         let since = WallTime::from_unix_secs(NOW - age).to_rfc3339();
         json!({ "id": id, "state": state, "state_timestamp": since, "owner_ids": owners })
     };
-    let rows = Vec::from_iter(rows.iter().enumerate().map(partition));
+    let rows: Vec<_> = rows.iter().enumerate().map(partition).collect();
     process_with_response(
         "distributor-9",
         "/partition-ring",

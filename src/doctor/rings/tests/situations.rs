@@ -53,13 +53,13 @@ pub(super) fn process_with_ring_at(name: &str, path: &str, skew_secs: i64, rows:
     let time = |seconds: i64| WallTime::from_unix_secs(seconds).to_rfc3339();
     let now = NOW + skew_secs;
     let shard = |(index, (id, state, age)): (u32, &Row)| {
-        let tokens = Vec::from_iter((0..64).map(|token| token * 60_000_000 + index * 7_000_001));
+        let tokens: Vec<_> = (0..64).map(|token| token * 60_000_000 + index * 7_000_001).collect();
         json!({
             "id": id, "state": state, "address": format!("{}:9095", address(id)), "zone": "", "tokens": tokens,
             "timestamp": time(now - age), "registered_timestamp": time(NOW - 9_000),
         })
     };
-    let shards = Vec::from_iter((0..).zip(rows).map(shard));
+    let shards: Vec<_> = (0..).zip(rows).map(shard).collect();
     process_with_response(name, path, "200 OK", &json!({ "shards": shards, "now": time(now) }).to_string())
 }
 
@@ -81,7 +81,7 @@ fn with_registration(name: &str, rows: &[Row], id: &str, ago: i64) -> ProcessEvi
 /// Adds a memberlist page with these members.
 pub(super) fn with_members(mut process: ProcessEvidence, members: &[&str]) -> ProcessEvidence {
     let members = members.iter().map(|name| json!({ "Name": name, "Addr": address(name), "Port": 7946 }));
-    let list = json!({ "SortedMembers": Vec::from_iter(members) }).to_string();
+    let list = json!({ "SortedMembers": members.into_iter().collect::<Vec<_>>() }).to_string();
     let with_memberlist = process_with_response(&process.name, "/memberlist", "200 OK", &list);
     process.answer.as_mut().unwrap().memberlist = with_memberlist.answer.unwrap().memberlist;
     process
@@ -189,8 +189,7 @@ fn one_page_alone_is_never_enough_for_healthy() {
         &["service"],
     );
     assert!(diagnosis.first.command.as_ref().unwrap().contains("get pods"), "{:?}", diagnosis.first);
-    let all =
-        Vec::from_iter(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
+    let all = Vec::from(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
     assert_diagnosis(&all, Verdict::Healthy, ("service", &[]), &[]);
 }
 
@@ -248,7 +247,7 @@ fn memberlists_distinguish_a_paused_process_from_one_that_is_cut_off() {
 #[test]
 fn unresponsive_process_outside_a_healthy_ring_is_not_reported() {
     let mut processes =
-        Vec::from_iter(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
+        Vec::from(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
     processes.push(unresponsive_process("loki-4", REFUSED));
     assert_diagnosis(&processes, Verdict::Healthy, ("service", &[]), &["absent"]);
 }
@@ -303,7 +302,7 @@ fn forget_is_only_advised_for_dead_processes_and_if_it_helps() {
     let four_rows = |states: [&'static str; 4]| {
         let ids = ["loki-1", "loki-2", "loki-3", "loki-4"];
         let row = |(id, state)| (id, state, if state == "UNHEALTHY" { 100 } else { 5 });
-        Vec::from_iter(ids.into_iter().zip(states).map(row))
+        ids.into_iter().zip(states).map(row).collect::<Vec<_>>()
     };
     let two_gone = four_rows(["ACTIVE", "ACTIVE", "UNHEALTHY", "UNHEALTHY"]);
     let with_error = |error: &str| {
@@ -387,7 +386,7 @@ fn an_entry_that_stays_leaving_counts_as_lost() {
         let gone =
             rows.iter().filter(|row| row.1 == "LEAVING").map(|row| unresponsive_process(row.0, REFUSED));
         let running = rows.iter().filter(|row| row.1 == "ACTIVE").map(|row| process_with_ring(row.0, &rows));
-        Vec::from_iter(running.chain(gone))
+        running.chain(gone).collect::<Vec<_>>()
     };
     let diagnosis = assert_diagnosis(&leaving(1), Verdict::NoSpare, ("service", &["loki-3"]), &[FORGET]);
     assert!(diagnosis.findings[0].why.contains("unregister_on_shutdown"), "{diagnosis:#?}");
@@ -632,9 +631,8 @@ fn first_step_investigates_a_certain_loss_and_confirms_a_suspected_one() {
 fn zone_awareness_is_only_mentioned_if_it_changes_the_outcome() {
     let top_key = |zones: [&str; 5], lost: &[usize]| {
         let ids = ["loki-1", "loki-2", "loki-3", "loki-4", "loki-5"];
-        let row = |index: usize| match lost.contains(&index) {
-            true => (ids[index], "UNHEALTHY", 300),
-            false => (ids[index], "ACTIVE", 3),
+        let row = |index: usize| {
+            if lost.contains(&index) { (ids[index], "UNHEALTHY", 300) } else { (ids[index], "ACTIVE", 3) }
         };
         let rows = [0, 1, 2, 3, 4].map(row);
         let running = (0..5).filter(|index| !lost.contains(index)).map(|index| {
@@ -645,7 +643,7 @@ fn zone_awareness_is_only_mentioned_if_it_changes_the_outcome() {
                 .for_each(|(desc, zone)| desc.zone = zone.into());
             process
         });
-        diagnose_pages(&Vec::from_iter(running)).findings[0].key
+        diagnose_pages(&running.into_iter().collect::<Vec<_>>()).findings[0].key
     };
     assert_eq!(top_key(["a", "b", "b", "c", "c"], &[1, 2]), "zones-or-not");
     assert_eq!(top_key(["a", "b", "b", "c", "c"], &[1]), "service");
@@ -657,7 +655,7 @@ fn store_is_suspected_if_all_heartbeats_are_missing() {
         let state = |age| if age > 60 { "UNHEALTHY" } else { "ACTIVE" };
         let row = |(id, age)| (id, state(age), age);
         let ids = ["loki-1", "loki-2", "loki-3"];
-        let rows = Vec::from_iter(ids.into_iter().zip(ages).map(row));
+        let rows: Vec<_> = ids.into_iter().zip(ages).map(row).collect();
         finding_by_key(&diagnose_pages(&ids.map(|name| process_with_ring(name, &rows))), "unheard")
             .why
             .contains("Consul")

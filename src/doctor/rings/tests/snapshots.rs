@@ -51,8 +51,11 @@ impl Snapshot {
     fn add(&mut self, at: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
         let findings = diagnosis.findings.iter();
         let lines = findings.map(|finding| format!("{} {:?} {}", finding.key, finding.verdict, finding.what));
-        let fingerprint =
-            without_digits(&format!("{:?} {}", diagnosis.verdict, Vec::from_iter(lines).join("\n")));
+        let fingerprint = without_digits(&format!(
+            "{:?} {}",
+            diagnosis.verdict,
+            lines.into_iter().collect::<Vec<_>>().join("\n")
+        ));
         if std::mem::replace(&mut self.last, fingerprint.clone()) == fingerprint {
             return;
         }
@@ -109,7 +112,7 @@ fn of_simulated_clusters_the_same_is_said_as_before() {
         scenario.options.workload = WorkloadOptions::default();
         let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
         let mut prng = Prng::stream(seed, "said", 0);
-        let is_queried = Vec::from_iter(simulation.pods.iter().map(|_| prng.below(3) > 0));
+        let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
         snapshots.iter_mut().for_each(|snapshot| snapshot.begin(&format!("seed {seed}")));
         for at in (10..scenario.until.0.as_secs()).step_by(13) {
             simulation.run_until(Instant::START + Duration::from_secs(at));

@@ -1,7 +1,7 @@
 //! Tests the warning that accompanies the first step of a diagnosis.
 
 use super::situations::{HEALTHY_RING, Row, process_with_ring};
-use crate::doctor::logs;
+use crate::doctor::finding::Urgency;
 use crate::doctor::logs::LogReport;
 use crate::doctor::rings::{ClusterDiagnosis, RingAssumptions, diagnose, diagnose_all};
 
@@ -31,7 +31,7 @@ fn warns_against_restarts_while_there_is_no_spare() {
 fn warning_from_a_log_appears_once() {
     let warning = "Do not forget its entry: the process is alive.";
     let report = LogReport {
-        verdict: logs::Verdict::Act,
+        verdict: Urgency::Act,
         why: "It was frozen. Then: Give it CPU.".to_owned(),
         avoid: Some(warning.to_owned()),
         ..LogReport::default()

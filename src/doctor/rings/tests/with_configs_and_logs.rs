@@ -16,7 +16,7 @@ fn config_is_only_reported_if_it_needs_action() {
     let verdict_and_keys = |yaml: &str| {
         let config = config::examine(yaml).unwrap();
         let diagnosis = diagnose_all(&[], &RingAssumptions::default(), None, &[&config]);
-        (diagnosis.verdict, Vec::from_iter(diagnosis.findings.iter().map(|finding| finding.key)))
+        (diagnosis.verdict, diagnosis.findings.iter().map(|finding| finding.key).collect::<Vec<_>>())
     };
     let memberlist = "common:\n  ring:\n    kvstore: {store: memberlist}\nmemberlist:\n  join_members: [dns+gossip:7946]\n";
     assert_eq!(verdict_and_keys(memberlist), (Verdict::CantTell, vec![]));
@@ -28,7 +28,7 @@ fn config_is_only_reported_if_it_needs_action() {
 fn uninformative_log_adds_no_finding_to_pages() {
     let keys = |processes: &[ProcessEvidence]| {
         let diagnosis = diagnose_with_log(processes, "log", "hello\n");
-        Vec::from_iter(diagnosis.findings.iter().map(|finding| finding.key))
+        diagnosis.findings.iter().map(|finding| finding.key).collect::<Vec<_>>()
     };
     assert_eq!(keys(&[]), ["log"]);
     assert!(!keys(&[process_with_ring("loki-1", &HEALTHY_RING)]).contains(&"log"));

@@ -135,10 +135,7 @@ impl BasicLifecycler {
         };
         let text = format!("{} is {wanted} in the ring", self.ring_name());
         effects.push(self.info(caller, text).into());
-        match is_joining {
-            true => self.start_up = StartUpState::Activating,
-            false => self.start_up_succeeded(effects),
-        }
+        if is_joining { self.start_up = StartUpState::Activating } else { self.start_up_succeeded(effects) }
     }
 
     fn schedule_poll(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {

@@ -69,7 +69,7 @@ fn a_joining_entry_fails_the_ingester_after_nine_seconds() {
         "failed to join the ring ingester: failed to CAS-update key collectors/ring: no change detected";
     assert_eq!(world.nodes[a].failure(), Some(error));
     let warnings = world.nodes[a].logged_at("instance found in ring as JOINING, setting to PENDING");
-    assert_eq!(warnings, Vec::from_iter((0..10).map(|second| second * 1000)));
+    assert_eq!(warnings, (0..10).map(|second| second * 1000).collect::<Vec<_>>());
     assert_eq!(world.writes, []);
 
     world.forget("a");

@@ -7,7 +7,7 @@ fn every_ring_has_a_name_a_key_and_a_page_of_its_own() {
     for common_ring in [false, true] {
         let presets = RingKind::ALL.map(|kind| kind.preset(common_ring));
         let texts = presets.iter().flat_map(|preset| [preset.name, preset.key, preset.page]);
-        assert_eq!(BTreeSet::from_iter(texts).len(), 3 * presets.len());
+        assert_eq!(texts.into_iter().collect::<BTreeSet<_>>().len(), 3 * presets.len());
     }
 }
 

@@ -95,14 +95,16 @@ impl Cluster {
 
     /// Builds the state that `joined` would reach, without simulating the joins.
     pub(super) fn settled(config: &Arc<Config>, nodes: usize, prng: &mut Prng) -> Self {
-        let members = Vec::from_iter((0..nodes).map(|index| NodeState {
-            name: NodeName(index as u32),
-            address: address_of(index),
-            meta: config.meta(),
-            incarnation: 1,
-            state: MemberState::Alive,
-            state_change: Instant::START,
-        }));
+        let members: Vec<_> = (0..nodes)
+            .map(|index| NodeState {
+                name: NodeName(index as u32),
+                address: address_of(index),
+                meta: config.meta(),
+                incarnation: 1,
+                state: MemberState::Alive,
+                state_change: Instant::START,
+            })
+            .collect();
         let (mut cluster, mut uptime) = (Self::new(), SETTLE_TIME);
         for (index, &NodeState { name, address, .. }) in members.iter().enumerate() {
             uptime += prng.between(Duration::ZERO, MAX_START_GAP);

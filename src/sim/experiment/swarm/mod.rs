@@ -98,7 +98,7 @@ fn repair_commands(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
         Command::Bind { pod, .. } => Some(pod.clone()),
         _ => None,
     });
-    let bind_repairs = Vec::from_iter(misbound_pods).into_iter().flat_map(|pod| {
+    let bind_repairs = misbound_pods.into_iter().collect::<Vec<_>>().into_iter().flat_map(|pod| {
         let (bind, advertise) = (String::new(), String::new());
         [
             Command::Bind { pod: pod.clone(), bind, advertise, taken: false },
@@ -109,7 +109,7 @@ fn repair_commands(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
         Command::Start { rename, .. } => rename.clone(),
         _ => None,
     });
-    let names = Vec::from_iter(pod_names(options).into_iter().chain(renamed));
+    let names: Vec<_> = pod_names(options).into_iter().chain(renamed).collect();
     let pod_repairs = names.into_iter().flat_map(|pod| {
         [
             Command::Disk { pod: pod.clone(), full: false },
@@ -123,7 +123,7 @@ fn repair_commands(options: &Options, steps: &[TimedCommand]) -> Vec<Command> {
 fn pod_names(options: &Options) -> Vec<String> {
     let names = |group: &PodGroup| {
         let numbers = group.first..group.first + group.count;
-        Vec::from_iter(numbers.map(|number| format!("{}-{number}", group.name)))
+        numbers.map(|number| format!("{}-{number}", group.name)).collect::<Vec<_>>()
     };
     options.groups.iter().flat_map(names).collect()
 }
@@ -155,10 +155,12 @@ impl ScenarioGenerator {
     fn commands(&mut self, options: &Options, fault_period: Duration) -> Vec<TimedCommand> {
         let pods = pod_names(options);
         let count = self.up_to(8);
-        let mut steps = Vec::from_iter((0..count).map(|_| {
-            let at = Span(Duration::from_secs(5) + self.0.between(Duration::ZERO, fault_period));
-            TimedCommand { at, command: self.command(options, &pods), note: String::new() }
-        }));
+        let mut steps: Vec<_> = (0..count)
+            .map(|_| {
+                let at = Span(Duration::from_secs(5) + self.0.between(Duration::ZERO, fault_period));
+                TimedCommand { at, command: self.command(options, &pods), note: String::new() }
+            })
+            .collect();
         steps.sort_by_key(|timed| timed.at);
         steps
     }

@@ -65,7 +65,7 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
 
 /// The most frequent reason why items are disabled, to be shown once instead of next to each item.
 pub fn common_disabled_reason(items: &[MenuItem]) -> Option<&str> {
-    let reasons = Vec::from_iter(items.iter().filter_map(|item| item.disabled_reason.as_deref()));
+    let reasons: Vec<_> = items.iter().filter_map(|item| item.disabled_reason.as_deref()).collect();
     let count = |reason: &&str| reasons.iter().filter(|other| *other == reason).count();
     // On a tie, the first reason wins.
     reasons.iter().copied().rev().max_by_key(count)
@@ -93,7 +93,7 @@ fn message_items(message: u64, simulation: &Simulation) -> Vec<MenuItem> {
         item(('1', "1s later"), "It arrives a second later.", later(1)),
         item(('5', "5s later"), "It arrives 5 seconds later.", later(5)),
         item(
-            ('d', "Later\u{2026}"),
+            ('d', "Later…"),
             "You choose how much later it arrives.",
             MenuAction::Ask(MenuPrompt::Later { message }),
         ),
@@ -109,17 +109,19 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
         name => in_zone(name),
     };
     let all_down = up.is_empty().then(|| format!("all pods {location} are down"));
-    let kill = |dark| Vec::from_iter(up.iter().map(|pod| Command::Kill { pod: pod.name.to_string(), dark }));
+    let kill =
+        |dark| up.iter().map(|pod| Command::Kill { pod: pod.name.to_string(), dark }).collect::<Vec<_>>();
     let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
     let is_only_zone = pods().count() == simulation.pods.len();
     let count = |pods: &[&Pod]| text::plain_plural(pods.len(), "pod");
     let item = |group, key, description: String, risk: Risk, commands| {
         MenuItem::new(group, key, description, risk, MenuAction::Do(commands))
     };
-    let zone_pods = Vec::from_iter(pods().map(|pod| pod.index));
-    let cut = match simulation.world.network.is_partitioned() {
-        true => partition_command(simulation, &zone_pods),
-        false => Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{name}")]] },
+    let zone_pods: Vec<_> = pods().map(|pod| pod.index).collect();
+    let cut = if simulation.world.network.is_partitioned() {
+        partition_command(simulation, &zone_pods)
+    } else {
+        Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{name}")]] }
     };
     vec![
         item(
@@ -149,7 +151,7 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
                 _ => format!("Starts {}.", count(&down)),
             },
             Harmless,
-            Vec::from_iter(down.iter().map(start)),
+            down.iter().map(start).collect::<Vec<_>>(),
         )
         .disabled_if(down.is_empty().then(|| format!("all pods {location} are running"))),
         item(
@@ -166,11 +168,10 @@ fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
 
 fn dns_item(simulation: &Simulation) -> MenuItem {
     let down = simulation.world.dns.is_down();
-    let (label, description, risk) = match down {
-        true => ("Bring DNS back", "Names resolve again.", Harmless),
-        false => {
-            ("Take DNS down", "No name resolves, so starting pods can\u{2019}t find the others.", Danger)
-        }
+    let (label, description, risk) = if down {
+        ("Bring DNS back", "Names resolve again.", Harmless)
+    } else {
+        ("Take DNS down", "No name resolves, so starting pods can’t find the others.", Danger)
     };
     MenuItem::new(
         MenuGroup::Network,
@@ -187,19 +188,20 @@ fn store_item(simulation: &Simulation) -> MenuItem {
         StoreKind::Consul => ("Consul", None),
         StoreKind::Etcd => ("etcd", None),
         StoreKind::Memberlist => {
-            ("it", Some("memberlist keeps the rings in every pod, so there\u{2019}s no store to take down"))
+            ("it", Some("memberlist keeps the rings in every pod, so there’s no store to take down"))
         }
         StoreKind::Inmemory => (
             "it",
             Some(
-                "each process keeps the rings in its own memory, so there\u{2019}s no store to take \
+                "each process keeps the rings in its own memory, so there’s no store to take \
                                             down",
             ),
         ),
     };
-    let (label, description, risk) = match down {
-        true => (format!("Bring {store} back"), "Rings can be read and written again.", Harmless),
-        false => (format!("Take {store} down"), "No process can read or write a ring.", Danger),
+    let (label, description, risk) = if down {
+        (format!("Bring {store} back"), "Rings can be read and written again.", Harmless)
+    } else {
+        (format!("Take {store} down"), "No process can read or write a ring.", Danger)
     };
     let action = MenuAction::Do(vec![Command::Store { down: !down }]);
     MenuItem::new(MenuGroup::Ring, ('k', &label), description, risk, action)

@@ -59,7 +59,7 @@ pub(super) fn link_items(from: u32, to: u32, simulation: &Simulation) -> Vec<Men
             MenuAction::Do(vec![clog(&a, &b)]),
         ),
         item(
-            ('e', "Slow by\u{2026}"),
+            ('e', "Slow by…"),
             format!("Traffic from {a} to {b} takes longer. You choose how much."),
             Danger,
             MenuAction::Ask(delay),
@@ -71,7 +71,7 @@ pub(super) fn link_items(from: u32, to: u32, simulation: &Simulation) -> Vec<Men
             MenuAction::Do(vec![lose(&a, &b), lose(&b, &a)]),
         ),
         item(
-            ('i', "Lose some\u{2026}"),
+            ('i', "Lose some…"),
             format!("Some traffic from {a} to {b} gets lost. You choose how much."),
             Danger,
             MenuAction::Ask(loss),
@@ -96,10 +96,10 @@ pub(super) fn network_items(simulation: &Simulation) -> Vec<MenuItem> {
     };
     let group = simulation.pods.iter().filter(|pod| pod.group == 0);
     let half = (group.clone().count() / 2).clamp(1, MAX_SUGGESTED_PODS);
-    let names = Vec::from_iter(group.take(half).map(|pod| pod.name.to_string())).join(" ");
+    let names = group.take(half).map(|pod| pod.name.to_string()).collect::<Vec<_>>().join(" ");
     vec![
         item(
-            ('x', "Cut in two\u{2026}"),
+            ('x', "Cut in two…"),
             "Some pods can only reach each other. You can also draw a line through the picture.",
             Danger,
             MenuAction::Ask(MenuPrompt::Part { names }),
@@ -109,7 +109,7 @@ pub(super) fn network_items(simulation: &Simulation) -> Vec<MenuItem> {
         loss('2', 10),
         loss('3', 30),
         item(
-            ('l', "Lose some\u{2026}"),
+            ('l', "Lose some…"),
             "Some packets get lost everywhere. You choose how many.",
             Danger,
             MenuAction::Ask(MenuPrompt::NetworkLoss),

@@ -57,27 +57,19 @@ impl PodMenu<'_> {
         let item = |key, description: String, risk, commands| {
             MenuItem::new(MenuGroup::Stop, key, description, risk, MenuAction::Do(commands))
         };
-        let pause = match pod.paused {
-            true => {
-                let description = "SIGCONT: it continues where it stopped.";
-                item(
-                    ('p', "Resume"),
-                    description.into(),
-                    Harmless,
-                    vec![Command::Resume { pod: self.name() }],
-                )
-            }
-            false => {
-                let description = "SIGSTOP: like a long garbage collection, or no CPU time.";
-                item(('p', "Pause"), description.into(), Danger, vec![Command::Pause { pod: self.name() }])
-            }
+        let pause = if pod.paused {
+            let description = "SIGCONT: it continues where it stopped.";
+            item(('p', "Resume"), description.into(), Harmless, vec![Command::Resume { pod: self.name() }])
+        } else {
+            let description = "SIGSTOP: like a long garbage collection, or no CPU time.";
+            item(('p', "Pause"), description.into(), Danger, vec![Command::Pause { pod: self.name() }])
         };
         vec![
             item(('k', "Kill"), format!("kill -9; {afterwards}."), Danger, vec![kill(false)])
                 .disabled_if(down.clone()),
             item(
                 ('t', "Shut down"),
-                format!("SIGTERM: it leaves the ring and stays down. If it\u{2019}s still running after {grace}, kill -9."),
+                format!("SIGTERM: it leaves the ring and stays down. If it’s still running after {grace}, kill -9."),
                 Danger,
                 vec![Command::Terminate { pod: self.name() }],
             )
@@ -128,15 +120,12 @@ impl PodMenu<'_> {
                 partition_command(simulation, &[pod.index]),
             )
             .disabled_if((!is_connected).then(|| format!("{} is already cut off from all others", pod.name))),
-            match network.blocked_ports().any(|blocked| blocked == pod.index) {
-                true => {
-                    let description = "Other pods can reach its memberlist port again.";
-                    item(('b', "Unblock gossip"), description, Harmless, port(false))
-                }
-                false => {
-                    let description = "No pod can reach its memberlist port, as with a wrong network policy.";
-                    item(('b', "Block gossip"), description, Danger, port(true))
-                }
+            if network.blocked_ports().any(|blocked| blocked == pod.index) {
+                let description = "Other pods can reach its memberlist port again.";
+                item(('b', "Unblock gossip"), description, Harmless, port(false))
+            } else {
+                let description = "No pod can reach its memberlist port, as with a wrong network policy.";
+                item(('b', "Block gossip"), description, Danger, port(true))
             },
             heal_network_item('m', simulation),
         ]
@@ -161,7 +150,7 @@ impl PodMenu<'_> {
             ),
             MenuItem::new(
                 MenuGroup::Clock,
-                ('c', "Change\u{2026}"),
+                ('c', "Change…"),
                 "You choose by how much its clock jumps.",
                 Danger,
                 question,
@@ -173,15 +162,16 @@ impl PodMenu<'_> {
         let Self { pod, simulation, .. } = self;
         let has_wal = simulation.world.options.ingester.wal;
         let command = Command::Disk { pod: self.name(), full: !pod.disk_full };
-        let (key, description, risk) = match pod.disk_full {
-            true => (('d', "Free the disk"), "It can write again.", Harmless),
-            false => (('d', "Fill the disk"), "It can\u{2019}t write its WAL or its tokens.", Danger),
+        let (key, description, risk) = if pod.disk_full {
+            (('d', "Free the disk"), "It can write again.", Harmless)
+        } else {
+            (('d', "Fill the disk"), "It can’t write its WAL or its tokens.", Danger)
         };
         vec![
             MenuItem::new(MenuGroup::Disk, key, description, risk, MenuAction::Do(vec![command])),
             MenuItem::new(
                 MenuGroup::Disk,
-                ('w', "Slow WAL replay\u{2026}"),
+                ('w', "Slow WAL replay…"),
                 "Its next start takes longer. You choose how long.",
                 Danger,
                 MenuAction::Ask(MenuPrompt::WalReplay { pod: self.name() }),
@@ -202,7 +192,7 @@ impl PodMenu<'_> {
             )
             .disabled_if(self.unresponsive_reason.clone()),
             item(
-                ('u', "Push\u{2026}"),
+                ('u', "Push…"),
                 "Sends it a log line of a stream that you choose.",
                 MenuAction::Ask(MenuPrompt::Push { pod: self.name() }),
             )
@@ -222,13 +212,14 @@ impl PodMenu<'_> {
     fn follow_item(&self) -> MenuItem {
         let Self { pod, simulation, .. } = self;
         let followed = simulation.world.followed.as_ref();
-        let (label, description, name) = match followed.is_some_and(|heartbeat| heartbeat.id == pod.name) {
-            true => ("Stop following", "All messages are shown again.", None),
-            false => (
+        let (label, description, name) = if followed.is_some_and(|heartbeat| heartbeat.id == pod.name) {
+            ("Stop following", "All messages are shown again.", None)
+        } else {
+            (
                 "Follow a heartbeat",
                 "Shows the next heartbeat of this pod in slow motion, until all pods have it.",
                 Some(self.name()),
-            ),
+            )
         };
         let no_gossip = || format!("{} sends no gossip about a ring", pod.name);
         let reason =
@@ -270,9 +261,10 @@ impl PodMenu<'_> {
             _ => None,
         };
         let period = simulation.world.options.lifecycler.heartbeat_period;
-        let reregister_note = match pod.is_up() {
-            true => format!(" {id} is running, so it registers again within {period}."),
-            false => String::new(),
+        let reregister_note = if pod.is_up() {
+            format!(" {id} is running, so it registers again within {period}.")
+        } else {
+            String::new()
         };
         let command =
             Command::Forget { via: via.name.to_string(), ring: ring.name().into(), id: id.to_string() };

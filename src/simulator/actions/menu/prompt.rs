@@ -93,7 +93,7 @@ impl MenuPrompt {
             Self::Later { message } => Command::Delay { message: *message, by: parse_span(text)? },
             Self::Part { .. } => {
                 let names = text.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_owned);
-                let names = Vec::from_iter(names);
+                let names: Vec<_> = names.into_iter().collect();
                 if names.is_empty() {
                     return Err("name at least one pod".into());
                 }

@@ -76,8 +76,8 @@ fn every_offered_action_works_and_no_key_does_two_things() {
         let timeline = timeline();
         let items = menu_for(target, None, timeline.present());
         assert!(!items.is_empty());
-        let keys = Vec::from_iter(items.iter().map(|item| item.key));
-        assert_eq!(BTreeSet::from_iter(&keys).len(), keys.len(), "{target:?}: {keys:?}");
+        let keys: Vec<_> = items.iter().map(|item| item.key).collect();
+        assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), keys.len(), "{target:?}: {keys:?}");
         for item in &items {
             let words = item.label.split([' ', '\u{a0}']).count();
             assert!(words <= 3 && item.label.len() <= 20, "{:?} is no label", item.label);
@@ -212,7 +212,7 @@ fn a_running_pod_is_usually_stopped_a_paused_one_resumed_and_a_dead_one_started(
     let mut timeline = timeline();
     let labels = |timeline: &Timeline| {
         let items = pod_menu(timeline, 1);
-        Vec::from_iter(primary_actions(&items).into_iter().map(|index| items[index].label.clone()))
+        primary_actions(&items).into_iter().map(|index| items[index].label.clone()).collect::<Vec<_>>()
     };
     assert_eq!(labels(&timeline), ["Kill", "Shut down"]);
     choose(&find(&pod_menu(&timeline, 1), 'p'), &mut timeline);

@@ -84,7 +84,7 @@ impl Remedy {
         if simulation.is_rolling() {
             return remedies;
         }
-        let lost = Vec::from_iter(missing_ingesters(simulation, steps));
+        let lost: Vec<_> = missing_ingesters(simulation, steps).collect();
         let mut zones = Vec::new();
         for pod in &lost {
             match lost_zone(pod, simulation) {
@@ -96,7 +96,7 @@ impl Remedy {
         }
         // Zones come after single pods, because starting one pod is the smaller intervention.
         for zone in zones {
-            let pods = Vec::from_iter(lost.iter().copied().filter(|pod| *pod.zone == *zone));
+            let pods: Vec<_> = lost.iter().copied().filter(|pod| *pod.zone == *zone).collect();
             remedies.push(Self::start(&ingester_names::zone_label(zone), &pods));
         }
         remedies

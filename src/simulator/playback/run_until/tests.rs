@@ -150,9 +150,14 @@ fn naive_views_agree(simulation: &Simulation) -> bool {
     let live_entries = |pod: &Pod| {
         let desc = pod.process.as_ref()?.desc(RING)?;
         let entries = desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left);
-        Some(Vec::from_iter(entries.map(|(id, entry)| (id.clone(), entry.state, entry.tokens.clone()))))
+        Some(
+            entries
+                .map(|(id, entry)| (id.clone(), entry.state, entry.tokens.clone()))
+                .into_iter()
+                .collect::<Vec<_>>(),
+        )
     };
-    let views = Vec::from_iter(observers(simulation).map(live_entries));
+    let views: Vec<_> = observers(simulation).map(live_entries).into_iter().collect();
     let is_yet_to_start = |pod: &Pod| {
         let group = &simulation.world.options.groups[pod.group as usize];
         let is_due = simulation.now() >= Instant::START + group.start_at.0;

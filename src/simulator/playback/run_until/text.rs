@@ -32,7 +32,7 @@ impl fmt::Display for StopCondition {
             Self::ViewsAgree => f.write_str("all copies of the ring agree"),
             Self::Unhealthy { id } => write!(f, "any node sees {id} as UNHEALTHY"),
             Self::Suspected { pod } => write!(f, "any node suspects {pod}"),
-            Self::LogLine { text } => write!(f, "a log line contains \u{201c}{text}\u{201d}"),
+            Self::LogLine { text } => write!(f, "a log line contains “{text}”"),
             Self::At(at) => write!(f, "it is {}", at.format_compact()),
             Self::NextMilestone => f.write_str("something interesting happens"),
         }
@@ -43,7 +43,7 @@ impl StopCondition {
     /// The message for a condition that wasn't met. `reason` says why the search ended.
     pub(crate) fn not_met_message(&self, reason: &str) -> String {
         match self {
-            Self::Served => "This doesn\u{2019}t end by itself. Pushes or queries fail until you start a pod that is down, heal the \
+            Self::Served => "This doesn’t end by itself. Pushes or queries fail until you start a pod that is down, heal the \
                              network, or forget the entry of a pod that is gone for good."
                 .to_owned(),
             Self::NextMilestone => {

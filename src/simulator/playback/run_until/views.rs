@@ -41,7 +41,7 @@ impl AgreementCheck {
             // Updates from a central store are not in the journal.
             return None;
         }
-        let observers = Vec::from_iter(simulation.pods.iter().filter_map(as_observer));
+        let observers: Vec<_> = simulation.pods.iter().filter_map(as_observer).collect();
         let (first, reference) = *observers.first()?;
         // The pair that differed last is likely to differ again.
         let start = observers.partition_point(|(pod, _)| pod.index < resume_at);

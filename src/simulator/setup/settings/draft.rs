@@ -111,7 +111,7 @@ impl SettingsDraft {
                 } else {
                     String::new()
                 };
-                format!("{label}{group_suffix}: {} \u{2192} {}", or_nothing(before), or_nothing(text.clone()))
+                format!("{label}{group_suffix}: {} → {}", or_nothing(before), or_nothing(text.clone()))
             }
             SettingEdit::AddGroup(target) => format!("3 more pods with target {}", target.name()),
             SettingEdit::RemoveGroup { name, .. } => format!("Without the group {name}"),
@@ -201,7 +201,7 @@ mod tests {
 
         assert_eq!(draft.add(&running, set_edit("replication_factor", "1")), Ok(ChangeEffect::Later));
         assert_eq!(draft.add(&running, set_edit("replication_factor", "2")), Ok(ChangeEffect::Later));
-        assert_eq!(draft.describe(&running), ["Replication factor: 3 \u{2192} 2"]);
+        assert_eq!(draft.describe(&running), ["Replication factor: 3 → 2"]);
         assert_eq!(draft.apply(&running).unwrap().options.replication_factor, 2);
         assert_eq!(draft.add(&running, set_edit("replication_factor", "3")), Ok(ChangeEffect::Nothing));
         assert!(draft.is_empty());
@@ -257,7 +257,7 @@ mod tests {
         draft.add(&two_groups, SettingEdit::RemoveGroup { number: 1, name }).unwrap();
         draft.add(&two_groups, set_edit("groups.0.count", "4")).unwrap();
         assert_eq!(draft.apply(&two_groups).unwrap().options.groups.len(), 1);
-        assert_eq!(draft.describe(&two_groups).last().unwrap(), "Pods of group 1: 3 \u{2192} 4");
+        assert_eq!(draft.describe(&two_groups).last().unwrap(), "Pods of group 1: 3 → 4");
     }
 
     #[test]

@@ -146,7 +146,7 @@ pub(super) const ENVIRONMENT: &[Setting] = &[
         "One way, between a process and Consul or etcd."),
     row(Store, "central.watch_delay", "Watch delay", ANY_DURATION, "10ms",
         "From a write until watchers are notified."),
-    row(Network, "network.latency_min", "Network latency, lowest", ANY_DURATION, "250\u{b5}s",
+    row(Network, "network.latency_min", "Network latency, lowest", ANY_DURATION, "250µs",
         "One way, within a zone."),
     row(Network, "network.latency_max", "Network latency, highest", ANY_DURATION, "1ms",
         "One way, within a zone."),

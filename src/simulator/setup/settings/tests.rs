@@ -28,14 +28,14 @@ fn every_option_is_a_setting_or_an_exception_with_a_reason() {
     paths.extend(["seed", "until"].map(String::from));
     let listed = all().map(|setting| setting.path).chain(EXCEPTIONS.map(|(path, _)| path));
     assert_eq!(
-        Vec::from_iter(listed.clone().map(String::from).collect::<BTreeSet<_>>()),
-        Vec::from_iter(paths)
+        listed.clone().map(String::from).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>(),
+        paths.into_iter().collect::<Vec<_>>()
     );
     assert_eq!(listed.clone().count(), listed.collect::<BTreeSet<_>>().len(), "each is there once");
 
     let group = serde_json::to_value(PodGroup::default()).unwrap();
-    let fields = BTreeSet::from_iter(group.as_object().unwrap().keys().map(String::as_str));
-    assert_eq!(BTreeSet::from_iter(group_settings().iter().map(|setting| setting.path)), fields);
+    let fields: BTreeSet<_> = group.as_object().unwrap().keys().map(String::as_str).collect();
+    assert_eq!(group_settings().iter().map(|setting| setting.path).collect::<BTreeSet<_>>(), fields);
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn a_blank_group_setting_falls_back_to_the_cluster_value() {
 
 #[test]
 fn settings_are_found_by_lokis_names_and_by_words() {
-    let paths = |query: &str| Vec::from_iter(search(query).iter().map(|setting| setting.path));
+    let paths = |query: &str| search(query).iter().map(|setting| setting.path).collect::<Vec<_>>();
     assert_eq!(paths("ingester_client.remote_timeout"), ["workload.push_timeout"]);
     assert_eq!(paths("pull push interval"), ["memberlist.pull_push_interval"]);
     assert!(paths("HEARTBEAT old").contains(&"lifecycler.heartbeat_timeout"));
@@ -174,7 +174,7 @@ fn a_single_ingester_group_is_edited_by_count_and_zones() {
     let with_querier = add_group(&wider, Target::Querier).unwrap();
     assert_eq!(ingester_layout(&with_querier), ingester_layout(&wider));
     let mixed = add_group(&add_group(&with_querier, Target::All).unwrap(), Target::Querier).unwrap();
-    let names = Vec::from_iter(mixed.options.groups.iter().map(|group| &*group.name));
+    let names: Vec<_> = mixed.options.groups.iter().map(|group| &*group.name).collect();
     assert_eq!(names, ["loki", "querier", "loki-2", "querier-2"]);
     assert_eq!(ingester_layout(&mixed), None);
     assert_eq!(with_ingesters(&mixed, 9).unwrap(), mixed);
@@ -210,7 +210,7 @@ fn non_default_value(setting: &Setting) -> String {
             let default = setting.default.parse().unwrap_or(max);
             if default < max { (default + 1).to_string() } else { min.max(2).to_string() }
         }
-        SettingKind::Duration { .. } if setting.path.ends_with("_min") => "200\u{b5}s".into(),
+        SettingKind::Duration { .. } if setting.path.ends_with("_min") => "200µs".into(),
         SettingKind::Duration { .. } if setting.path.contains(".min_") => "1.5s".into(),
         SettingKind::Duration { .. } => "2m0.5s".into(),
         SettingKind::Percent => "2.5%".into(),

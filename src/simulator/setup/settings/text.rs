@@ -40,7 +40,7 @@ pub(super) fn parse_value(setting: &Setting, text: &str) -> Result<Value, String
         SettingKind::Text => Some(text.into()),
         SettingKind::Choice(choices) => choices.contains(&trimmed).then(|| trimmed.into()),
         SettingKind::Subset(choices) => {
-            let items = Vec::from_iter(split_list(trimmed));
+            let items: Vec<_> = split_list(trimmed).collect();
             items.iter().all(|item| choices.contains(item)).then(|| items.into())
         }
         SettingKind::List => Some(split_list(trimmed).collect()),

@@ -31,7 +31,7 @@ pub fn zone(simulation: &Simulation, zone: u16) -> Vec<InspectorSection> {
     if usize::from(zone) >= simulation.world.zones.len() {
         return Vec::new();
     }
-    let pods = Vec::from_iter(simulation.pods.iter().filter(|pod| pod.zone_number == zone));
+    let pods: Vec<_> = simulation.pods.iter().filter(|pod| pod.zone_number == zone).collect();
     let mut section = InspectorSection::new("Zone");
     section.add_row("Pods", pods.len().to_string());
     let ready = pods.iter().filter(|pod| pod.ready).count();
@@ -60,7 +60,7 @@ fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSectio
     states.retain(|state| count_in(*state) > 0);
     let text = states.iter().map(|state| format!("{} {}", count_in(*state), state.name()));
     let tone = states.iter().map(|state| tone_of(*state)).max().unwrap_or_default();
-    section.add_row("Processes", Vec::from_iter(text).join(", ")).tone(tone);
+    section.add_row("Processes", text.into_iter().collect::<Vec<_>>().join(", ")).tone(tone);
     let ready = pods().filter(|pod| pod.ready).count();
     section.add_row("Ready", format!("{ready} of {}", pods().count())).help(
         "Pods that Kubernetes considers ready. Clients, and DNS names that list only ready pods, go by that.",
@@ -77,7 +77,7 @@ fn nodes_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSectio
         }
     }
     let text = states.iter().map(|(state, count)| format!("{count} {state}"));
-    let text = Vec::from_iter(text).join(", ");
+    let text = text.into_iter().collect::<Vec<_>>().join(", ");
     section
         .add_row("Ingesters", if text.is_empty() { "none in the ring".into() } else { text })
         .help("The state each instance has for itself.");
@@ -101,7 +101,7 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
         let rows = simulation.pods.iter().filter_map(move |pod| Some((pod, text(pod)?)));
         rows.map(|(pod, text)| format!("{} {text}.", pod.name))
     };
-    let mut rows = Vec::from_iter(pods(|pod| (!pod.is_up() && pod.epoch > 0).then_some("is down")));
+    let mut rows: Vec<_> = pods(|pod| (!pod.is_up() && pod.epoch > 0).then_some("is down")).collect();
     rows.extend(pods(|pod| (pod.is_up() && pod.paused).then_some("is paused")));
     rows.extend(pods(|pod| pod.disk_full.then_some("has a full disk")));
     rows.extend(pods(|pod| (pod.clock_offset != 0).then_some("has a wrong clock")));
@@ -169,7 +169,7 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
             .tone(if lost == 0 { RowTone::Good } else { RowTone::Bad })
             .help("Lost means: the push succeeded, but no copy of the line exists any more.");
     }
-    let mut errors = Vec::from_iter(&ledger.errors);
+    let mut errors: Vec<_> = ledger.errors.iter().collect();
     errors.sort_by_key(|(_, times)| std::cmp::Reverse(**times));
     let row = |(text, times): (&String, &u64)| {
         (Cow::from(plain_plural(*times as usize, "time")), text.clone(), RowTone::Warn)

@@ -22,9 +22,9 @@ pub fn peek(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
 /// serves.
 pub fn paths(simulation: &Simulation, pod: u32) -> Vec<String> {
     let process = simulation.pods.get(pod as usize).and_then(|pod| pod.process.as_ref());
-    let mut kinds = Vec::from_iter(process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind));
+    let mut kinds: Vec<_> = process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind).collect();
     kinds.sort_by_key(|kind| *kind != RingKind::Ingester);
-    let mut paths = Vec::from_iter(kinds.iter().map(|kind| kind.preset(false).page.to_owned()));
+    let mut paths: Vec<_> = kinds.iter().map(|kind| kind.preset(false).page.to_owned()).collect();
     if paths.is_empty() {
         paths.push("/ring".into());
     }

@@ -39,7 +39,7 @@ pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFl
         };
         (sender == Some(from)).then_some(InFlightMessage { arrives, id, kind })
     });
-    let mut messages = Vec::from_iter(from_sender);
+    let mut messages: Vec<_> = from_sender.into_iter().collect();
     messages.sort();
     messages
 }
@@ -69,10 +69,8 @@ fn in_flight_sections(
             (Some(arrival.sender), packet_sections(&mut section, arrival, to, simulation))
         }
         EventKind::StreamIn(stream) => {
-            let kind = match stream.state.join {
-                true => "request for a join",
-                false => "request for a full state exchange",
-            };
+            let kind =
+                if stream.state.join { "request for a join" } else { "request for a full state exchange" };
             section.add_row("Kind", format!("push/pull: {kind}"));
             (Some(stream.sender), push_pull_sections(&stream.state, to, simulation))
         }
@@ -195,9 +193,10 @@ fn arrival_section(event: &EventKind, to: u32, simulation: &Simulation) -> Inspe
                 }
                 Some(ProbeMessage::Ack { .. }) => {
                     let is_probing = swim.current_probe().is_some();
-                    section.add_sentence(match is_probing {
-                        true => format!("If it answers {receiver}'s current probe, the probe succeeds."),
-                        false => format!("{receiver} has no probe running and ignores the ack."),
+                    section.add_sentence(if is_probing {
+                        format!("If it answers {receiver}'s current probe, the probe succeeds.")
+                    } else {
+                        format!("{receiver} has no probe running and ignores the ack.")
                     });
                 }
                 Some(ProbeMessage::Nack { .. }) => {
@@ -279,7 +278,7 @@ fn push_pull_sections(
     let counts = states
         .filter(|state| count_in(*state) > 0)
         .map(|state| format!("{} {}", count_in(state), state_name(state)));
-    members.add_row("Members the sender knows", Vec::from_iter(counts).join(", "));
+    members.add_row("Members the sender knows", counts.into_iter().collect::<Vec<_>>().join(", "));
     let not_alive = state.nodes.iter().filter(|node| node.state != MemberState::Alive);
     let row = |node: &PushNodeState| {
         let text = format!("{}, incarnation {}", node_name(node.name, simulation), node.incarnation);

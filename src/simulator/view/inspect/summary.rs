@@ -55,7 +55,7 @@ fn memberlist_status(pod: &Pod, simulation: &Simulation) -> Option<(Cow<'static,
     let name = NodeName(u32::try_from(name).ok()?);
     let others = simulation.pods.iter().filter(|other| other.index != pod.index);
     let members = others.filter_map(|other| other.process.as_ref()?.swim.as_ref()?.member(name));
-    let states = Vec::from_iter(members.map(|member| member.state));
+    let states: Vec<_> = members.map(|member| member.state).collect();
     let count = |state: MemberState| states.iter().filter(|other| **other == state).count();
     let total = states.len();
     for (state, word, tone) in [

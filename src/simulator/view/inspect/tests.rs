@@ -51,7 +51,10 @@ fn a_node_of_a_healthy_cluster_has_no_warnings() {
     let simulation = timeline.present();
     let sections = node(simulation, 0, Some(&ring(simulation, 0)));
     let rows = sections.iter().flat_map(|section| &section.rows);
-    assert_eq!(Vec::from_iter(rows.filter(|row| row.tone > RowTone::Good)), Vec::<&InspectorRow>::new());
+    assert_eq!(
+        rows.filter(|row| row.tone > RowTone::Good).into_iter().collect::<Vec<_>>(),
+        Vec::<&InspectorRow>::new()
+    );
     let value = |title, label| find_row(&sections, title, label).value.clone();
     assert_eq!(value("Pod", "/ready"), "200 ready");
     assert_eq!(value("Pod", "Target"), "all");
@@ -70,7 +73,7 @@ fn timers_are_listed_in_order_and_disappear_when_they_fire() {
     let mut timeline = timeline(60);
     let sections = node(timeline.present(), 0, None);
     let due = section(&sections, "Due next");
-    let text = Vec::from_iter(due.rows.iter().map(|row| &*row.value)).join("; ");
+    let text = due.rows.iter().map(|row| &*row.value).collect::<Vec<_>>().join("; ");
     for expected in ["it gossips", "it probes the next member", "a heartbeat in the ingester ring"] {
         assert!(text.contains(expected), "{text}");
     }
@@ -269,7 +272,7 @@ fn the_summary_of_a_dead_pod_follows_the_ring_and_memberlist() {
         let mut ring = None;
         let now = observe_ring(simulation, Some(0), &mut ring);
         let section = summary(simulation, 1, ring.as_ref().map(|ring| (ring, now)));
-        Vec::from_iter(section.rows.into_iter().map(|row| (row.label, row.value, row.tone)))
+        section.rows.into_iter().map(|row| (row.label, row.value, row.tone)).collect::<Vec<_>>()
     };
     let value = |rows: &[(Cow<'static, str>, String, RowTone)], label: &str| {
         let (_, value, tone) = rows.iter().find(|(name, ..)| name == label).unwrap();

@@ -15,9 +15,9 @@ pub(super) fn section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
         event.pod == pod.index
             && (event.epoch == 0 || process.is_some_and(|process| process.epoch == event.epoch))
     });
-    let mut due = Vec::from_iter(
-        scheduled.filter_map(|(at, event)| Some((at, describe_event(at, &event.what, process, simulation)?))),
-    );
+    let mut due: Vec<_> = scheduled
+        .filter_map(|(at, event)| Some((at, describe_event(at, &event.what, process, simulation)?)))
+        .collect();
     due.sort();
     let mut section = InspectorSection::new("Due next");
     if pod.paused {

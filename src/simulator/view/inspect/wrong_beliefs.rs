@@ -46,8 +46,8 @@ fn ring_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> Ve
     let health = process.health(&simulation.world);
     let is_same_cluster = |other: &&Pod| other.foreign == pod.foreign;
     // If several pods have the same name, the newest one wins.
-    let by_name =
-        BTreeMap::from_iter(simulation.pods.iter().filter(is_same_cluster).map(|other| (&other.name, other)));
+    let by_name: BTreeMap<_, _> =
+        simulation.pods.iter().filter(is_same_cluster).map(|other| (&other.name, other)).collect();
     for (id, entry) in desc.ingesters.iter().filter(|(_, entry)| entry.state != InstanceState::Left) {
         let shown_state = DisplayedState::from_instance(entry, health);
         match by_name.get(id) {
@@ -88,7 +88,7 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
     let node_name_of = |other: &Pod| {
         other.process.as_ref().and_then(|process| process.swim.as_ref()).map(|swim| swim.name())
     };
-    let mut running = Vec::from_iter(others.filter_map(|other| Some((node_name_of(other)?, &other.name))));
+    let mut running: Vec<_> = others.filter_map(|other| Some((node_name_of(other)?, &other.name))).collect();
     running.sort();
     for (node, name) in &running {
         match swim.member(*node).map(|member| member.state) {
@@ -107,11 +107,10 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
     for member in swim.members().iter().filter(|member| !member.dead_or_left() && !is_running(member.name)) {
         let name = node_name(member.name, simulation);
         let state = state_name(member.state);
-        texts.push(match is_foreign(member.name) {
-            true => {
-                format!("Its memberlist has {name} as {state}, but that node belongs to another cluster.")
-            }
-            false => format!("Its memberlist has {name} as {state}, but that process is gone."),
+        texts.push(if is_foreign(member.name) {
+            format!("Its memberlist has {name} as {state}, but that node belongs to another cluster.")
+        } else {
+            format!("Its memberlist has {name} as {state}, but that process is gone.")
         });
     }
     texts

@@ -56,14 +56,15 @@ pub(crate) fn InputList() -> impl IntoView {
                 sources.iter().partition::<Vec<_>, _>(|watched| watched.source.has_other_ring());
             let origin =
                 |watched: &TrackedSource| address::split_origin(&watched.source.address).0.to_owned();
-            let origins = BTreeSet::from_iter(ingester_rings.iter().map(|watched| origin(watched)));
+            let origins: BTreeSet<_> = ingester_rings.iter().map(|watched| origin(watched)).collect();
             let other_rings =
                 other_rings.into_iter().map(|watched| (watched.id, origins.contains(&origin(watched))));
-            Vec::from_iter(ingester_rings.iter().map(|watched| (watched.id, false)).chain(other_rings))
+            ingester_rings.iter().map(|watched| (watched.id, false)).chain(other_rings).collect::<Vec<_>>()
         })
     });
-    let files =
-        Memo::new(move |_| session.files.with(|inputs| Vec::from_iter(inputs.iter().map(|file| file.id))));
+    let files = Memo::new(move |_| {
+        session.files.with(|inputs| inputs.iter().map(|file| file.id).collect::<Vec<_>>())
+    });
     let has_diagnosis = expect_context::<DiagnosisMemo>().is_available();
     let is_collapsed = RwSignal::new(true);
     let count = Memo::new(move |_| processes.with(Vec::len) + files.with(Vec::len));
@@ -112,12 +113,12 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
         ("given" | "recorded", ..) => String::new(),
         ("fine", ..) => {
             let age = session.age(id).map(|age| format!("{} ago", format_coarse_age(age)));
-            format!(" \u{b7} {}", age.unwrap_or_default())
+            format!(" · {}", age.unwrap_or_default())
         }
-        ("paused", ..) => " \u{b7} paused".to_owned(),
-        ("asking", ..) => "\u{2026}".to_owned(),
-        ("silent", ..) => " isn\u{2019}t responding".to_owned(),
-        _ => " can\u{2019}t be read".to_owned(),
+        ("paused", ..) => " · paused".to_owned(),
+        ("asking", ..) => "…".to_owned(),
+        ("silent", ..) => " isn’t responding".to_owned(),
+        _ => " can’t be read".to_owned(),
     };
     let factor = Memo::new(move |_| {
         let reported = session
@@ -174,7 +175,7 @@ fn status_of(watched: &TrackedSource) -> (&'static str, &'static str, String) {
         SourceKind::Polled
             if watched.source.history.latest().is_none() && watched.poller_is(Poller::is_in_flight) =>
         {
-            ("asking", "", "Asking\u{2026}")
+            ("asking", "", "Asking…")
         }
         SourceKind::Polled => ("fine", "", "Responding"),
     };
@@ -190,7 +191,7 @@ fn source_summary(watched: &TrackedSource) -> String {
         watched.last_latency.map(|duration| format!("{} ms", duration.as_millis())),
         Some(text::plural(source.history.recorded_count(), "page")),
     ];
-    Vec::from_iter(facts.into_iter().flatten()).join(" \u{b7} ")
+    facts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }
 
 /// The chip of a log, a configuration, or an unreadable file.
@@ -221,7 +222,7 @@ fn FileChip(id: u32) -> impl IntoView {
                     {is_example.then(|| view! { <span class="tag">"Example"</span> })}
                 </summary>
                 <div class="card">
-                    {move || problem.get().map(|problem| view! { <p class="note bad" data-testid="input-problem">{format!("\u{2715} {problem}")}</p> })}
+                    {move || problem.get().map(|problem| view! { <p class="note bad" data-testid="input-problem">{format!("✕ {problem}")}</p> })}
                     <div class="row">
                         <select aria-label=format!("Type of {name}") data-testid="input-kind" on:change=move |event| {
                             if let Some(kind) = InputKind::from_key(&event_target_value(&event)) {

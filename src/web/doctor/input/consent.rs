@@ -9,10 +9,14 @@ impl ClusterSession {
     /// The IDs of all paused sources, if any of them has never returned a page.
     fn awaiting_consent(self) -> Vec<u32> {
         self.tracked.with(|sources| {
-            let paused =
-                Vec::from_iter(sources.iter().filter(|watched| watched.poller_is(Poller::is_paused)));
+            let paused: Vec<_> =
+                sources.iter().filter(|watched| watched.poller_is(Poller::is_paused)).collect();
             let has_unfetched = paused.iter().any(|watched| watched.source.history.recorded_count() == 0);
-            if has_unfetched { Vec::from_iter(paused.iter().map(|watched| watched.id)) } else { Vec::new() }
+            if has_unfetched {
+                paused.iter().map(|watched| watched.id).collect::<Vec<_>>()
+            } else {
+                Vec::new()
+            }
         })
     }
 }

@@ -101,7 +101,7 @@ impl ClusterSession {
         let is_candidate = |file: &&InputFile| file.name == name || is_paste(&file.name) && is_paste(&name);
         let candidates = self.files.with_untracked(|files| {
             let matching = files.iter().filter(is_candidate);
-            Vec::from_iter(matching.map(|file| (file.id, file.name.clone(), file.blob.clone())))
+            matching.map(|file| (file.id, file.name.clone(), file.blob.clone())).collect::<Vec<_>>()
         });
         for (id, existing_name, existing_blob) in candidates {
             if !reader::has_prefix_relation(&existing_blob, blob).await {
@@ -218,9 +218,8 @@ impl ClusterSession {
         });
         self.read_logs();
         self.tracked.maybe_update(|sources| {
-            let removed = Vec::from_iter(
-                sources.extract_if(.., |watched| should_remove(watched.id, watched.is_example)),
-            );
+            let removed: Vec<_> =
+                sources.extract_if(.., |watched| should_remove(watched.id, watched.is_example)).collect();
             removed.iter().filter_map(|watched| watched.controller.as_ref()).for_each(AbortController::abort);
             !removed.is_empty()
         });

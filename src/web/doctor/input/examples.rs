@@ -110,11 +110,11 @@ impl ClusterSession {
     /// Opens an example, with the settings of a link if it came with one. Returns whether there is anything to open.
     pub(crate) fn open_example(self, key: &str, link_settings: Option<RingSettings>) -> bool {
         let Some(example) = EXAMPLES.into_iter().find(|example| example.key == key) else {
-            self.problem.set(Some(format!("This link is for an example that doesn\u{2019}t exist: {key}.")));
+            self.problem.set(Some(format!("This link is for an example that doesn’t exist: {key}.")));
             return false;
         };
         if self.has_user_input() {
-            let message = "This link opens an example, and examples aren\u{2019}t mixed with your own data. Press Start over, then open it again.";
+            let message = "This link opens an example, and examples aren’t mixed with your own data. Press Start over, then open it again.";
             self.problem.set(Some(message.to_owned()));
             return false;
         }

@@ -60,12 +60,11 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
     let submit = move || {
         let Some(field) = node.get_untracked() else { return };
         let text = field.value();
-        let result = match address::looks_like_address(&text) {
-            true => start_polling(&text),
-            false => {
-                session.add_text(&text);
-                Ok(())
-            }
+        let result = if address::looks_like_address(&text) {
+            start_polling(&text)
+        } else {
+            session.add_text(&text);
+            Ok(())
         };
         if result.is_ok() {
             field.set_value("");
@@ -100,96 +99,99 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         input.set_value("");
     };
     view! {
-        <form class="cluster-field" on:submit=move |event: SubmitEvent| {
-            event.prevent_default();
-            submit();
-        }>
-            <Show when=move || !has_inputs.get()>
-                {move || match session.show_connect.get() {
-                    true => view! {
-                        <h1>"Connect to a real ring"</h1>
-                        <p class="lead">"Enter the address of a Loki process. This page asks it for its ring every few seconds, and shows what \
-                            changes."</p>
-                    }.into_any(),
-                    false => view! {
-                        <h1>"Is my cluster healthy?"</h1>
-                        <p class="lead">"Paste a log, a configuration or a ring page, or drop files anywhere on this page."</p>
-                    }.into_any(),
-                }}
-                <Show when=move || session.settings.with(|settings| *settings != RingSettings::default())>
-                    <p class="note" id="no-ring">"This link has settings for a ring, but not the ring itself. Paste the ring again."</p>
-                </Show>
-            </Show>
-            <div class="row">
-                <textarea id=FIELD_ID rows=move || if is_compact() { "1" } else { "5" } spellcheck="false" autocomplete="off" node_ref=node
-                    aria-label="A log, a configuration, a ring page or an address" aria-describedby="given-error"
-                    aria-invalid=move || error.with(Option::is_some).to_string() on:keydown=on_key
-                    placeholder=move || match (has_inputs.get(), session.show_connect.get()) {
-                        (true, _) => "Paste the next output\u{2026}",
-                        (false, true) => "localhost:3100",
-                        (false, false) => "level=error \u{2026} msg=\"failed to fast-join the memberlist cluster at startup\" \u{2026}",
-                    }></textarea>
-                <button type="submit" id="take" class:primary=move || !has_inputs.get()>
-                    {move || match (has_inputs.get(), session.show_connect.get()) {
-                        (true, _) => "Add",
-                        (false, true) => "Connect",
-                        (false, false) => "Check it",
-                    }}
-                </button>
-            </div>
-            <p class="error" id="given-error" role="alert">{move || error.get().or_else(|| session.problem.get())}</p>
-            <div class="row">
-                <label class="button" for="given-files">"Choose files\u{2026}"</label>
-                <input id="given-files" class="unseen" type="file" multiple on:change=on_files />
-                <details id="given-options">
-                    <summary>"Options"</summary>
-                    <div class="card">
-                        <p class="note">"For an address that you enter:"</p>
-                        <TextInput id="live-name" title="Name" kind="text" node=name />
-                        <TextInput id="live-tenant" title="Tenant (X-Scope-OrgID); ring pages need none" kind="text" node=tenant />
-                        <TextInput id="live-user" title="User; leave it empty to send a token" kind="text" node=user />
-                        <TextInput id="live-secret" title="Password or token" kind="password" node=secret />
-                        <p class="note">"These stay in this page\u{2019}s memory. Links and recordings never have them."</p>
-                        <label class="check" for="live-others">
-                            <input id="live-others" type="checkbox" node_ref=fetch_extra />
-                            "Also fetch /memberlist, /metrics and /partition-ring"
-                        </label>
-                        <IntervalSelect />
-                        <p class="note">
-                            "If the browser can\u{2019}t read the address, drag "
-                            <a class="button chip" id="bookmarklet" href=BOOKMARKLET on:click=|event| event.prevent_default()>"Copy ring for Ringside"</a>
-                            " to your bookmarks. Click it on any page that Loki serves: it copies "
-                            <code>"/ring"</code>" and "<code>"/memberlist"</code>" of that process, to paste here."
-                        </p>
-                    </div>
-                </details>
+            <form class="cluster-field" on:submit=move |event: SubmitEvent| {
+                event.prevent_default();
+                submit();
+            }>
                 <Show when=move || !has_inputs.get()>
-                    {move || match session.show_connect.get() {
-                        true => view! { <a class="button quiet" href="#/cluster">"Paste something instead"</a> }.into_any(),
-                        false => view! { <a class="button quiet" id="connect" href="#/cluster?connect=1">"Connect to a real ring"</a> }
-                            .into_any(),
-                    }}
+                    {move || if session.show_connect.get() {
+    view! {
+                            <h1>"Connect to a real ring"</h1>
+                            <p class="lead">"Enter the address of a Loki process. This page asks it for its ring every few seconds, and shows what \
+                                changes."</p>
+                        }.into_any()
+    } else {
+    view! {
+                            <h1>"Is my cluster healthy?"</h1>
+                            <p class="lead">"Paste a log, a configuration or a ring page, or drop files anywhere on this page."</p>
+                        }.into_any()
+    }}
+                    <Show when=move || session.settings.with(|settings| *settings != RingSettings::default())>
+                        <p class="note" id="no-ring">"This link has settings for a ring, but not the ring itself. Paste the ring again."</p>
+                    </Show>
                 </Show>
-            </div>
-            <Show when=move || !has_inputs.get()>
-                {move || match session.show_connect.get() {
-                    true => view! { <HowToConnect /> }.into_any(),
-                    false => view! {
-                        <section id="ask-all">
-                            <h2>"In Kubernetes, start with the rings of all pods"</h2>
-                            <p class="note">"Run this, and paste what it prints:"</p>
-                            {fetch_all_rings_step().command.map(|command| view! { <CommandBlock command /> })}
-                        </section>
-                    }.into_any(),
-                }}
-            </Show>
-            <Show when=move || !has_inputs.get() || session.has_only_examples()><Examples has_inputs /></Show>
-            <Show when=move || !has_inputs.get()>
-                <p class="note" id="promise">"Nothing that you paste or drop leaves your browser. The page only sends GET requests, and only to \
-                    addresses that you enter."</p>
-            </Show>
-        </form>
-    }
+                <div class="row">
+                    <textarea id=FIELD_ID rows=move || if is_compact() { "1" } else { "5" } spellcheck="false" autocomplete="off" node_ref=node
+                        aria-label="A log, a configuration, a ring page or an address" aria-describedby="given-error"
+                        aria-invalid=move || error.with(Option::is_some).to_string() on:keydown=on_key
+                        placeholder=move || match (has_inputs.get(), session.show_connect.get()) {
+                            (true, _) => "Paste the next output…",
+                            (false, true) => "localhost:3100",
+                            (false, false) => "level=error … msg=\"failed to fast-join the memberlist cluster at startup\" …",
+                        }></textarea>
+                    <button type="submit" id="take" class:primary=move || !has_inputs.get()>
+                        {move || match (has_inputs.get(), session.show_connect.get()) {
+                            (true, _) => "Add",
+                            (false, true) => "Connect",
+                            (false, false) => "Check it",
+                        }}
+                    </button>
+                </div>
+                <p class="error" id="given-error" role="alert">{move || error.get().or_else(|| session.problem.get())}</p>
+                <div class="row">
+                    <label class="button" for="given-files">"Choose files…"</label>
+                    <input id="given-files" class="unseen" type="file" multiple on:change=on_files />
+                    <details id="given-options">
+                        <summary>"Options"</summary>
+                        <div class="card">
+                            <p class="note">"For an address that you enter:"</p>
+                            <TextInput id="live-name" title="Name" kind="text" node=name />
+                            <TextInput id="live-tenant" title="Tenant (X-Scope-OrgID); ring pages need none" kind="text" node=tenant />
+                            <TextInput id="live-user" title="User; leave it empty to send a token" kind="text" node=user />
+                            <TextInput id="live-secret" title="Password or token" kind="password" node=secret />
+                            <p class="note">"These stay in this page’s memory. Links and recordings never have them."</p>
+                            <label class="check" for="live-others">
+                                <input id="live-others" type="checkbox" node_ref=fetch_extra />
+                                "Also fetch /memberlist, /metrics and /partition-ring"
+                            </label>
+                            <IntervalSelect />
+                            <p class="note">
+                                "If the browser can’t read the address, drag "
+                                <a class="button chip" id="bookmarklet" href=BOOKMARKLET on:click=|event| event.prevent_default()>"Copy ring for Ringside"</a>
+                                " to your bookmarks. Click it on any page that Loki serves: it copies "
+                                <code>"/ring"</code>" and "<code>"/memberlist"</code>" of that process, to paste here."
+                            </p>
+                        </div>
+                    </details>
+                    <Show when=move || !has_inputs.get()>
+                        {move || if session.show_connect.get() {
+    view! { <a class="button quiet" href="#/cluster">"Paste something instead"</a> }.into_any()
+    } else {
+    view! { <a class="button quiet" id="connect" href="#/cluster?connect=1">"Connect to a real ring"</a> }
+                                .into_any()
+    }}
+                    </Show>
+                </div>
+                <Show when=move || !has_inputs.get()>
+                    {move || if session.show_connect.get() {
+    view! { <HowToConnect /> }.into_any()
+    } else {
+    view! {
+                            <section id="ask-all">
+                                <h2>"In Kubernetes, start with the rings of all pods"</h2>
+                                <p class="note">"Run this, and paste what it prints:"</p>
+                                {fetch_all_rings_step().command.map(|command| view! { <CommandBlock command /> })}
+                            </section>
+                        }.into_any()
+    }}
+                </Show>
+                <Show when=move || !has_inputs.get() || session.has_only_examples()><Examples has_inputs /></Show>
+                <Show when=move || !has_inputs.get()>
+                    <p class="note" id="promise">"Nothing that you paste or drop leaves your browser. The page only sends GET requests, and only to \
+                        addresses that you enter."</p>
+                </Show>
+            </form>
+        }
 }
 
 #[component]
@@ -223,9 +225,10 @@ fn build_headers(tenant: &str, user: &str, secret: &str) -> Result<Headers, Stri
         ("", token) => format!("Bearer {token}"),
         (user, password) => format!("Basic {}", BASE64_STANDARD.encode(format!("{user}:{password}"))),
     };
-    match tenant.is_ascii() {
-        true => Ok(Headers { tenant: tenant.trim().to_owned(), authorization }),
-        false => Err("A tenant may only contain ASCII characters.".to_owned()),
+    if tenant.is_ascii() {
+        Ok(Headers { tenant: tenant.trim().to_owned(), authorization })
+    } else {
+        Err("A tenant may only contain ASCII characters.".to_owned())
     }
 }
 

@@ -55,16 +55,13 @@ pub(crate) fn format_hash(
     show_connect: bool,
 ) -> String {
     let interval = duration::format(interval);
-    let mut pairs = Vec::from_iter(addresses.iter().map(|address| ("url", &**address)));
+    let mut pairs: Vec<_> = addresses.iter().map(|address| ("url", &**address)).collect();
     pairs.extend(show_connect.then_some(("connect", "1")));
     if interval != "5s" {
         pairs.push(("every", &interval));
     }
     let polling_query = query::encode(pairs);
-    let parts =
-        Vec::from_iter([polling_query.as_str(), settings].into_iter().filter(|part| !part.is_empty()));
-    match parts.is_empty() {
-        true => "/cluster".to_owned(),
-        false => format!("/cluster?{}", parts.join("&")),
-    }
+    let parts: Vec<_> =
+        [polling_query.as_str(), settings].into_iter().filter(|part| !part.is_empty()).collect();
+    if parts.is_empty() { "/cluster".to_owned() } else { format!("/cluster?{}", parts.join("&")) }
 }

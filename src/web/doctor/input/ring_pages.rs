@@ -31,7 +31,7 @@ impl ClusterSession {
                 return Err(format!("Kubernetes says: {refusal}"));
             }
             if pod_list::parse(text).is_some() {
-                return Err("None of these pods is one of Loki\u{2019}s. Is this the right namespace?".into());
+                return Err("None of these pods is one of Loki’s. Is this the right namespace?".into());
             }
         }
         // A page without a ring is fine if there are other sources: people save all pages of a process.

@@ -11,7 +11,7 @@ use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::drawing::{CanvasHandle, HoverReadout};
 use crate::web::surface::pointer_position;
 
-const HINT: &str = "Each row is one pod\u{2019}s copy of the ring, the newest on top; each column is an instance. Upper left: ring. \
+const HINT: &str = "Each row is one pod’s copy of the ring, the newest on top; each column is an instance. Upper left: ring. \
                     Lower right: memberlist, if it was fetched. Outlined: differs from the newest copy. Darker: older heartbeat.";
 
 #[derive(Default)]

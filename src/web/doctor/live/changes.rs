@@ -27,7 +27,7 @@ pub(crate) fn Changes() -> impl IntoView {
             let changes = source.history.changes();
             let total = changes.len() as u64;
             let rows = changes.rev().map(change_row).filter(is_match).take(MAX_ROWS);
-            (Vec::from_iter(rows), total, source.history.dropped_change_count())
+            (rows.into_iter().collect::<Vec<_>>(), total, source.history.dropped_change_count())
         });
         result.unwrap_or_default()
     });
@@ -37,7 +37,7 @@ pub(crate) fn Changes() -> impl IntoView {
             matches.with(|(rows, total, dropped)| (rows.len() as u64, *total, *dropped));
         let dropped_note = match dropped {
             0 => String::new(),
-            count => format!(", {} older ones aren\u{2019}t kept", text::format_count(count)),
+            count => format!(", {} older ones aren’t kept", text::format_count(count)),
         };
         format!("{} of {}{dropped_note}", text::format_count(shown), text::format_count(total))
     };
@@ -47,7 +47,7 @@ pub(crate) fn Changes() -> impl IntoView {
                 <h2 id="changes-title">"Changes"</h2>
                 <span class="note" id="changes-count">{count_text}</span>
                 <label class="unseen" for="changes-filter">"Filter changes"</label>
-                <input id="changes-filter" type="search" autocomplete="off" spellcheck="false" placeholder="Filter: name, UNHEALTHY\u{2026}"
+                <input id="changes-filter" type="search" autocomplete="off" spellcheck="false" placeholder="Filter: name, UNHEALTHY…"
                     on:input=move |event| filter.set(event_target_value(&event)) />
             </div>
             <Show when=move || matches.with(|(rows, ..)| !rows.is_empty())
@@ -90,7 +90,7 @@ fn TimeComparison() -> impl IntoView {
             let marked = source.history.frame_at(mark)?;
             // The earlier one comes first, whether or not it is the marked one.
             let (old, new) = if marked.at <= current.at { (marked, &current) } else { (&current, marked) };
-            let rows = Vec::from_iter(changes_between(old, new, gap).iter().map(change_row));
+            let rows: Vec<_> = changes_between(old, new, gap).iter().map(change_row).collect();
             Some((old.at.to_rfc3339(), new.at.to_rfc3339(), rows))
         })?
     });

@@ -32,9 +32,9 @@ pub(crate) fn Disagreements() -> impl IntoView {
             let is_unresponsive = |source: &Source| source.history.failure_at(at).is_some();
             let frames = frames_at(sources, at).into_iter().zip(sources);
             let frames = frames.map(|(frame, source)| frame.filter(|_| !is_unresponsive(source)));
-            let all = disagreements(&Vec::from_iter(frames));
+            let all = disagreements(&frames.into_iter().collect::<Vec<_>>());
             let to_row = |disagreement: &Disagreement| {
-                let names = Vec::from_iter(disagreement.sources.iter().map(|index| &*sources[*index].name));
+                let names: Vec<_> = disagreement.sources.iter().map(|index| &*sources[*index].name).collect();
                 (disagreement.id.to_string(), names.join(", "), disagreement.difference.to_string())
             };
             Some((all.len(), all.iter().take(MAX_SHOWN).map(to_row).collect::<Vec<_>>()))
@@ -56,7 +56,7 @@ pub(crate) fn Disagreements() -> impl IntoView {
                         }).collect_view()}
                     </ul>
                     {(count > MAX_SHOWN).then(|| view! { <p class="note">{format!("and {} more", count - MAX_SHOWN)}</p> })}
-                    <p class="note">"Gossip takes a few seconds. If a difference lasts longer, a pod doesn\u{2019}t hear \
+                    <p class="note">"Gossip takes a few seconds. If a difference lasts longer, a pod doesn’t hear \
                                      the others: compare their /memberlist pages."</p>
                 })}
                 <Beliefs />

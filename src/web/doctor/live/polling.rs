@@ -49,9 +49,10 @@ impl ClusterSession {
         let is_partitions = address.ends_with(PARTITIONS_PATH) && !address.contains("/dataobj-consumer/");
         let ring_address = is_partitions.then(|| address::sibling_page(address, "/ring"));
         let address = ring_address.as_deref().unwrap_or(address);
-        let extra_paths = match with_extra_pages {
-            true => vec!["/memberlist", "/metrics", PARTITIONS_PATH],
-            false => Vec::from_iter(is_partitions.then_some(PARTITIONS_PATH)),
+        let extra_paths = if with_extra_pages {
+            vec!["/memberlist", "/metrics", PARTITIONS_PATH]
+        } else {
+            is_partitions.then_some(PARTITIONS_PATH).into_iter().collect::<Vec<_>>()
         };
         // A recording is never turned into a polled source.
         let is_same_source = |watched: &&TrackedSource| {

@@ -30,8 +30,8 @@ pub(crate) fn SourceFailures() -> impl IntoView {
     // Without any ring this is the most important section, so it starts open.
     let has_ring = Memo::new(move |_| session.has_ring());
     let title = move || {
-        let names = failing.with(|failing| Vec::from_iter(failing.iter().map(|source| source.1.clone())));
-        format!("Why {} can\u{2019}t be read from here, and what to do", format_short_list(&names, 3))
+        let names = failing.with(|failing| failing.iter().map(|source| source.1.clone()).collect::<Vec<_>>());
+        format!("Why {} can’t be read from here, and what to do", format_short_list(&names, 3))
     };
     view! {
         <Show when=move || failing.with(|failing| !failing.is_empty())>

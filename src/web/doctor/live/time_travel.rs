@@ -17,12 +17,15 @@ pub(crate) fn HistoryControls() -> impl IntoView {
     let has_history = Memo::new(move |_| {
         session.with_sources(|sources| sources.iter().any(|source| source.history.frames().nth(1).is_some()))
     });
-    let title = move || match has_history.get() {
-        true => "Go back in time, save a recording, or continue in the simulator".to_owned(),
-        false => "Save a recording, or continue in the simulator".to_owned(),
+    let title = move || {
+        if has_history.get() {
+            "Go back in time, save a recording, or continue in the simulator".to_owned()
+        } else {
+            "Save a recording, or continue in the simulator".to_owned()
+        }
     };
     let frame_times = Memo::new(move |_| {
-        let times_of = |source: &Source| Vec::from_iter(source.history.frames().map(|frame| frame.at));
+        let times_of = |source: &Source| source.history.frames().map(|frame| frame.at).collect::<Vec<_>>();
         session.with_selected_source(times_of).unwrap_or_default()
     });
     let last_index = move || frame_times.with(|times| times.len().saturating_sub(1));
@@ -65,7 +68,7 @@ pub(crate) fn HistoryControls() -> impl IntoView {
             <div class="live-transport panel" role="group" aria-label="Time">
                 <div class="row">
                     <button type="button" id="live-back" aria-label="Previous response" disabled=move || current_index() == 0
-                        on:click=move |_| go_to_frame(current_index().saturating_sub(1))>"\u{2039}"</button>
+                        on:click=move |_| go_to_frame(current_index().saturating_sub(1))>"‹"</button>
                     <input id="live-time" type="range" min="0" max=move || last_index().to_string() prop:value=move || current_index().to_string()
                         aria-label="Time" aria-valuetext=position_text
                         on:input=move |event| {
@@ -74,7 +77,7 @@ pub(crate) fn HistoryControls() -> impl IntoView {
                             }
                         } />
                     <button type="button" id="live-forward" aria-label="Next response" disabled=is_latest
-                        on:click=move |_| go_to_frame(current_index() + 1)>"\u{203a}"</button>
+                        on:click=move |_| go_to_frame(current_index() + 1)>"›"</button>
                     <button type="button" id="live-now" disabled=is_latest on:click=move |_| session.cursor.set(None)>"Now"</button>
                 </div>
                 <p class="note" id="live-when">{position_text}</p>

@@ -15,7 +15,8 @@ use super::session::ClusterSession;
 use super::widgets::folds::{CollapsibleSection, finding_view, unless_in_summary};
 use super::widgets::prose::{expandable_list, external_link, labelled_text, prose};
 use crate::base::{query, text};
-use crate::doctor::logs::{EvidenceLine, Incident, LogReport, RelatedLines, UnknownLine, Verdict};
+use crate::doctor::finding::Urgency;
+use crate::doctor::logs::{EvidenceLine, Incident, LogReport, RelatedLines, UnknownLine};
 use crate::doctor::rings::{Finding, IncidentSection};
 use crate::sim::experiment::catalog;
 
@@ -34,14 +35,14 @@ pub(super) fn LogSection() -> impl IntoView {
 #[component]
 fn LogReportView(report: Arc<LogReport>, has_ring: bool) -> impl IntoView {
     let (routine, incidents) = report.incidents.iter().partition::<Vec<_>, _>(|incident| incident.routine);
-    let incidents = Vec::from_iter(incidents.into_iter().cloned());
+    let incidents: Vec<_> = incidents.into_iter().cloned().collect();
     let to_related = |incident: &Incident| RelatedLines {
         id: incident.id.clone(),
         title: incident.title.clone(),
         count: incident.count,
     };
-    let routine = Vec::from_iter(routine.into_iter().map(to_related));
-    let top_urgency = incidents.first().map_or(Verdict::Unknown, |first| first.verdict);
+    let routine: Vec<_> = routine.into_iter().map(to_related).collect();
+    let top_urgency = incidents.first().map_or(Urgency::Unknown, |first| first.verdict);
     let unknown = report.unknown.clone();
     let others = report.unknown_others;
     view! {
@@ -51,7 +52,7 @@ fn LogReportView(report: Arc<LogReport>, has_ring: bool) -> impl IntoView {
             <ul class="findings" id="incidents">
                 {incidents.into_iter().enumerate().map(|(index, incident)| {
                     // Opens the first incident and equally urgent ones, up to a screenful.
-                    let is_open = index == 0 || index < 3 && incident.verdict == top_urgency && top_urgency > Verdict::Harmless;
+                    let is_open = index == 0 || index < 3 && incident.verdict == top_urgency && top_urgency > Urgency::Harmless;
                     incident_view(incident, index == 0, is_open, has_ring)
                 }).collect_view()}
             </ul>
@@ -104,32 +105,33 @@ fn incident_body(incident: &Incident, is_first: bool, has_ring: bool) -> impl In
     let repeats_part =
         move |part: IncidentSection| move |candidate: &Finding| is_first && candidate.repeats.contains(&part);
     let evidence = incident.evidence.clone();
-    let is_urgent = incident.verdict > Verdict::Harmless;
+    let is_urgent = incident.verdict > Urgency::Harmless;
     let links = if is_urgent { incident.links.clone() } else { Vec::new() };
     view! {
-        <p>{prose(&incident.happened)}</p>
-        {unless_in_summary(&incident.why, repeats_part(IncidentSection::Why), |reason| view! { <p>{prose(reason)}</p> })}
-        {incident.until.as_deref().and_then(|until| labelled_text("Wait until", until))}
-        {match is_urgent && has_ring && incident.asks_rings {
-            // The advice follows from the ring pages, not from this line.
-            true => view! { <p class="note">"The ring pages that you gave answer that: see the top of this page."</p> }.into_any(),
-            false => view! {
-                {is_urgent.then(|| unless_in_summary(&incident.check, repeats_part(IncidentSection::Check), |check| labelled_text("Check", check)))}
-                {is_urgent.then(|| unless_in_summary(&incident.advice(), repeats_part(IncidentSection::Fix), |fix| labelled_text("Do", fix)))}
-            }.into_any(),
-        }}
-        {peer_list(incident)}
-        {line_counts(None, incident.reasons.clone(), |lines| format!("Reason given: {lines}"))}
-        {line_counts(None, incident.symptoms.clone(), |lines| format!("Caused by this: {lines}"))}
-        {(!evidence.is_empty()).then(|| view! {
-            <ul class="evidence" aria-label="Lines">{expandable_list(evidence, INITIAL_EVIDENCE_LINES, "lines", evidence_row)}</ul>
-        })}
-        {(!links.is_empty()).then(|| view! {
-            <ul class="doctor-links" aria-label="Threads">{expandable_list(links, INITIAL_LINKS, "links", |link| view! { <li>{external_link(link)}</li> })}</ul>
-        })}
-        {incident.versions.clone().map(|versions| view! { <p class="soft">{versions}</p> })}
-        {incident.scenario.as_deref().map(scenario_link)}
-    }
+            <p>{prose(&incident.happened)}</p>
+            {unless_in_summary(&incident.why, repeats_part(IncidentSection::Why), |reason| view! { <p>{prose(reason)}</p> })}
+            {incident.until.as_deref().and_then(|until| labelled_text("Wait until", until))}
+            {if is_urgent && has_ring && incident.asks_rings {
+    // The advice follows from the ring pages, not from this line.
+    view! { <p class="note">"The ring pages that you gave answer that: see the top of this page."</p> }.into_any()
+    } else {
+    view! {
+                    {is_urgent.then(|| unless_in_summary(&incident.check, repeats_part(IncidentSection::Check), |check| labelled_text("Check", check)))}
+                    {is_urgent.then(|| unless_in_summary(&incident.advice(), repeats_part(IncidentSection::Fix), |fix| labelled_text("Do", fix)))}
+                }.into_any()
+    }}
+            {peer_list(incident)}
+            {line_counts(None, incident.reasons.clone(), |lines| format!("Reason given: {lines}"))}
+            {line_counts(None, incident.symptoms.clone(), |lines| format!("Caused by this: {lines}"))}
+            {(!evidence.is_empty()).then(|| view! {
+                <ul class="evidence" aria-label="Lines">{expandable_list(evidence, INITIAL_EVIDENCE_LINES, "lines", evidence_row)}</ul>
+            })}
+            {(!links.is_empty()).then(|| view! {
+                <ul class="doctor-links" aria-label="Threads">{expandable_list(links, INITIAL_LINKS, "links", |link| view! { <li>{external_link(link)}</li> })}</ul>
+            })}
+            {incident.versions.clone().map(|versions| view! { <p class="soft">{versions}</p> })}
+            {incident.scenario.as_deref().map(scenario_link)}
+        }
 }
 
 /// A link to a simulator scenario that shows the same problem.
@@ -151,7 +153,7 @@ fn peer_list(incident: &Incident) -> Option<impl IntoView + use<>> {
             <p class="told"><strong>"About: "</strong></p>
             <ul class="doctor-peers">
                 {expandable_list(peers, INITIAL_PEERS, "names", |peer| view! {
-                    <li><bdi class="mono">{peer.name.clone()}</bdi>" "<span class="soft">{format!("{}\u{d7}", text::format_count(peer.count))}</span></li>
+                    <li><bdi class="mono">{peer.name.clone()}</bdi>" "<span class="soft">{format!("{}×", text::format_count(peer.count))}</span></li>
                 })}
             </ul>
         }
@@ -171,7 +173,7 @@ fn line_counts(
                 <summary>{title(lines)}</summary>
                 <ul>
                     {kinds.into_iter().map(|kind| view! {
-                        <li>{kind.title}" "<span class="soft">{format!("{}\u{d7}, ", text::format_count(kind.count))}<span class="mono">{kind.id}</span></span></li>
+                        <li>{kind.title}" "<span class="soft">{format!("{}×, ", text::format_count(kind.count))}<span class="mono">{kind.id}</span></span></li>
                     }).collect_view()}
                 </ul>
             </details>
@@ -195,11 +197,11 @@ fn UnknownLines(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
     view! {
         <section class="panel" aria-labelledby="unknown-title" id="unknown">
             <h2 id="unknown-title">"Unknown warnings and errors"</h2>
-            <p class="note">{format!("{} that Ringside doesn\u{2019}t know. They don\u{2019}t count for the verdict.", text::plural(count, "line"))}</p>
+            <p class="note">{format!("{} that Ringside doesn’t know. They don’t count for the verdict.", text::plural(count, "line"))}</p>
             <ul class="evidence">
                 {expandable_list(unknown, INITIAL_UNKNOWN_KINDS, "kinds", |line| view! {
                     <li data-testid="unknown">
-                        <span class="soft">{format!("{}\u{d7} {}, ", text::format_count(line.count), line.level)}<bdi>{line.example.file.clone()}</bdi>{format!(":{}", line.example.line)}</span>
+                        <span class="soft">{format!("{}× {}, ", text::format_count(line.count), line.level)}<bdi>{line.example.file.clone()}</bdi>{format!(":{}", line.example.line)}</span>
                         <bdi class="mono">{line.text.clone()}</bdi>
                     </li>
                 })}

@@ -91,7 +91,7 @@ pub(crate) fn LogProgress() -> impl IntoView {
         }}
         {move || session.worker_error.get().map(|reason| view! {
             <p class="note warn" id="doctor-on-page">
-                {format!("! The background worker didn\u{2019}t start ({reason}). This page reads the logs itself, so it \
+                {format!("! The background worker didn’t start ({reason}). This page reads the logs itself, so it \
                           may respond slowly.")}
             </p>
         })}

@@ -20,7 +20,7 @@ const INITIAL_EVENTS: usize = 30;
 
 /// Whether there are several pods, and few enough for the small diagram beside the verdict.
 pub(crate) fn fits_beside_verdict(events: &[LogEvent]) -> bool {
-    let pods = BTreeSet::from_iter(events.iter().map(|event| &*event.pod).filter(|pod| !pod.is_empty()));
+    let pods: BTreeSet<_> = events.iter().map(|event| &*event.pod).filter(|pod| !pod.is_empty()).collect();
     (2..=MAX_COMPACT_LANES).contains(&pods.len())
 }
 
@@ -65,14 +65,14 @@ pub(crate) fn PodLanes(snapshot: Snapshot, history: History) -> impl IntoView {
 
 fn event_row(event_row: &LogEvent) -> impl IntoView + use<> {
     let (class, sign) = match event_row.kind {
-        LogEventKind::Start => ("plain", "\u{25b7}"),
-        LogEventKind::Joined => ("good", "\u{25cf}"),
-        LogEventKind::Up => ("good", "\u{2713}"),
+        LogEventKind::Start => ("plain", "▷"),
+        LogEventKind::Joined => ("good", "●"),
+        LogEventKind::Up => ("good", "✓"),
         LogEventKind::Incident => ("warn", "!"),
-        LogEventKind::PeerFailed => ("warn", "\u{25cb}"),
-        LogEventKind::Stopping => ("plain", "\u{25bd}"),
-        LogEventKind::Stopped => ("plain", "\u{25a0}"),
-        LogEventKind::Crashed | LogEventKind::Vanished => ("bad", "\u{2715}"),
+        LogEventKind::PeerFailed => ("warn", "○"),
+        LogEventKind::Stopping => ("plain", "▽"),
+        LogEventKind::Stopped => ("plain", "■"),
+        LogEventKind::Crashed | LogEventKind::Vanished => ("bad", "✕"),
     };
     view! {
         <li data-testid="moment">

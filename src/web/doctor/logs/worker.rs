@@ -81,7 +81,7 @@ impl Drop for LogJob {
 }
 
 fn start_worker() -> Result<Worker, String> {
-    let script_url = glue_script_url().ok_or("the page can\u{2019}t find its own program")?;
+    let script_url = glue_script_url().ok_or("the page can’t find its own program")?;
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
     let worker = Worker::new_with_options(WORKER_SCRIPT, &options).map_err(|error| error_message(&error))?;
@@ -181,7 +181,7 @@ pub(in crate::web) fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, lo
         let pair = Array::from(&pair);
         Some(LogFile { name: pair.get(0).as_string()?, blob: pair.get(1).dyn_into().ok()? })
     });
-    let (scope, logs) = (scope.clone(), Vec::from_iter(logs));
+    let (scope, logs) = (scope.clone(), logs.into_iter().collect::<Vec<_>>());
     spawn_local(async move {
         let response = match decode_to_json(&scope, &logs).await {
             Ok(json) => Array::of2(&"reading".into(), &json.into()),

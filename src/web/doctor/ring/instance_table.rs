@@ -47,14 +47,14 @@ pub(crate) fn InstanceTable() -> impl IntoView {
                 <label class="unseen" for="table-filter">"Filter instances"</label>
                 <input
                     id="table-filter" type="search" autocomplete="off" spellcheck="false"
-                    placeholder="Filter: name, zone, state\u{2026}"
+                    placeholder="Filter: name, zone, state…"
                     prop:value=move || filter.get()
                     on:input=move |event| filter.set(event_target_value(&event))
                 />
             </div>
             <Show when=move || count() == 0 && !filter.with(String::is_empty)>
                 <p class="row" id="no-match">
-                    <span>{move || format!("No instance matches \u{201c}{}\u{201d}.", text::ellipsize(&filter.get(), 40))}</span>
+                    <span>{move || format!("No instance matches “{}”.", text::ellipsize(&filter.get(), 40))}</span>
                     <button type="button" id="filter-clear" on:click=move |_| {
                         filter.set(String::new());
                         browser::focus("table-filter");
@@ -63,7 +63,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
             </Show>
             {virtual_table("ring-table", "Rows", head, sorted_indices, selected, row)}
             <p class="note">
-                "\u{201c}Owns\u{201d} is computed as on Loki\u{2019}s ring page: each zone counts as its own ring, \
+                "“Owns” is computed as on Loki’s ring page: each zone counts as its own ring, \
                  so the shares of a zone add up to 100\u{202f}%. Replication, state and health are ignored."
             </p>
         </section>
@@ -80,8 +80,8 @@ fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>, zones: Memo
         }
     };
     let arrow = move || match aria_sort() {
-        "ascending" => " \u{2191}",
-        "descending" => " \u{2193}",
+        "ascending" => " ↑",
+        "descending" => " ↓",
         _ => "",
     };
     let title = move || match column {
@@ -119,7 +119,7 @@ fn table_row(
     };
     let width =
         format!("{:.2}%", (row.percent / (row.expected_percent * 2.0).max(1e-9) * 100.0).clamp(0.0, 100.0));
-    let or_dash = |text: &str| if text.is_empty() { "\u{2013}".to_owned() } else { text.to_owned() };
+    let or_dash = |text: &str| if text.is_empty() { "–".to_owned() } else { text.to_owned() };
     view! {
         <tr
             data-testid="ring-row" data-instance=row.id.clone() data-state=row.state.name()

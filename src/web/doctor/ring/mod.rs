@@ -98,7 +98,7 @@ impl ClusterSession {
         let now = match (typed_now, page.now) {
             (Some(typed), _) => (typed, "as typed"),
             (None, Some(now)) => (now, "from the data"),
-            (None, None) => (frame.at, "this browser\u{2019}s clock, as the data has no time"),
+            (None, None) => (frame.at, "this browser’s clock, as the data has no time"),
         };
         // Keep the selection if the previous ring came from the same source.
         let is_same_source = previous.as_ref().is_some_and(|previous| previous.source == source);

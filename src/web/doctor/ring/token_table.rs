@@ -50,7 +50,7 @@ pub(crate) fn TokenTable() -> impl IntoView {
             <summary><h2>{title}</h2></summary>
             {virtual_table("token-table", "Tokens", head, tokens, selected, render_row)}
             <p class="note">
-                "A key belongs to the first token above it, in any zone. The column \u{201c}Owns\u{201d} above \
+                "A key belongs to the first token above it, in any zone. The column “Owns” above \
                  counts each zone by itself, so the numbers differ when there are several zones."
             </p>
         </details>
@@ -83,7 +83,7 @@ fn token_row(session: ClusterSession, arc: TokenArc, index: usize) -> impl IntoV
 
 /// The keys that a token owns, including both ends.
 pub(crate) fn format_key_range(arc: TokenArc) -> String {
-    format!("{} \u{2013} {}", arc.from, arc.token.wrapping_sub(1))
+    format!("{} – {}", arc.from, arc.token.wrapping_sub(1))
 }
 
 /// The arc's share of all keys.

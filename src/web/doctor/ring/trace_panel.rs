@@ -89,7 +89,7 @@ fn trace_result(
                 </details>
             })}
         </div>
-        {(omitted > 0).then(|| view! { <p class="note">{format!("\u{2026} and {} more tokens.", text::format_count(omitted as u64))}</p> })}
+        {(omitted > 0).then(|| view! { <p class="note">{format!("… and {} more tokens.", text::format_count(omitted as u64))}</p> })}
     }
 }
 
@@ -99,7 +99,7 @@ fn replica_view(ring_view: &DisplayedRing, candidate: &Candidate, number: usize)
     let zone = &ring.instance(candidate.instance).zone;
     let state = ring_view.rows[candidate.instance as usize].state;
     let parts = [&**ring.id(candidate.instance), zone, state.name()];
-    let line = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" \u{b7} ");
+    let line = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ");
     view! {
         <li class:unhealthy=candidate.health.is_err()>
             <span class="badge">{number}</span>" "<span>{line}</span>
@@ -188,8 +188,8 @@ fn VerdictLine(
 ) -> impl IntoView {
     let (class, sign, status) = match &outcome {
         Ok(replicas) if has_no_spare(replicas) => ("warn", "!", "works, without a spare"),
-        Ok(_) => ("good", "\u{2713}", "works"),
-        Err(_) => ("bad", "\u{2715}", "fails"),
+        Ok(_) => ("good", "✓", "works"),
+        Err(_) => ("bad", "✕", "fails"),
     };
     let tolerance = outcome.as_ref().ok().map(|replicas| {
         let count = replicas.instances.len();

@@ -104,8 +104,7 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
     let pending = expect_context::<PendingScenario>();
     match run {
         Err(reason) => {
-            view! { <p class="note">{format!("The simulator can\u{2019}t run this: {reason}.")}</p> }
-                .into_any()
+            view! { <p class="note">{format!("The simulator can’t run this: {reason}.")}</p> }.into_any()
         }
         Ok(ConfigScenario { scenario, assumed, left_out }) => {
             let list = |title: &'static str, items: Vec<String>| {
@@ -117,8 +116,8 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
             view! {
                 <div class="doctor-run">
                     <p>"Run this cluster in the simulator, and try to break it:"</p>
-                    {list("Assumed, as the configuration doesn\u{2019}t say", assumed)}
-                    {list("Left out, as the simulator doesn\u{2019}t model it", left_out)}
+                    {list("Assumed, as the configuration doesn’t say", assumed)}
+                    {list("Left out, as the simulator doesn’t model it", left_out)}
                     <div><button type="button" data-testid="run-it" on:click=move |_| {
                         pending.leave(ScenarioAt { scenario: scenario.clone(), at: Instant::START });
                     }>"Run it in the simulator"</button></div>

@@ -167,9 +167,9 @@ impl ClusterSession {
                         .ingesters
                         .keys()
                         .filter(|id| page.shown_state(id) == DisplayedState::ACTIVE);
-                    Some((watched.id, frame.at, Vec::from_iter(active.cloned())))
+                    Some((watched.id, frame.at, active.cloned().collect::<Vec<_>>()))
                 });
-            let rings = Vec::from_iter(rings);
+            let rings: Vec<_> = rings.into_iter().collect();
             let votes = |active: &Vec<_>| rings.iter().filter(|(.., other)| other == active).count();
             Some(rings.iter().max_by_key(|(_, at, active)| (votes(active), *at))?.0)
         });

@@ -46,19 +46,20 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     let has_diagnosis = diagnosis.is_available();
     let verdict = diagnosis.select(|result| result.situation.verdict);
     view! {
-        <section class="answer" aria-labelledby="verdict-headline" id="verdict">
-            <div class="row wrap">
-                {move || verdict.get().map(|verdict| view! {
-                    <p class=format!("verdict-chip {}", verdict_class(verdict)) id="verdict-word" data-verdict=verdict.key()>{verdict.title()}</p>
-                })}
-                {move || session.has_only_examples().then(|| view! { <p id="source" class="sample">"Example, not your cluster"</p> })}
-            </div>
-            {move || match has_diagnosis.get() {
-                true => view! { <VerdictDetails /> }.into_any(),
-                false => view! { <NoVerdict /> }.into_any(),
-            }}
-        </section>
-    }
+            <section class="answer" aria-labelledby="verdict-headline" id="verdict">
+                <div class="row wrap">
+                    {move || verdict.get().map(|verdict| view! {
+                        <p class=format!("verdict-chip {}", verdict_class(verdict)) id="verdict-word" data-verdict=verdict.key()>{verdict.title()}</p>
+                    })}
+                    {move || session.has_only_examples().then(|| view! { <p id="source" class="sample">"Example, not your cluster"</p> })}
+                </div>
+                {move || if has_diagnosis.get() {
+    view! { <VerdictDetails /> }.into_any()
+    } else {
+    view! { <NoVerdict /> }.into_any()
+    }}
+            </section>
+        }
 }
 
 /// The headline in two parts: a short statement of the problem, and its consequence.
@@ -162,9 +163,10 @@ fn other_findings(result: &PageDiagnosis) -> Vec<Finding> {
     let situation = &result.situation;
     let without_repetition = |finding: &Finding| Finding {
         why: situation.reason(finding),
-        first: match finding.first == situation.first || finding.verdict >= Verdict::Harmless {
-            true => NextStep::default(),
-            false => finding.first.clone(),
+        first: if finding.first == situation.first || finding.verdict >= Verdict::Harmless {
+            NextStep::default()
+        } else {
+            finding.first.clone()
         },
         ..finding.clone()
     };
@@ -247,16 +249,17 @@ pub(super) fn NextSteps(
     let NextStep { what, command } = first;
     (!what.is_empty() || then.is_some() || avoid.is_some()).then(|| {
         view! {
-            <div class="do-first" id="verdict-first">
-                {match command.is_some() {
-                    true => view! { <h2>{prose(&what)}</h2> }.into_any(),
-                    // Any commands are embedded in the text.
-                    false => labelled_text("First", &what).into_any(),
-                }}
-                {command.map(|command| view! { <CommandBlock command /> })}
-                {then.and_then(|(label, fix)| labelled_text(label, &fix))}
-                {avoid.map(|avoid| view! { <p id="verdict-avoid">{prose(&avoid)}</p> })}
-            </div>
-        }
+                    <div class="do-first" id="verdict-first">
+                        {if command.is_some() {
+        view! { <h2>{prose(&what)}</h2> }.into_any()
+        } else {
+        // Any commands are embedded in the text.
+        labelled_text("First", &what).into_any()
+        }}
+                        {command.map(|command| view! { <CommandBlock command /> })}
+                        {then.and_then(|(label, fix)| labelled_text(label, &fix))}
+                        {avoid.map(|avoid| view! { <p id="verdict-avoid">{prose(&avoid)}</p> })}
+                    </div>
+                }
     })
 }

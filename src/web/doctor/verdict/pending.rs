@@ -41,9 +41,9 @@ impl NoVerdictReason {
                 unanswered.partition::<Vec<_>, _>(|watched| watched.poller_is(Poller::is_paused));
             let fetching = others.into_iter().filter(|watched| watched.poller_is(Poller::is_in_flight));
             (
-                Vec::from_iter(fetching.map(name)),
-                Vec::from_iter(paused.into_iter().map(name)),
-                Vec::from_iter(failing),
+                fetching.map(name).collect::<Vec<_>>(),
+                paused.into_iter().map(name).collect::<Vec<_>>(),
+                failing.into_iter().collect::<Vec<_>>(),
             )
         });
         let (fetching, paused, mut failing) = groups;
@@ -51,7 +51,7 @@ impl NoVerdictReason {
             FileContent::Unreadable(message) => Some((file.name.clone(), message.clone())),
             _ => None,
         };
-        failing.extend(session.files.with(|files| Vec::from_iter(files.iter().filter_map(problem))));
+        failing.extend(session.files.with(|files| files.iter().filter_map(problem).collect::<Vec<_>>()));
         let message = failing.first().map(|(_, message)| message.clone());
         match (fetching.is_empty(), paused.is_empty(), message) {
             (false, ..) => Self::Fetching(fetching),
@@ -65,16 +65,16 @@ impl NoVerdictReason {
 
     fn headline(&self) -> String {
         match self {
-            Self::Reading => "Reading\u{2026}".to_owned(),
+            Self::Reading => "Reading…".to_owned(),
             Self::Fetching(names) => {
-                format!("Asking {}\u{2026}", format_short_list(names, MAX_HEADLINE_NAMES))
+                format!("Asking {}…", format_short_list(names, MAX_HEADLINE_NAMES))
             }
             Self::AwaitingConsent(names) => {
                 let rings = if names.len() == 1 { "its ring" } else { "their rings" };
                 format!("Ask {} for {rings}?", format_short_list(names, MAX_HEADLINE_NAMES))
             }
             Self::Unreadable(names, _) => {
-                format!("Can\u{2019}t read {}.", format_short_list(names, MAX_HEADLINE_NAMES))
+                format!("Can’t read {}.", format_short_list(names, MAX_HEADLINE_NAMES))
             }
             Self::NothingRead => "Nothing has been read yet.".to_owned(),
         }

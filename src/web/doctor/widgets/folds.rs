@@ -60,13 +60,13 @@ pub(crate) fn finding_view<V: IntoView + 'static>(
     let was_opened = RwSignal::new(open);
     let (class, mark) = match urgency {
         Urgency::Unknown => ("plain", "?"),
-        Urgency::NothingFound => ("plain", "\u{2013}"),
+        Urgency::NothingFound => ("plain", "–"),
         // Notes are neutral, not good news.
         Urgency::Harmless if label != urgency.title() => ("plain", "i"),
-        Urgency::Harmless => ("good", "\u{2713}"),
+        Urgency::Harmless => ("good", "✓"),
         Urgency::Look => ("warn", "!"),
-        Urgency::Wait => ("warn", "\u{2026}"),
-        Urgency::Act => ("bad", "\u{2715}"),
+        Urgency::Wait => ("warn", "…"),
+        Urgency::Act => ("bad", "✕"),
     };
     let node = NodeRef::<Details>::new();
     let on_toggle = move |_| {

@@ -40,11 +40,10 @@ pub(crate) fn source_list(source: &str) -> impl IntoView + use<> {
 /// Renders an `https://` URL as a link, and anything else as text.
 pub(crate) fn external_link(link: &str) -> impl IntoView + use<> {
     let label = link.trim_start_matches("https://").to_owned();
-    match link.starts_with("https://") {
-        true => {
-            view! { <a href=link.to_owned() rel="noopener noreferrer" target="_blank">{label}</a> }.into_any()
-        }
-        false => view! { <span>{label}</span> }.into_any(),
+    if link.starts_with("https://") {
+        view! { <a href=link.to_owned() rel="noopener noreferrer" target="_blank">{label}</a> }.into_any()
+    } else {
+        view! { <span>{label}</span> }.into_any()
     }
 }
 

@@ -60,7 +60,7 @@ where
         let (window, ring) = (window.get(), session.ring_version.get());
         rows.with(|rows| {
             let rows = rows.iter().enumerate().take(window.end).skip(window.first);
-            Vec::from_iter(rows.map(|(index, &item)| (ring, index, item)))
+            rows.map(|(index, &item)| (ring, index, item)).collect::<Vec<_>>()
         })
     };
     let spacer = |rows: usize| {

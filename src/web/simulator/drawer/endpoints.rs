@@ -138,9 +138,10 @@ fn fetch_page(session: SimulatorSession, pod: u32, path: &str) -> Option<(Respon
     session.with(|state| {
         let response = endpoints::peek(state.simulator.current_mut().simulation_mut(), pod, path);
         // Some JSON pages are sent as text.
-        let text = match response.body.starts_with(['{', '[']) {
-            true => endpoints::pretty_json(&response.body),
-            false => response.body.clone(),
+        let text = if response.body.starts_with(['{', '[']) {
+            endpoints::pretty_json(&response.body)
+        } else {
+            response.body.clone()
         };
         (response, text)
     })
@@ -149,7 +150,7 @@ fn fetch_page(session: SimulatorSession, pod: u32, path: &str) -> Option<(Respon
 fn to_response_view(response: &Response, mut text: String) -> ResponseView {
     let status = match response.status {
         0 => "no answer".to_owned(),
-        status => format!("{status} {} \u{b7} {}", response.reason(), response.content_type),
+        status => format!("{status} {} · {}", response.reason(), response.content_type),
     };
     let total = text.len();
     let end = text.floor_char_boundary(MAX_SHOWN_BYTES);

@@ -82,7 +82,7 @@ pub(super) fn DrawerPanel() -> impl IntoView {
                 })}
             </div>
             <button type="button" class="quiet icon lab-shut" aria-label="Close" data-testid="drawer-close"
-                on:click=move |_| session.drawer.set(None)>"\u{d7}"</button>
+                on:click=move |_| session.drawer.set(None)>"×"</button>
             {move || session.drawer.get().map(|drawer| match drawer {
                 DrawerTab::Nodes => view! { <NodeTable /> }.into_any(),
                 DrawerTab::Log => view! { <LogPanel state=log /> }.into_any(),

@@ -38,7 +38,7 @@ pub(super) fn target_title(state: &SimulatorState, target: MenuTarget) -> String
     match target {
         MenuTarget::Node(node) => snapshot.name(node).to_owned(),
         MenuTarget::Message(message) => format!("Message {message}"),
-        MenuTarget::Link { from, to } => format!("{} \u{2194} {}", snapshot.name(from), snapshot.name(to)),
+        MenuTarget::Link { from, to } => format!("{} ↔ {}", snapshot.name(from), snapshot.name(to)),
         MenuTarget::Zone(zone) => capitalize(&snapshot.format_zone(zone)),
         _ => "What happens".into(),
     }
@@ -77,7 +77,7 @@ pub(super) fn Inspector() -> impl IntoView {
         refreshed.unwrap_or_default()
     });
     let titles = Memo::new(move |_| {
-        sections.with(|sections| Vec::from_iter(sections.iter().map(|section| section.title.clone())))
+        sections.with(|sections| sections.iter().map(|section| section.title.clone()).collect::<Vec<_>>())
     });
     let title = Memo::new(move |_| {
         let target = session.selection.get();
@@ -96,7 +96,7 @@ pub(super) fn Inspector() -> impl IntoView {
                 <Show when=move || !is_unselected.get()>
                     <button type="button" class="quiet icon" aria-label="Clear the selection" title="Clear the selection (Esc)"
                         data-testid="inspector-close"
-                        on:click=move |_| session.select(MenuTarget::default())>"\u{d7}"</button>
+                        on:click=move |_| session.select(MenuTarget::default())>"×"</button>
                 </Show>
             </div>
             {move || match (node.get(), is_unselected.get()) {

@@ -93,7 +93,7 @@ pub(crate) fn QuickActions(node: u32, done: Callback<()>) -> impl IntoView {
             } />
             <button type="button" data-testid="its-log" on:click=show_log>"Its log"</button>
             <button type="button" data-testid="more-actions" aria-expanded=move || is_open.get().to_string()
-                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"More\u{2026}"</button>
+                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"More…"</button>
         </div>
         <Show when=move || is_open.get()>
             <button type="button" class="chip" data-testid="inspector-observe"

@@ -105,7 +105,7 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
 
 /// The groups of a menu, each with the indices of its items.
 fn grouped(items: &[MenuItem]) -> Vec<(MenuGroup, Vec<usize>)> {
-    let indices = Vec::from_iter(0..items.len());
+    let indices: Vec<_> = (0..items.len()).collect();
     let groups = indices.chunk_by(|a, b| items[*a].group == items[*b].group);
     groups.map(|indices| (items[indices[0]].group, indices.to_vec())).collect()
 }
@@ -212,11 +212,10 @@ pub(crate) fn FaultPanel() -> impl IntoView {
     let zones = Memo::new(move |_| {
         let zones = session.read(|state| {
             let numbered = state.snapshot.zones.iter().zip(0_u16..);
-            Vec::from_iter(
-                numbered
-                    .filter(|(zone, _)| !zone.is_empty())
-                    .map(|(zone, number)| (number, zone.to_string())),
-            )
+            numbered
+                .filter(|(zone, _)| !zone.is_empty())
+                .map(|(zone, number)| (number, zone.to_string()))
+                .collect::<Vec<_>>()
         });
         zones.unwrap_or_default()
     });

@@ -64,7 +64,7 @@ pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
                 <div class="row spread">
                     <h3>{title}</h3>
                     <button type="button" class="quiet icon" aria-label="Close" data-testid="menu-close"
-                        on:click=move |_| close()>"\u{d7}"</button>
+                        on:click=move |_| close()>"×"</button>
                 </div>
                 {move || menu.get().map(|OpenMenu { target, .. }| {
                     let done = Callback::new(move |()| close());

@@ -126,7 +126,7 @@ fn CommandRowView(
                 <span class="lab-words">
                     {description}
                     <span class="unseen">{move || if is_past.get() { ", done" } else { ", to come" }}</span>
-                    {(!note.is_empty()).then(|| view! { <span class="soft">" \u{2013} "{note}</span> })}
+                    {(!note.is_empty()).then(|| view! { <span class="soft">" – "{note}</span> })}
                 </span>
                 <button type="button" class="quiet" aria-label=edit_label aria-expanded=move || is_edited().to_string()
                     data-testid="command-edit"
@@ -164,7 +164,7 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     let note = RwSignal::new(row.as_ref().map(|row| row.note.clone()).unwrap_or_default());
     let json = RwSignal::new(row.map_or_else(|| template_json(0), |row| row.json));
     let error_message = RwSignal::new(None::<String>);
-    let labels = Vec::from_iter(templates.iter().map(|(label, _)| *label));
+    let labels: Vec<_> = templates.iter().map(|(label, _)| *label).collect();
     let templates = StoredValue::new(templates);
     let field_names = Memo::new(move |_| {
         json.with(|json| script::fields(json)).into_iter().map(|(name, _)| name).collect::<Vec<_>>()
@@ -222,22 +222,23 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
         let key = name.clone();
         let set_field = move |text: String| json.update(|json| *json = script::with_field(json, &key, &text));
         let is_bool = value.with_untracked(|value| value == "true" || value == "false");
-        match is_bool {
-            true => view! {
+        if is_bool {
+            view! {
                 <label class="check">
                     <input type="checkbox" prop:checked=move || value.with(|value| value == "true")
                         on:change=move |event| set_field(event_target_checked(&event).to_string()) />
                     {name}
                 </label>
             }
-            .into_any(),
-            false => view! {
+            .into_any()
+        } else {
+            view! {
                 <label>{name}
                     <input type="text" class="mono" autocomplete="off" spellcheck="false" prop:value=move || value.get()
                         on:change=move |event| set_field(event_target_value(&event)) />
                 </label>
             }
-            .into_any(),
+            .into_any()
         }
     };
     view! {

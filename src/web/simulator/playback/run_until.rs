@@ -58,7 +58,7 @@ pub(crate) fn UntilMenu() -> impl IntoView {
                 <button type="button" data-testid="until-stop" on:click=move |_| session.change(|simulator| simulator.stop())>"stop"</button>
             }>
                 <button type="button" data-testid="until" aria-expanded=move || open.get().to_string()
-                    on:click=move |_| open.update(|open| *open = !*open)>"run until\u{2026}"</button>
+                    on:click=move |_| open.update(|open| *open = !*open)>"run until…"</button>
             </Show>
             <Show when=move || open.get()>
                 <div class="lab-popover" role="group" aria-label="Run until" tabindex="-1">

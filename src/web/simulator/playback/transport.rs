@@ -34,14 +34,14 @@ pub(crate) fn Transport() -> impl IntoView {
                     end_nanos: scenario_end.max(explored).nanos(),
                     lag: simulator.clock.lagging_speed().map(|factor| {
                         format!(
-                            "running at {}\u{d7} instead of {}",
+                            "running at {}× instead of {}",
                             format_speed_factor(factor),
                             simulator.clock.speed
                         )
                     }),
                     busy: simulator
                         .search_target()
-                        .map(|condition| format!("running until {condition}\u{2026}"))
+                        .map(|condition| format!("running until {condition}…"))
                         .or_else(|| simulator.seek_progress().map(format_seek_progress)),
                     speed_index: simulator.speed().index(),
                     skips_idle: simulator.clock.skips_idle,
@@ -92,7 +92,7 @@ pub(crate) fn Transport() -> impl IntoView {
                             prop:value=move || playback.with(|playback| playback.speed_index).to_string() on:input=on_speed_input />
                         <span class="lab-speed-name" data-testid="speed-name">{speed_name}</span>
                     </label>
-                    <label class="check lab-skip" title="10\u{d7} while nothing happens, 1\u{d7} for 10 s after each event (i)">
+                    <label class="check lab-skip" title="10× while nothing happens, 1× for 10 s after each event (i)">
                         <input type="checkbox" data-testid="skip-idle" prop:checked=move || playback.with(|playback| playback.skips_idle)
                             on:change=move |_| session.run(UiAction::SkipIdle) />
                         "skip idle"
@@ -116,7 +116,7 @@ pub(crate) fn Transport() -> impl IntoView {
 
 /// For example, `running to 1:02.180, 40 % done…`.
 pub(crate) fn format_seek_progress((target, percent): (Instant, u64)) -> String {
-    format!("running to {}, {percent}\u{202f}% done\u{2026}", target.format_stopwatch(3))
+    format!("running to {}, {percent}\u{202f}% done…", target.format_stopwatch(3))
 }
 
 fn format_speed_factor(factor: f64) -> String {

@@ -157,12 +157,13 @@ impl SimulatorSession {
         if self.labels.with_untracked(|labels| labels == previous_stream) {
             self.labels.set(stream.into());
         }
-        let opened = match self.state.with_value(Option::is_some) {
-            true => self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(())),
-            false => Simulator::new(scenario).map(|mut simulator| {
+        let opened = if self.state.with_value(Option::is_some) {
+            self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(()))
+        } else {
+            Simulator::new(scenario).map(|mut simulator| {
                 (simulator.clock.speed, simulator.clock.skips_idle) = self.initial_playback.get_value();
                 self.state.set_value(Some(SimulatorState::new(simulator)));
-            }),
+            })
         };
         match opened {
             Ok(()) => {
@@ -251,8 +252,9 @@ impl SimulatorSession {
     pub(super) fn node_names(self) -> Memo<Vec<String>> {
         Memo::new(move |_| {
             self.edits.track();
-            let names = self
-                .read(|state| Vec::from_iter(state.snapshot.nodes.iter().map(|node| node.name.to_string())));
+            let names = self.read(|state| {
+                state.snapshot.nodes.iter().map(|node| node.name.to_string()).collect::<Vec<_>>()
+            });
             names.unwrap_or_default()
         })
     }
@@ -260,16 +262,17 @@ impl SimulatorSession {
     /// Copies text to the clipboard. If the browser blocks that, announces `fallback_hint`.
     pub(super) fn copy(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
-            match browser::copy(text).await {
-                true => self.announce("Copied."),
-                false => self.announce(format!("The browser blocked copying. {fallback_hint}")),
+            if browser::copy(text).await {
+                self.announce("Copied.")
+            } else {
+                self.announce(format!("The browser blocked copying. {fallback_hint}"))
             }
         });
     }
 
     /// Sends commands to the cluster, and returns whether they were accepted.
     pub(super) fn send_commands(self, commands: Vec<Command>) -> bool {
-        let description = Vec::from_iter(commands.iter().map(Command::describe)).join(", ");
+        let description = commands.iter().map(Command::describe).collect::<Vec<_>>().join(", ");
         let succeeded = self.try_change(|simulator| simulator.apply_commands(commands));
         if succeeded {
             self.announce(description);

@@ -166,9 +166,10 @@ impl Pane {
         match self.kind {
             PaneKind::Cluster => {
                 let cluster = &mut self.cluster;
-                let remedy = match self.is_compared {
-                    true => None,
-                    false => self.adviser.advise(cluster, simulation, steps, interaction.node).cloned(),
+                let remedy = if self.is_compared {
+                    None
+                } else {
+                    self.adviser.advise(cluster, simulation, steps, interaction.node).cloned()
                 };
                 let mut button_position = None;
                 self.surface.paint(|scene| {

@@ -121,9 +121,10 @@ impl PanelContext {
             self.draft.set(draft);
         }
         let ChangeEffect::AtOnce(command) = effect else { return Ok(()) };
-        match self.session.send_commands(vec![command]) {
-            true => Ok(()),
-            false => Err(self.session.problem.get_untracked().unwrap_or_default()),
+        if self.session.send_commands(vec![command]) {
+            Ok(())
+        } else {
+            Err(self.session.problem.get_untracked().unwrap_or_default())
         }
     }
 

@@ -143,7 +143,7 @@ fn SettingInput(
             let set_selected = move |choice: &'static str, on: bool| {
                 let is_included =
                     |item: &&&str| if **item == choice { on } else { untrack(|| is_selected(item)) };
-                let items = Vec::from_iter(choices.iter().filter(is_included).copied());
+                let items: Vec<_> = choices.iter().filter(is_included).copied().collect();
                 submit.run(items.join(", "));
             };
             view! {

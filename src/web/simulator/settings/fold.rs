@@ -27,7 +27,7 @@ pub(crate) fn Collapsible(
             <h3>
                 <button type="button" class="quiet" aria-expanded=move || is_open().to_string() data-testid=format!("fold-{key}")
                     on:click=move |_| opened.update(|open| *open = !*open)>
-                    <span class="lab-turn" aria-hidden="true">"\u{203a}"</span>
+                    <span class="lab-turn" aria-hidden="true">"›"</span>
                     <span>{title}</span>
                     <span class="lab-count">{changed_label}</span>
                 </button>

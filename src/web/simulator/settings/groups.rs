@@ -127,7 +127,7 @@ fn GroupView(number: usize) -> impl IntoView {
         panel
             .with(|state| {
                 let group = state.edited.options.groups.get(number)?;
-                Some(format!("{} \u{d7} {}", group.count, group.target.name()))
+                Some(format!("{} × {}", group.count, group.target.name()))
             })
             .unwrap_or_default()
     });

@@ -112,9 +112,10 @@ fn PendingChanges() -> impl IntoView {
             }
         });
         if succeeded {
-            panel.session.announce(match compare {
-                true => "The cluster runs with and without the change.",
-                false => "Restarted with the change. The previous run is kept.",
+            panel.session.announce(if compare {
+                "The cluster runs with and without the change."
+            } else {
+                "Restarted with the change. The previous run is kept."
             });
         }
     };

@@ -39,7 +39,7 @@ pub(super) fn CopyField(
     let status_text = move || match copy_result.get() {
         None => "",
         Some(true) => "Copied.",
-        Some(false) => "The browser blocked copying. The text is selected: press Ctrl or \u{2318} + C.",
+        Some(false) => "The browser blocked copying. The text is selected: press Ctrl or ⌘ + C.",
     };
     view! {
         <div class="share-copied">

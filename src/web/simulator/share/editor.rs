@@ -69,9 +69,9 @@ const fn usage_note(form: EmbedFormat) -> &'static str {
 const fn themes(form: EmbedFormat) -> [(EmbedTheme, &'static str); 3] {
     let (light, dark) = ((EmbedTheme::Light, "Light"), (EmbedTheme::Dark, "Dark"));
     match form {
-        EmbedFormat::Frame => [light, dark, (EmbedTheme::Around, "As the reader\u{2019}s system")],
+        EmbedFormat::Frame => [light, dark, (EmbedTheme::Around, "As the reader’s system")],
         EmbedFormat::Picture => [light, dark, (EmbedTheme::Around, "Both, for GitHub")],
-        EmbedFormat::File => [(EmbedTheme::Around, "As the reader\u{2019}s system"), light, dark],
+        EmbedFormat::File => [(EmbedTheme::Around, "As the reader’s system"), light, dark],
         EmbedFormat::Element | EmbedFormat::Block => [(EmbedTheme::Around, "As your page"), light, dark],
     }
 }
@@ -421,7 +421,7 @@ fn SnippetNotes(
     name: Memo<String>,
     effective_options: Memo<EmbedOptions>,
 ) -> impl IntoView {
-    const CORS_NOTE: &str = "If you see only a link or nothing there, this site doesn\u{2019}t let other sites read its files \
+    const CORS_NOTE: &str = "If you see only a link or nothing there, this site doesn’t let other sites read its files \
         (Access-Control-Allow-Origin). Take the frame then.";
 
     let session = expect_context::<SimulatorSession>();
@@ -466,7 +466,7 @@ fn SaveFile(
     name: Memo<String>,
     effective_options: Memo<EmbedOptions>,
 ) -> impl IntoView {
-    const BUSY: &str = "Putting it together\u{2026}";
+    const BUSY: &str = "Putting it together…";
 
     let status = RwSignal::new(None::<Result<&'static str, String>>);
     let is_busy = move || status.with(|status| matches!(status, Some(Ok(BUSY))));

@@ -194,7 +194,7 @@ fn open_file(session: SimulatorSession, restore: RestoreSignal, file: web_sys::F
 pub(super) fn ShareButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
-        <button type="button" data-testid="share-button" on:click=move |_| session.is_share_open.set(true)>"Share\u{2026}"</button>
+        <button type="button" data-testid="share-button" on:click=move |_| session.is_share_open.set(true)>"Share…"</button>
     }
 }
 

@@ -149,7 +149,7 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
                 <footer>
                     <div class="row">
                         <button type="button" data-testid="share-save" on:click=save>"Save for the simulator"</button>
-                        <label class="button" for="share-file">"Open a saved file\u{2026}"</label>
+                        <label class="button" for="share-file">"Open a saved file…"</label>
                         <input id="share-file" class="unseen" type="file" accept=".json,application/json" data-testid="share-open" on:change=on_file_chosen />
                         <Show when=move || !is_too_long.get()>
                             <a href=whatif_url data-testid="share-whatif">"What if one of its settings were different?"</a>

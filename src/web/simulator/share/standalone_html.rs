@@ -12,9 +12,9 @@ use crate::web::browser;
 /// Why the HTML file couldn't be built.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum BundleError {
-    #[error("{file} can\u{2019}t be loaded from this site: {reason}")]
+    #[error("{file} can’t be loaded from this site: {reason}")]
     Missing { file: String, reason: String },
-    #[error("the program can\u{2019}t be packed: {0}")]
+    #[error("the program can’t be packed: {0}")]
     Packing(#[from] std::io::Error),
 }
 
@@ -37,9 +37,10 @@ async fn load_text(file: &str) -> Result<String, BundleError> {
 async fn load(file: &str) -> Result<Response, BundleError> {
     let response =
         Request::get(&(browser::site_url() + file)).send().await.map_err(|error| missing(file, error))?;
-    match response.ok() {
-        true => Ok(response),
-        false => Err(missing(file, format!("it answers with status {}", response.status()))),
+    if response.ok() {
+        Ok(response)
+    } else {
+        Err(missing(file, format!("it answers with status {}", response.status())))
     }
 }
 

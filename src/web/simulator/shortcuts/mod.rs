@@ -119,7 +119,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut(
         "Run",
         "",
-        "Lose or cut a zone, the network, DNS or the ring store\u{2026}",
+        "Lose or cut a zone, the network, DNS or the ring store…",
         UiAction::OpenSidePanel(SideTab::Commands),
     ),
     shortcut("Run", "h", "Heal the network", UiAction::Heal),
@@ -134,7 +134,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
 pub(super) fn key_name(key: &str) -> &str {
     match key {
         " " => "Space",
-        "Control+k" => "Ctrl or \u{2318} + K",
+        "Control+k" => "Ctrl or ⌘ + K",
         "Escape" => "Esc",
         key => key,
     }

@@ -98,7 +98,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
 
 /// The time that `text` names, if any, and the shortcuts that match all its words.
 fn find_matches(text: &str) -> Vec<PaletteMatch> {
-    let words = Vec::from_iter(text.split_whitespace().map(str::to_lowercase));
+    let words: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
     let is_match = |shortcut: &Shortcut| {
         let keywords = EXTRA_KEYWORDS
             .iter()
@@ -128,10 +128,11 @@ pub(crate) fn HelpSheet() -> impl IntoView {
             let _ = close.focus();
         }
     });
-    let bound_shortcuts = Vec::from_iter(SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()));
+    let bound_shortcuts: Vec<_> = SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()).collect();
     let groups = bound_shortcuts.chunk_by(|a, b| a.group == b.group);
-    let groups =
-        StoredValue::new(Vec::from_iter(groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec()))));
+    let groups = StoredValue::new(
+        groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec())).collect::<Vec<_>>(),
+    );
     view! {
         <Show when=move || session.is_help_open.get()>
             <div class="veil" on:click=move |_| session.is_help_open.set(false)></div>
@@ -153,7 +154,7 @@ pub(crate) fn HelpSheet() -> impl IntoView {
                         </section>
                     }).collect_view()}
                 </div>
-                <p class="note">"In a picture: arrow keys select nodes, Enter opens the actions, + and \u{2212} \
+                <p class="note">"In a picture: arrow keys select nodes, Enter opens the actions, + and − \
                                  zoom, 0 fits everything."</p>
             </div>
         </Show>

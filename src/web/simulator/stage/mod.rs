@@ -40,9 +40,12 @@ pub(super) fn Stage() -> impl IntoView {
         session.edits.track();
         session.with(|state| state.simulator.compared_index()).flatten().is_some()
     });
-    let second_pane = Memo::new(move |_| match comparing.get() {
-        true => Some((PaneKind::Cluster, true)),
-        false => session.beliefs.get().then_some((PaneKind::Beliefs, false)),
+    let second_pane = Memo::new(move |_| {
+        if comparing.get() {
+            Some((PaneKind::Cluster, true))
+        } else {
+            session.beliefs.get().then_some((PaneKind::Beliefs, false))
+        }
     });
     view! {
         <section class="lab-stage" aria-label="Pictures">

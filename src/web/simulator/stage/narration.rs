@@ -41,7 +41,7 @@ pub(crate) fn Narration() -> impl IntoView {
                     <p data-testid="ending">
                         {unbroken(end.shown)}" "
                         {end.lesson.map(|lesson| view! { <a href=format!("learn/{lesson}.html")>"The lesson about it"</a> })}
-                        <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| dismissed.set(Some(end))>"\u{d7}"</button>
+                        <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| dismissed.set(Some(end))>"×"</button>
                     </p>
                     // The scenario is over, but its faults may remain.
                     <p class="soft" data-testid="damage">{move || unbroken(&damage_text.get())}</p>

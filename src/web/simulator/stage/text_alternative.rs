@@ -142,7 +142,7 @@ pub(crate) fn NodeTable() -> impl IntoView {
                         node.ready,
                     )
                 };
-                Vec::from_iter(state.snapshot.nodes.iter().take(MAX_ROWS).map(row))
+                state.snapshot.nodes.iter().take(MAX_ROWS).map(row).collect::<Vec<_>>()
             })
             .unwrap_or_default()
     });

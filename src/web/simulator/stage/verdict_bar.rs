@@ -117,11 +117,10 @@ pub(crate) fn VerdictBar() -> impl IntoView {
     let starting = Memo::new(move |_| {
         let label = session.read(|state| {
             let (now, record) = (state.now(), state.simulator.current().record());
-            match record.history.lanes.iter().all(|lane| lane.is_starting(now)) {
-                true => Some("not started yet"),
-                false => {
-                    (state.panes.iter().any(Pane::is_split) && record.is_starting(now)).then_some("starting")
-                }
+            if record.history.lanes.iter().all(|lane| lane.is_starting(now)) {
+                Some("not started yet")
+            } else {
+                (state.panes.iter().any(Pane::is_split) && record.is_starting(now)).then_some("starting")
             }
         });
         label.flatten()

@@ -33,7 +33,7 @@ pub(super) fn Toolbar() -> impl IntoView {
                     StoreKind::Etcd => "etcd",
                     StoreKind::Inmemory => "inmemory",
                 };
-                let settings = format!(" \u{b7} RF {} \u{b7} {store}", options.replication_factor);
+                let settings = format!(" · RF {} · {store}", options.replication_factor);
                 let group = settings::ingester_layout(&scenario).map(|layout| layout.group);
                 (scenario.title, group, settings)
             })
@@ -57,7 +57,7 @@ pub(super) fn Toolbar() -> impl IntoView {
             <button type="button" class="lab-door" data-testid=format!("side-{key}") aria-controls="lab-side"
                 aria-expanded=move || (session.side.get() == Some(side)).to_string()
                 on:click=move |_| session.side.update(|open| *open = (*open != Some(side)).then_some(side))>
-                <span>{label}<span class="lab-rest">{suffix}</span></span><span aria-hidden="true">"\u{25be}"</span>
+                <span>{label}<span class="lab-rest">{suffix}</span></span><span aria-hidden="true">"▾"</span>
             </button>
         }
     };
@@ -76,7 +76,7 @@ pub(super) fn Toolbar() -> impl IntoView {
             {panel_button(SideTab::Commands, "commands", Signal::stored("Faults".to_owned()), Signal::stored(" and commands".to_owned()))}
             <BranchSelector />
             <div class="lab-tools">
-                {tool_button(UiAction::Undo, "Undo", "u")} {tool_button(UiAction::OpenPalette, "Find\u{2026}", "Ctrl or \u{2318} + K")}
+                {tool_button(UiAction::Undo, "Undo", "u")} {tool_button(UiAction::OpenPalette, "Find…", "Ctrl or ⌘ + K")}
             </div>
             <ShareButton />
             <ObserverMenu />

@@ -17,7 +17,7 @@ fn hostile_names_are_shown_as_text() {
         &long,
     ];
     let shard = |(index, id): (usize, &&str)| json!({ "id": id, "state": "ACTIVE", "address": id, "zone": id, "timestamp": 1_790_000_000, "tokens": [index * 1000 + 1] });
-    let shards = Vec::from_iter(ids.iter().enumerate().map(shard));
+    let shards: Vec<_> = ids.iter().enumerate().map(shard).collect();
     let pod = MockPod::start(&json!({ "shards": shards, "now": 1_790_000_001 }).to_string(), &site.address);
     let page = ClusterPage::open_empty(&site);
     page.watch_pod("<b>bold</b>", &pod.address, false);

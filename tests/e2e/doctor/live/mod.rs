@@ -24,11 +24,11 @@ fn ring_at(now: i64, instances: &[(&str, &str, i64)]) -> String {
         // An instance's address and tokens depend only on its ID, not on the other instances.
         let hash = id.bytes().fold(0_u32, |sum, byte| (sum * 31 + u32::from(byte)) % 200);
         let token_offset = hash * 21_000_017 % 66_000_000;
-        let tokens = Vec::from_iter((0..64).map(|token: u32| token * 66_000_000 + token_offset));
+        let tokens: Vec<_> = (0..64).map(|token: u32| token * 66_000_000 + token_offset).collect();
         json!({
             "id": id, "state": state, "address": format!("10.0.0.{hash}:9095"), "zone": "",
             "timestamp": now - age, "registered_timestamp": 1_780_000_000, "tokens": tokens,
         })
     });
-    json!({ "shards": Vec::from_iter(shards), "now": now }).to_string()
+    json!({ "shards": shards.into_iter().collect::<Vec<_>>(), "now": now }).to_string()
 }

@@ -131,7 +131,7 @@ fn incidents() -> [IncidentCase; 5] {
 #[track_caller]
 fn open(site: &Site, incident: &IncidentCase, screen: Screen) -> ClusterPage {
     let page = ClusterPage::visit(site, "#/cluster", screen);
-    let files = Vec::from_iter(incident.files.iter().map(|(name, text)| (*name, text.as_str())));
+    let files: Vec<_> = incident.files.iter().map(|(name, text)| (*name, text.as_str())).collect();
     page.drop_all("#main", &files);
     page.wait_until("all is read", |page| {
         let is_done_script = "return !!document.querySelector('#verdict-word') && !document.querySelector('#doctor-progress, #doctor-reading')";
@@ -161,8 +161,8 @@ fn verdict_command_and_warning_come_first_and_the_rest_is_collapsed() {
             let command = Some(incident.command).filter(|command| !command.is_empty());
             // Any warning will do.
             let warning = incident.has_warning.then_some("");
-            let expected =
-                Vec::from_iter([Some(incident.headline[0]), command, warning].into_iter().flatten());
+            let expected: Vec<_> =
+                [Some(incident.headline[0]), command, warning].into_iter().flatten().collect();
             assert_eq!(elements.len(), expected.len(), "{context}: {elements:#?}");
             for ((text, _), part) in elements.iter().zip(expected) {
                 assert!(text.contains(part), "{context}: no {part:?} in {text:?}");

@@ -137,9 +137,10 @@ fn respond(behaviour: &Behaviour, request: &Request<Body>) -> (Response<Body>, b
     }
     if request.method() == Method::OPTIONS {
         let allows_headers = matches!(behaviour.cors, CorsPolicy::OriginWithHeaders(_));
-        let builder = match allows_headers {
-            true => builder.status(204).header(ACCESS_CONTROL_ALLOW_HEADERS, "Authorization, X-Scope-OrgID"),
-            false => builder.status(405),
+        let builder = if allows_headers {
+            builder.status(204).header(ACCESS_CONTROL_ALLOW_HEADERS, "Authorization, X-Scope-OrgID")
+        } else {
+            builder.status(405)
         };
         return (builder.body(Body::empty()).unwrap(), false);
     }

@@ -26,15 +26,13 @@ fn check_layout(page: &ClusterPage, name: &str, screens: &[Screen]) {
 }
 
 fn large_ring(count: usize, unhealthy: &[usize]) -> String {
-    let ids = Vec::from_iter(
-        (0..count).map(|index| format!("ingester-zone-{}-{index}", ["a", "b", "c"][index % 3])),
-    );
-    let instance = |(index, id): (usize, &'static str)| match unhealthy.contains(&index) {
-        true => (id, "UNHEALTHY", 90),
-        false => (id, "ACTIVE", (index % 5) as i64),
+    let ids: Vec<_> =
+        (0..count).map(|index| format!("ingester-zone-{}-{index}", ["a", "b", "c"][index % 3])).collect();
+    let instance = |(index, id): (usize, &'static str)| {
+        if unhealthy.contains(&index) { (id, "UNHEALTHY", 90) } else { (id, "ACTIVE", (index % 5) as i64) }
     };
     let ids = ids.into_iter().map(|id| &*id.leak());
-    ring(&Vec::from_iter(ids.enumerate().map(instance)))
+    ring(&ids.enumerate().map(instance).collect::<Vec<_>>())
 }
 
 #[test]

@@ -21,7 +21,7 @@ fn large_ring(tokens: &[Vec<u32>], second: i64) -> String {
         json!({ "id": format!("ingester-{index:04}"), "state": "ACTIVE", "address": format!("10.0.{}.{}:9095", index / 250, index % 250),
                 "zone": format!("zone-{}", index % 3), "timestamp": now - age, "registered_timestamp": 1_789_000_000, "tokens": tokens })
     });
-    json!({ "shards": Vec::from_iter(shards), "now": now }).to_string()
+    json!({ "shards": shards.into_iter().collect::<Vec<_>>(), "now": now }).to_string()
 }
 
 #[test]
@@ -33,7 +33,8 @@ fn five_minutes_of_a_thousand_instances_every_second_do_not_grow() {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (state >> 32) as u32
     };
-    let tokens = Vec::from_iter((0..INSTANCES).map(|_| Vec::from_iter((0..TOKENS).map(|_| next_token()))));
+    let tokens: Vec<_> =
+        (0..INSTANCES).map(|_| (0..TOKENS).map(|_| next_token()).collect::<Vec<_>>()).collect();
     let pod = MockPod::start(&large_ring(&tokens, 0), &site.address);
     let page = ClusterPage::visit(&site, "?bench=1#/cluster?every=1s", Screen::DESKTOP);
     page.watch(&pod.address);

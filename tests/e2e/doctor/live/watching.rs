@@ -25,7 +25,7 @@ fn a_captured_cluster_is_followed_through_a_kill_and_back() {
     pod.set_ring(&captured_body("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"));
     page.wait_for_verdict("no-spare");
     page.wait_until("one is UNHEALTHY", |page| page.states().contains(&"UNHEALTHY".to_owned()));
-    assert!(page.changes()[0].starts_with("loki-3 ACTIVE \u{2192} UNHEALTHY"), "{:?}", page.changes());
+    assert!(page.changes()[0].starts_with("loki-3 ACTIVE → UNHEALTHY"), "{:?}", page.changes());
 
     pod.set_ring(&captured_body("06_restarted_same_id/loki-1.ring.json.http"));
     page.wait_for_verdict("cant-tell");

@@ -211,7 +211,7 @@ fn only_the_pages_own_files_are_requested() {
     page.wait_until("the log is read", |page| page.texts("#doctor-totals").len() == 1);
     let requests: Vec<String> =
         from_json(page.eval("return performance.getEntriesByType('resource').map(entry => entry.name)", &[]));
-    let external = Vec::from_iter(requests.iter().filter(|address| !address.starts_with(&site.address)));
+    let external: Vec<_> = requests.iter().filter(|address| !address.starts_with(&site.address)).collect();
     assert!(external.is_empty(), "{external:?}");
     // The worker doesn't fetch the WASM module again.
     assert_eq!(requests.iter().filter(|address| address.ends_with(".wasm")).count(), 1, "{requests:?}");

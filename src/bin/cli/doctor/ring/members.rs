@@ -23,8 +23,8 @@ pub(super) fn to_json((source_name, page): &(&str, &MemberlistPage)) -> Value {
     json!({
         "by": source_name,
         "now": page.now.map(|now| now.to_rfc3339()),
-        "members": Vec::from_iter(page.members.iter().map(member)),
-        "keys": Vec::from_iter(all_keys(page).into_iter().map(key)),
+        "members": page.members.iter().map(member).collect::<Vec<_>>(),
+        "keys": all_keys(page).into_iter().map(key).collect::<Vec<_>>(),
     })
 }
 
@@ -32,7 +32,7 @@ pub(super) fn to_json((source_name, page): &(&str, &MemberlistPage)) -> Value {
 pub(super) fn format_tables((source_name, page): &(&str, &MemberlistPage)) -> String {
     let member = |member: &Member| [member.name.clone(), format!("{}:{}", member.addr, member.port)];
     let members = std::iter::once(["MEMBER", "ADDRESS"].map(str::to_owned));
-    let members = Vec::from_iter(members.chain(page.members.iter().map(member)));
+    let members: Vec<_> = members.chain(page.members.iter().map(member)).collect();
     let format_optional = |value: Option<&u64>, formatter: fn(u64) -> String| {
         value.map_or("?".to_owned(), |value| formatter(*value))
     };
@@ -41,7 +41,7 @@ pub(super) fn format_tables((source_name, page): &(&str, &MemberlistPage)) -> St
         [key.clone(), version, format_optional(page.sizes.get(key), |size| format_bytes(size as usize))]
     };
     let header = std::iter::once(["KEY", "CHANGES HERE", "SIZE"].map(str::to_owned));
-    let keys = Vec::from_iter(header.chain(all_keys(page).into_iter().map(key)));
+    let keys: Vec<_> = header.chain(all_keys(page).into_iter().map(key)).collect();
     format!("\nMemberlist of {source_name}\n{}\n{}", format_table(&members), format_table(&keys))
 }
 

@@ -92,7 +92,7 @@ impl RingCommand {
             self.settings.set_clock(pages);
         }
         let assumptions = self.settings.with_overrides(RingAssumptions::from_evidence([].iter(), &sources));
-        let copies = Vec::from_iter(sources.iter().flat_map(|source| ring_copies(source, &assumptions)));
+        let copies: Vec<_> = sources.iter().flat_map(|source| ring_copies(source, &assumptions)).collect();
         let (partitions, members) =
             (PartitionsCopy::collect(&sources, &copies), members::collect_pages(&sources));
         let situation = diagnose(&sources, &assumptions);
@@ -179,7 +179,7 @@ impl RingCopy<'_> {
             "by": self.source_name,
             "ring": self.ring_name(),
             "now": self.now.to_rfc3339(),
-            "instances": Vec::from_iter(instances.iter().map(instance_json)),
+            "instances": instances.iter().map(instance_json).collect::<Vec<_>>(),
             "reads": reads.as_ref().map(|reads| json!({
                 "ok": reads.outcome.is_ok(),
                 "healthy": reads.healthy,
@@ -220,17 +220,17 @@ fn format_optional_time(unix_secs: i64) -> Option<String> {
 /// A table for each ring, with a row for each instance and a column for each process that shows it.
 fn format_tables(copies: &[RingCopy<'_>]) -> String {
     let mut text = String::new();
-    let mut rings = Vec::from_iter(copies.iter().map(RingCopy::ring_name));
+    let mut rings: Vec<_> = copies.iter().map(RingCopy::ring_name).collect();
     rings.dedup();
     for (position, name) in
         rings.iter().enumerate().filter(|(position, name)| !rings[..*position].contains(name))
     {
-        let group = Vec::from_iter(copies.iter().filter(|copy| copy.ring_name() == *name));
+        let group: Vec<_> = copies.iter().filter(|copy| copy.ring_name() == *name).collect();
         if position > 0 || *name != RingKind::Ingester.name() {
             let _ = write!(text, "\nRing: {name}");
         }
         text.push('\n');
-        let mut ids = Vec::from_iter(group.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id));
+        let mut ids: Vec<_> = group.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id).collect();
         ids.sort();
         ids.dedup();
         let state_columns =
@@ -240,7 +240,7 @@ fn format_tables(copies: &[RingCopy<'_>]) -> String {
         let header =
             std::iter::once("INSTANCE").chain(state_columns).chain(["ZONE", "ADDRESS", "TOKENS", "OWNS"]);
         let header = header.chain(has_read_only.then_some("READ-ONLY"));
-        let mut rows = vec![Vec::from_iter(header.map(str::to_owned))];
+        let mut rows = vec![header.map(str::to_owned).collect::<Vec<_>>()];
         let build_row = |id: &&std::sync::Arc<str>| {
             let (copy, index) = group.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
             let (instance, instance_stats) =

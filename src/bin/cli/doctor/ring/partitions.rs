@@ -48,7 +48,7 @@ impl<'w> PartitionsCopy<'w> {
                 "state": partition.state.name(),
                 "since": format_optional_time(partition.state_timestamp),
                 "locked": partition.state_change_locked,
-                "owners": Vec::from_iter(readers(partition, self.ingesters).iter().map(reader_json)),
+                "owners": readers(partition, self.ingesters).iter().map(reader_json).collect::<Vec<_>>(),
                 "tokens": partition.tokens.len(),
                 "owned": owned,
                 "percent": ownership_percent(owned),
@@ -58,7 +58,7 @@ impl<'w> PartitionsCopy<'w> {
         let is_writable = self.partitions.iter().any(Partition::is_active);
         json!({
             "by": self.source_name,
-            "partitions": Vec::from_iter(self.partitions.iter().map(partition)),
+            "partitions": self.partitions.iter().map(partition).collect::<Vec<_>>(),
             "reads": unread.map(|unread| json!({
                 "ok": unread.is_empty(),
                 "unread": unread,
@@ -76,8 +76,8 @@ impl<'w> PartitionsCopy<'w> {
         let header = ["PARTITION", "STATE", "OWNERS", "TOKENS", "OWNS"].map(str::to_owned);
         let row = |partition: &Partition| {
             let locked = if partition.state_change_locked { ", locked" } else { "" };
-            let owners =
-                Vec::from_iter(readers(partition, self.ingesters).iter().map(PartitionReader::to_string));
+            let owners: Vec<_> =
+                readers(partition, self.ingesters).iter().map(PartitionReader::to_string).collect();
             let owned = owned.get(&partition.id).copied().unwrap_or(0);
             [
                 partition.id.to_string(),
@@ -87,7 +87,7 @@ impl<'w> PartitionsCopy<'w> {
                 format!("{}%", format_3g(ownership_percent(owned))),
             ]
         };
-        format_table(&Vec::from_iter(std::iter::once(header).chain(self.partitions.iter().map(row))))
+        format_table(&std::iter::once(header).chain(self.partitions.iter().map(row)).collect::<Vec<_>>())
     }
 }
 

@@ -127,7 +127,7 @@ pub(crate) fn read_replay(path: &Path) -> Replay {
 }
 
 fn add_entry(mut page: RecordedPage, entry: &str) -> RecordedPage {
-    let fields = Vec::from_iter(entry.split(','));
+    let fields: Vec<_> = entry.split(',').collect();
     let &[id, state, heartbeat, registered, tokens, addr, zone] = &fields[..] else {
         page.members.push(fields[1].to_owned());
         return page;
@@ -148,7 +148,7 @@ fn add_entry(mut page: RecordedPage, entry: &str) -> RecordedPage {
 pub(crate) fn extract(folder: &Path) -> String {
     let text = |name: &str| std::fs::read_to_string(folder.join(name)).unwrap();
     let rows = |name: &str| {
-        Vec::from_iter(text(name).lines().map(|line| serde_json::from_str::<Value>(line).unwrap()))
+        text(name).lines().map(|line| serde_json::from_str::<Value>(line).unwrap()).collect::<Vec<_>>()
     };
     let timeline = serde_json::from_str::<Value>(&text("timeline.json")).unwrap();
     let mut lines = Vec::<(f64, String)>::new();

@@ -102,16 +102,23 @@ pub(crate) fn query_all(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
             json!({
                 "id": entry.id, "state": entry.state, "address": entry.addr, "zone": entry.zone,
                 "timestamp": time(beat), "registered_timestamp": time(entry.registered),
-                "tokens": Vec::from_iter(tokens),
+                "tokens": tokens.into_iter().collect::<Vec<_>>(),
             })
         });
-        let ring = json!({ "shards": Vec::from_iter(shards), "now": time(now as i64) });
+        let ring = json!({ "shards": shards.into_iter().collect::<Vec<_>>(), "now": time(now as i64) });
         add("/ring", "200 OK", &ring.to_string());
-        let members = Vec::from_iter(page.members.iter().map(|name| {
-            let pod =
-                replay.pods.iter().filter(|(pod, _)| name.starts_with(*pod)).max_by_key(|(pod, _)| pod.len());
-            json!({ "Name": name, "Addr": pod.map_or("", |(_, pod)| &pod.ip), "Port": 7946 })
-        }));
+        let members: Vec<_> = page
+            .members
+            .iter()
+            .map(|name| {
+                let pod = replay
+                    .pods
+                    .iter()
+                    .filter(|(pod, _)| name.starts_with(*pod))
+                    .max_by_key(|(pod, _)| pod.len());
+                json!({ "Name": name, "Addr": pod.map_or("", |(_, pod)| &pod.ip), "Port": 7946 })
+            })
+            .collect();
         add("/memberlist", "200 OK", &json!({ "SortedMembers": members }).to_string());
         add("/metrics", "200 OK", &format!("loki_distributor_replication_factor {}", pod.factor));
         match pod.readiness_at(at) {
@@ -158,7 +165,7 @@ fn predict(overview: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
             with_queriers(
                 view,
                 outcome_of(view),
-                &Vec::from_iter(overview.views.iter().map(|view| (view, outcome_of(view)))),
+                &overview.views.iter().map(|view| (view, outcome_of(view))).collect::<Vec<_>>(),
             )
         },
     );
@@ -247,7 +254,7 @@ fn score_replay(path: &Path) -> ReplayScore {
             println!("{line}");
         }
         score.instants += 1;
-        for key in BTreeSet::from_iter(diagnosis.findings.iter().map(|finding| finding.key)) {
+        for key in diagnosis.findings.iter().map(|finding| finding.key).collect::<BTreeSet<_>>() {
             *score.finding_counts.entry(key).or_default() += 1;
         }
         match (is_correct, predicted.0 == Prediction::Undecided || predicted.1 == Prediction::Undecided) {
@@ -265,7 +272,7 @@ pub(crate) fn replay_paths(folder: &Path) -> Vec<PathBuf> {
     let is_replay = |path: &PathBuf| {
         path.extension().is_some_and(|extension| extension == "txt") || path.join("probes.jsonl").exists()
     };
-    let mut paths = Vec::from_iter(paths.filter(is_replay));
+    let mut paths: Vec<_> = paths.filter(is_replay).into_iter().collect();
     paths.sort();
     paths
 }

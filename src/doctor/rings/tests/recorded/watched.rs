@@ -34,7 +34,7 @@ fn diagnose_while_polling(name: &str, from: u32, to: u32) -> Vec<ClusterDiagnosi
             }
         }
         let processes = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, at(second)));
-        let processes = Vec::from_iter(processes);
+        let processes: Vec<_> = processes.into_iter().collect();
         diagnoses.push(diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes)));
     }
     diagnoses

@@ -24,7 +24,7 @@ fn scenario(options: &Value, steps: &Value) -> Scenario {
         }
     }
     let steps = steps.as_array().unwrap().iter().map(|step| json!({"at": step[0], "do": step[1]}));
-    let value = json!({"name": "kind", "until": "10m", "options": merged, "steps": Vec::from_iter(steps)});
+    let value = json!({"name": "kind", "until": "10m", "options": merged, "steps": steps.into_iter().collect::<Vec<_>>()});
     Scenario::from_value(&value).unwrap()
 }
 

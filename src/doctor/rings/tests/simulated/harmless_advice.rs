@@ -69,7 +69,7 @@ fn overstates_failures(
         .flat_map(|sentence| sentence.split([',', ';']))
         .filter(claims_total_failure);
     clauses.into_iter().any(|clause| {
-        let tokens = Vec::from_iter(clause.split(' '));
+        let tokens: Vec<_> = clause.split(' ').collect();
         let is_covered =
             |via: &str| was_queried(via) && (!clause.contains(" through ") || tokens.contains(&via));
         clause.contains("ushes") && results.pushes_work(is_covered)
@@ -87,9 +87,9 @@ fn has_membership_changed(before: &[ProcessEvidence], after: &[ProcessEvidence])
     let ring_states = |processes: &[ProcessEvidence]| {
         let pages = processes.iter().filter_map(|process| process.answer.as_ref().ok()?.ring.clone());
         let states = pages.flat_map(|page| {
-            Vec::from_iter(page.desc.ingesters.keys().map(|id| (id.to_string(), page.shown_state(id))))
+            page.desc.ingesters.keys().map(|id| (id.to_string(), page.shown_state(id))).collect::<Vec<_>>()
         });
-        BTreeSet::from_iter(states)
+        states.into_iter().collect::<BTreeSet<_>>()
     };
     let (before, after) = (ring_states(before), ring_states(after));
     // An ingester may forget the others automatically.
@@ -110,9 +110,9 @@ fn check_forget_advice(
     was_queried: impl Fn(&str) -> bool,
 ) -> Result<(), String> {
     let advice = diagnosis.findings.iter().filter(|finding| finding.key == "forget");
-    let ids = Vec::from_iter(advice.flat_map(|finding| &finding.about));
+    let ids: Vec<_> = advice.flat_map(|finding| &finding.about).collect();
     let named = simulation.pods.iter().filter(|pod| ids.iter().any(|id| **id == *pod.name));
-    let named = Vec::from_iter(named);
+    let named: Vec<_> = named.into_iter().collect();
     let is_alive =
         |pod: &&&Pod| pod.process.as_ref().is_some_and(|process| pod.paused || process.serves_http());
     if let Some(pod) = named.iter().find(is_alive) {
@@ -147,7 +147,7 @@ fn check_survives_a_loss(
     was_queried: impl Fn(&str) -> bool,
 ) -> Result<(), String> {
     let running = simulation.pods.iter().filter(|pod| pod.process.is_some());
-    let running = Vec::from_iter(running.map(|pod| pod.name.to_string()));
+    let running: Vec<_> = running.map(|pod| pod.name.to_string()).into_iter().collect();
     let mut future = simulation.clone();
     let pod = running[prng.index(running.len())].clone();
     future.apply(Command::Kill { pod: pod.clone(), dark: false }).map_err(|error| error.to_string())?;
@@ -167,7 +167,7 @@ fn check_recovers(
     let after = diagnose(&query_pods(&mut future, |_| true), &assumptions_for(scenario));
     // A process that was restarted meanwhile is starting again, and one snapshot can't show that it is in a
     // crash loop.
-    let epochs = |simulation: &Simulation| Vec::from_iter(simulation.pods.iter().map(|pod| pod.epoch));
+    let epochs = |simulation: &Simulation| simulation.pods.iter().map(|pod| pod.epoch).collect::<Vec<_>>();
     let is_over = after.verdict != Verdict::Wait
         || after.headline != diagnosis.headline
         || epochs(&future) != epochs(simulation);
@@ -253,7 +253,7 @@ fn advice_cannot_harm() {
             let processes = query_pods(&mut simulation, |_| true);
             let has_started = processes.iter().any(|process| process.readiness == Some(Readiness::NotYet));
             let is_steady = !has_network_faults && !is_back && !has_started && !simulation.is_rolling();
-            let is_queried = Vec::from_iter(simulation.pods.iter().map(|_| prng.below(3) > 0));
+            let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
             let full = diagnose(&processes, &assumptions_for(&scenario));
             let some_processes = query_pods(&mut simulation, |pod| is_queried[pod as usize]);
             let partial = diagnose(&some_processes, &assumptions_for(&scenario));
@@ -265,14 +265,13 @@ fn advice_cannot_harm() {
             let is_healthy =
                 |diagnosis: &ClusterDiagnosis| diagnosis.verdict == Verdict::Healthy && is_steady;
             let queried = simulation.pods.iter().zip(&is_queried).filter(|(_, is_selected)| **is_selected);
-            let queried = Vec::from_iter(queried.map(|(pod, _)| pod.name.to_string()));
+            let queried: Vec<_> = queried.map(|(pod, _)| pod.name.to_string()).into_iter().collect();
             // A process that wasn't queried may have a ring of its own.
             let was_queried = |via: &str| queried.iter().any(|pod| pod == via);
-            let loss_check = match is_healthy(&full) || is_healthy(&partial) {
-                true => {
-                    check_survives_a_loss(&simulation, &mut prng, |via| is_healthy(&full) || was_queried(via))
-                }
-                false => Ok(()),
+            let loss_check = if is_healthy(&full) || is_healthy(&partial) {
+                check_survives_a_loss(&simulation, &mut prng, |via| is_healthy(&full) || was_queried(via))
+            } else {
+                Ok(())
             };
             // A lossy network keeps losing messages after the entries are forgotten.
             let forget_checks = [(&full, true), (&partial, false)].map(|(diagnosis, is_all)| {
@@ -282,18 +281,20 @@ fn advice_cannot_harm() {
             });
             let is_left_alone =
                 !scenario.steps.iter().any(|step| (at..=at + MAX_WAIT_SECS).contains(&step.at.0.as_secs()));
-            let wait_check = match full.verdict == Verdict::Wait && is_left_alone && is_steady {
-                true => check_recovers(&simulation, &scenario, &full),
-                false => Ok(()),
+            let wait_check = if full.verdict == Verdict::Wait && is_left_alone && is_steady {
+                check_recovers(&simulation, &scenario, &full)
+            } else {
+                Ok(())
             };
             let is_split =
                 full.findings.iter().any(|finding| finding.key == "split" && finding.verdict == Verdict::Act);
-            let restart_check = match is_split && !has_network_faults {
-                true => check_safe_restart(
+            let restart_check = if is_split && !has_network_faults {
+                check_safe_restart(
                     &simulation,
                     &ClusterEvidence::new(&processes, &assumptions_for(&scenario), None),
-                ),
-                false => Ok(()),
+                )
+            } else {
+                Ok(())
             };
             let results = observe_requests(&mut simulation);
             for error in [wait_check, restart_check].into_iter().filter_map(Result::err) {

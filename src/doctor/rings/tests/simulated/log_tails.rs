@@ -29,7 +29,7 @@ fn last_lines(simulation: &Simulation, pod: u32) -> String {
         _ => None,
     });
     let lines = lines.filter(|line| !line.contains("level=info") && !line.contains("level=debug"));
-    let mut lines = Vec::from_iter(lines.take(MAX_LINES));
+    let mut lines: Vec<_> = lines.take(MAX_LINES).into_iter().collect();
     lines.reverse();
     lines.iter().fold(String::new(), |mut text, line| {
         let _ = writeln!(text, "{line}");
@@ -62,14 +62,9 @@ fn find_reassurance(diagnosis: &ClusterDiagnosis) -> Option<&str> {
     let texts = diagnosis.findings.iter().flat_map(|finding| [finding.what.as_str(), finding.why.as_str()]);
     let sentences = texts.flat_map(|text| text.split(". "));
     let is_reassuring = |sentence: &&str| {
-        [
-            "ushes work",
-            "ushes and queries work",
-            "ushes don\u{2019}t need",
-            "ushes and queries don\u{2019}t need",
-        ]
-        .iter()
-        .any(|phrase| sentence.contains(phrase))
+        ["ushes work", "ushes and queries work", "ushes don’t need", "ushes and queries don’t need"]
+            .iter()
+            .any(|phrase| sentence.contains(phrase))
     };
     sentences.into_iter().find(is_reassuring)
 }
@@ -89,7 +84,7 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
         let mut prng = Prng::stream(seed, "lines", 0);
         simulation.run_until(Instant::START + Duration::from_secs(STARTUP_SECS));
         let before = query_pods(&mut simulation, |_| true);
-        let mut pods = Vec::from_iter(0..simulation.pods.len() as u32);
+        let mut pods: Vec<_> = (0..simulation.pods.len() as u32).collect();
         let logger = pods.swap_remove(prng.index(pods.len()));
         while pods.len() > 1 {
             let dead = simulation.pods[pods.swap_remove(prng.index(pods.len())) as usize].name.to_string();

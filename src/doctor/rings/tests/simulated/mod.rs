@@ -101,7 +101,7 @@ impl RequestResults {
         counts: impl Fn(&SecondResults) -> &Counts,
         is_included: impl Fn(&str) -> bool,
     ) -> bool {
-        let seconds = Vec::from_iter(self.seconds.iter().map(|second| sum(counts(second), &is_included)));
+        let seconds: Vec<_> = self.seconds.iter().map(|second| sum(counts(second), &is_included)).collect();
         seconds[0].0 > 0 && seconds.iter().all(|(_, failed)| *failed == 0)
     }
 }

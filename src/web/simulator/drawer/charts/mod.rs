@@ -51,7 +51,7 @@ pub(crate) fn Charts() -> impl IntoView {
             <div class="row lab-charts-head">
                 <p class="note">
                     "One sample every " {interval} " of virtual time. Click or drag in a chart to go there; \
-                                                   \u{2190} and \u{2192} move by one sample."
+                                                   ← and → move by one sample."
                     {move || compared_name.get().map(|name| format!(" Dashed: {name}."))}
                 </p>
                 <button type="button" data-testid="charts-csv" on:click=move |_| export("csv")>"Save CSV"</button>
@@ -202,7 +202,7 @@ fn readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Option<Ins
     let at = hovered_at.unwrap_or(state.now());
     let format_values = |series: &Series| match subject.values_at(series, at) {
         Some(values) => values.into_iter().map(|value| subject.format_value(value)).collect(),
-        None => vec!["\u{2013}".to_owned(); subject.line_styles().len()],
+        None => vec!["–".to_owned(); subject.line_styles().len()],
     };
     let current = state.simulator.current();
     ChartReadout {

@@ -24,13 +24,13 @@ pub(super) fn LogLineDetails(
                     <div><dt>{label}</dt><dd class="mono">{value}</dd></div>
                 };
                 let fields = line.line.context.iter().chain(&line.line.fields);
-                let fields = Vec::from_iter(fields.map(|(key, value)| fact((*key).to_owned(), value.to_string())));
+                let fields = fields.map(|(key, value)| fact((*key).to_owned(), value.to_string())).collect::<Vec<_>>();
                 view! {
                     <section class="lab-log-about outcome" class:warn=line.level() == crate::base::logfmt::Level::Warn
                         class:bad=line.level() == crate::base::logfmt::Level::Error data-testid="log-about">
                         <div class="row spread">
                             <h3>{line.line.message.to_string()}</h3>
-                            <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| selected_line.set(None)>"\u{d7}"</button>
+                            <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| selected_line.set(None)>"×"</button>
                         </div>
                         <dl class="lab-log-fields">
                             {fact("node".into(), name.clone())}

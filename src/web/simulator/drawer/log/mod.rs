@@ -119,10 +119,12 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
         let (window, filter) = (window.get(), filter.get());
         let rows = session.read(|state| {
             let view = filtered_log(state, &filter);
-            Vec::from_iter((window.first..window.end).filter_map(|row| {
-                let (number, line) = (view.number(row)?, view.line(row)?);
-                Some(LogRowData { number, text: filter.text.clone(), line: line.clone() })
-            }))
+            (window.first..window.end)
+                .filter_map(|row| {
+                    let (number, line) = (view.number(row)?, view.line(row)?);
+                    Some(LogRowData { number, text: filter.text.clone(), line: line.clone() })
+                })
+                .collect::<Vec<_>>()
         });
         rows.unwrap_or_default()
     });
@@ -295,9 +297,10 @@ fn LogToolbar(
         let LogExtent { matching, total, dropped, .. } = extent.get();
         let dropped_note =
             if dropped > 0 { format!("; {dropped} older ones dropped") } else { String::new() };
-        match filter.with(|filter| *filter == LogFilter::default()) {
-            true => format!("{total} lines{dropped_note}"),
-            false => format!("{matching} of {total} lines{dropped_note}"),
+        if filter.with(|filter| *filter == LogFilter::default()) {
+            format!("{total} lines{dropped_note}")
+        } else {
+            format!("{matching} of {total} lines{dropped_note}")
         }
     };
     let copy =

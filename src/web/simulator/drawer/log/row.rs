@@ -54,17 +54,18 @@ pub(super) fn LogRow(
     let tone = level_class(line.level());
     let pieces = highlight(&line.message(), &text);
     view! {
-        <div class=format!("lab-log-row {tone}") class:to-come=move || is_future.get() class:present=move || is_current.get() role="option"
-            id=format!("lab-line-{number}") aria-selected=move || is_selected.get().to_string() data-testid="log-line"
-            on:click=move |_| on_click.run((number, line.clone()))>
-            <span class="lab-log-at">{at.format_stopwatch(3)}</span>
-            {name}
-            <span>
-                {pieces.into_iter().map(|(is_match, piece)| match is_match {
-                    true => view! { <mark>{piece}</mark> }.into_any(),
-                    false => piece.into_any(),
-                }).collect_view()}
-            </span>
-        </div>
-    }
+            <div class=format!("lab-log-row {tone}") class:to-come=move || is_future.get() class:present=move || is_current.get() role="option"
+                id=format!("lab-line-{number}") aria-selected=move || is_selected.get().to_string() data-testid="log-line"
+                on:click=move |_| on_click.run((number, line.clone()))>
+                <span class="lab-log-at">{at.format_stopwatch(3)}</span>
+                {name}
+                <span>
+                    {pieces.into_iter().map(|(is_match, piece)| if is_match {
+    view! { <mark>{piece}</mark> }.into_any()
+    } else {
+    piece.into_any()
+    }).collect_view()}
+                </span>
+            </div>
+        }
 }

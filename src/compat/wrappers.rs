@@ -1,1 +1,0 @@
-//! Old functions and methods, as thin wrappers around the current ones.
