@@ -6,6 +6,7 @@ use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::draw::scene::Layer;
+use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
 
 const FLIGHT: FlightTiming = FlightTiming { now: Instant::START, least: Duration::from_millis(320) };
