@@ -116,6 +116,19 @@ fn a_shared_link_opens_the_same_run_at_the_same_instant() {
     assert_eq!(reopened.simulation().fingerprint(), figure.simulation().fingerprint());
 }
 
+/// A canvas skips shapes with coordinates that aren't finite, and throws on a negative radius.
+#[track_caller]
+fn assert_drawable(scene: &Scene, size: Size) {
+    let discs = || scene.layers().flat_map(|layer| &layer.discs);
+    assert!(discs().next().is_some(), "no ingester in {size:?}");
+    assert!(discs().all(|(_, radius)| *radius >= 0.0), "a negative radius in {size:?}");
+    let vertices = scene.layers().flat_map(|layer| layer.points.iter().copied());
+    let labels = scene.labels().map(|(label, _)| label.at);
+    for point in vertices.chain(discs().map(|(center, _)| *center)).chain(labels) {
+        assert!(point.x.is_finite() && point.y.is_finite(), "{point:?} in {size:?}");
+    }
+}
+
 #[test]
 fn painting_works_at_any_size_with_and_without_a_partition() {
     let mut figure = six_ingesters();
@@ -124,9 +137,14 @@ fn painting_works_at_any_size_with_and_without_a_partition() {
         for side in [0.0, 1.0, 12.0, 26.0, 40.0, 90.0] {
             for size in [Size { width: 1_080.0, height: side }, Size { width: side, height: 700.0 }] {
                 figure.paint(size, &mut scene);
-                let _ = figure.hit(size.center(), 12.0);
-                let _ = figure.picture.button_position("Heal the network", None, size, &scene);
-                let _ = figure.picture.button_position("Start ingester-1", Some(1), size, &scene);
+                assert_drawable(&scene, size);
+                assert_eq!(figure.hit(Point::new(-500.0, -500.0), 12.0), None, "{size:?}");
+                for (text, pod) in [("Heal the network", None), ("Start ingester-1", Some(1))] {
+                    let position = figure.picture.button_position(text, pod, size, &scene);
+                    let is_inside =
+                        |at: Point| (0.0..=size.width).contains(&at.x) && (0.0..=size.height).contains(&at.y);
+                    assert!(position.is_none_or(is_inside), "{text} at {position:?} in {size:?}");
+                }
             }
         }
         if !is_cut {

@@ -112,21 +112,33 @@ mod tests {
     /// change.
     const FINGERPRINTS: &str = include_str!("../../../tests/fixtures/fingerprints.txt");
 
-    /// Runs 3 seeds, or `RINGSIDE_SEEDS` if that is set.
+    const SEEDS: u64 = 3;
+
+    /// Runs `SEEDS` seeds, or `RINGSIDE_SEEDS` if that is set.
     #[test]
     fn every_expectation_of_every_scenario_holds_whatever_the_seed() {
-        let seeds = std::env::var("RINGSIDE_SEEDS").map_or(3, |seeds| seeds.parse().unwrap());
+        let seeds = std::env::var("RINGSIDE_SEEDS").map_or(SEEDS, |seeds| seeds.parse().unwrap());
         for (scenario, seed) in
             all().flat_map(|scenario| (1..=seeds).map(move |seed| (scenario.clone(), seed)))
         {
             let report = ScenarioReport::run(&Scenario { seed, ..scenario.clone() }).unwrap();
             assert!(report.is_as_expected(), "seed {seed}: {}", report.to_text());
-            let actual = format!("{} {:016x}", scenario.name, report.simulation.fingerprint());
-            let expected = FINGERPRINTS.lines().find(|line| line.split(' ').next() == Some(&scenario.name));
-            assert!(
-                seed != scenario.seed || expected.is_none_or(|expected| expected == actual),
-                "now {actual}"
-            );
+            if seed == scenario.seed {
+                let actual = format!("{} {:016x}", scenario.name, report.simulation.fingerprint());
+                assert!(FINGERPRINTS.lines().any(|line| line == actual), "now {actual}");
+            }
+        }
+    }
+
+    #[test]
+    fn every_scenario_has_one_fingerprint_and_a_seed_that_is_run() {
+        let mut listed: Vec<_> = FINGERPRINTS.lines().map(|line| line.split_once(' ').unwrap().0).collect();
+        let mut built_in: Vec<_> = names().collect();
+        listed.sort_unstable();
+        built_in.sort_unstable();
+        assert_eq!(listed, built_in);
+        for scenario in all() {
+            assert!((1..=SEEDS).contains(&scenario.seed), "{}", scenario.name);
         }
     }
 

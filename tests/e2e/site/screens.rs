@@ -88,10 +88,9 @@ fn assert_routes_fit(routes: &[(String, String)]) {
         page.wait_until("there is a page", |page| {
             page.eval("return document.querySelector('main h1') !== null", &[]) == true
         });
-        // Simulating hundreds of nodes takes a while.
-        while page.eval("return document.body.innerText.includes('Running to ')", &[]) == true {
-            thread::sleep(Duration::from_millis(100));
-        }
+        page.wait_until("the simulation has caught up", |page| {
+            page.eval("return document.body.innerText.includes('Running to ')", &[]) == false
+        });
         for screen in SCREENS {
             page.set_screen(screen);
             page.eval(WAIT_FOR_PAINT, &[]);

@@ -233,20 +233,3 @@ fn collapsed_sections_open_with_the_keyboard() {
     assert_eq!(page.eval("return document.activeElement.tagName", &[]), "SUMMARY", "the next title");
     page.assert_console_is_clean();
 }
-
-#[test]
-#[ignore = "it counts for people who want the page shorter"]
-fn how_many_words_each_night_shows() {
-    let script = "const walker = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT);
-        let words = 0;
-        while (walker.nextNode()) {
-            const its = walker.currentNode.parentElement;
-            if (its.checkVisibility() && !its.closest('.unseen, select')) words += walker.currentNode.data.match(/\\S+/g)?.length ?? 0;
-        }
-        return words";
-    let site = Site::start();
-    for incident in incidents() {
-        let page = open(&site, &incident, Screen::DESKTOP);
-        println!("{:4} {}", page.eval(script, &[]), incident.name);
-    }
-}

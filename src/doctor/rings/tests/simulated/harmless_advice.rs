@@ -222,20 +222,125 @@ fn pod_names(pods: &[&Pod]) -> Vec<String> {
     pods.iter().map(|pod| pod.name.to_string()).collect()
 }
 
+/// The diagnosis can't foresee which pod a rollout stops next. Requests to a pod that was away still time out after it is back.
+fn is_settled(simulation: &Simulation, scenario: &Scenario, at: u64, processes: &[ProcessEvidence]) -> bool {
+    let is_back = scenario.steps.iter().any(|step| {
+        let is_start = matches!(step.command, Command::Start { .. } | Command::Resume { .. });
+        is_start && (at.saturating_sub(OBSERVATION_SECS)..=at).contains(&step.at.0.as_secs())
+    });
+    let has_started = processes.iter().any(|process| process.readiness == Some(Readiness::NotYet));
+    !is_back && !has_started && !simulation.is_rolling()
+}
+
+fn is_split(diagnosis: &ClusterDiagnosis) -> bool {
+    diagnosis.findings.iter().any(|finding| finding.key == "split" && finding.verdict == Verdict::Act)
+}
+
+fn claims_requests_work(diagnosis: &ClusterDiagnosis, has_asked_all: bool) -> bool {
+    match diagnosis.verdict {
+        Verdict::Healthy | Verdict::Harmless => true,
+        Verdict::NoSpare => has_asked_all,
+        _ => false,
+    }
+}
+
+/// Diagnoses the cluster at second `at`, from all processes and from some. Returns the first diagnosis, and what was wrong with either.
+fn check_instant(
+    simulation: &mut Simulation,
+    scenario: &Scenario,
+    at: u64,
+    has_network_faults: bool,
+    prng: &mut Prng,
+) -> (ClusterDiagnosis, Vec<String>) {
+    let processes = query_pods(simulation, |_| true);
+    let is_steady = !has_network_faults && is_settled(simulation, scenario, at, &processes);
+    let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
+    let full = diagnose(&processes, &assumptions_for(scenario));
+    let some_processes = query_pods(simulation, |pod| is_queried[pod as usize]);
+    let partial = diagnose(&some_processes, &assumptions_for(scenario));
+    let is_healthy = |diagnosis: &ClusterDiagnosis| diagnosis.verdict == Verdict::Healthy && is_steady;
+    let queried = simulation.pods.iter().zip(&is_queried).filter(|(_, is_selected)| **is_selected);
+    let queried: Vec<_> = queried.map(|(pod, _)| pod.name.to_string()).collect();
+    // A process that wasn't queried may have a ring of its own.
+    let was_queried = |via: &str| queried.iter().any(|pod| pod == via);
+    let loss_check = if is_healthy(&full) || is_healthy(&partial) {
+        check_survives_a_loss(simulation, prng, |via| is_healthy(&full) || was_queried(via))
+    } else {
+        Ok(())
+    };
+    // A lossy network keeps losing messages after the entries are forgotten.
+    let forget_checks = [(&full, true), (&partial, false)].map(|(diagnosis, is_all)| {
+        check_forget_advice(diagnosis, simulation, |via| !has_network_faults && (is_all || was_queried(via)))
+    });
+    let is_left_alone =
+        !scenario.steps.iter().any(|step| (at..=at + MAX_WAIT_SECS).contains(&step.at.0.as_secs()));
+    let mut errors = Vec::new();
+    if full.verdict == Verdict::Wait && is_left_alone && is_steady {
+        errors.extend(check_recovers(simulation, scenario, &full).err());
+    }
+    if is_split(&full) && !has_network_faults {
+        let assumptions = assumptions_for(scenario);
+        errors.extend(
+            check_safe_restart(simulation, &ClusterEvidence::new(&processes, &assumptions, None)).err(),
+        );
+    }
+    let mut failures: Vec<_> =
+        errors.iter().map(|error| format!("all asked: {} But {error}", full.headline)).collect();
+    let results = observe_requests(simulation);
+    // The diagnosis can't foresee a process that is about to join the ring.
+    let after = query_pods(simulation, |_| true);
+    for (diagnosis, before, forget_check, scope) in [
+        (&full, &processes, &forget_checks[0], "all"),
+        (&partial, &some_processes, &forget_checks[1], "some"),
+    ] {
+        let has_changed = has_membership_changed(before, &after);
+        let is_steady = is_steady && !has_changed;
+        let mut record_failure = |reason: String| {
+            failures.push(format!("{scope} asked: {} {reason}", diagnosis.headline));
+        };
+        let is_in_scope = |via: &str| scope == "all" || was_queried(via);
+        let error = results.persistent_error(is_in_scope);
+        if let Some(error) = error.filter(|_| claims_requests_work(diagnosis, scope == "all") && is_steady) {
+            record_failure(format!("But: {error}"));
+        }
+        if let Some(error) = loss_check.as_ref().err().filter(|_| is_healthy(diagnosis) && is_steady) {
+            record_failure(format!("But {error}"));
+        }
+        if !has_changed && overstates_failures(diagnosis, &results, is_in_scope) {
+            record_failure(format!("But requests work: {results:?}"));
+        }
+        if let Some(command) = find_mutating_command(diagnosis) {
+            record_failure(format!("But {command} changes something"));
+        }
+        if let Err(error) = forget_check {
+            record_failure(format!("But {error}"));
+        }
+    }
+    (full, failures)
+}
+
 #[test]
 fn advice_cannot_harm() {
     /// Set `RINGSIDE_SEEDS=5000` for more seeds, or `95..96` for a range.
-    const SEEDS: &str = "24";
+    const SEEDS: u64 = 24;
+    /// Of instants without network faults, where all of the diagnosis is checked.
+    const MIN_INSTANTS: u32 = 100;
 
-    let seeds = std::env::var("RINGSIDE_SEEDS").unwrap_or(SEEDS.to_owned());
+    let seeds = std::env::var("RINGSIDE_SEEDS").unwrap_or(SEEDS.to_string());
     let (from, to) = seeds.split_once("..").unwrap_or(("0", &seeds));
     let seeds = from.parse::<u64>().unwrap()..to.parse().unwrap();
     let mut verdict_counts = BTreeMap::<(Verdict, &str), u32>::new();
-    let mut failures = Vec::new();
-    for seed in seeds {
+    let (mut failures, mut skipped) = (Vec::new(), Vec::new());
+    for seed in seeds.clone() {
         let has_network_faults = seed % 4 == 3;
         let scenario = random_scenario(seed, has_network_faults);
-        let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
+        let mut simulation = match Simulation::from_scenario(&scenario) {
+            Ok(simulation) => simulation,
+            Err(error) => {
+                skipped.push(format!("seed {seed}: {error}"));
+                continue;
+            }
+        };
         let mut prng = Prng::stream(seed, "harm", 0);
         for at in (60..scenario.until.0.as_secs()).step_by(17) {
             simulation.run_until(Instant::START + Duration::from_secs(at));
@@ -244,104 +349,25 @@ fn advice_cannot_harm() {
             if scenario.steps.iter().any(|step| soon.contains(&step.at.0.as_secs())) {
                 continue;
             }
-            // Nor can it foresee which pod a rollout stops next. Requests to a pod that was away still time
-            // out after it is back.
-            let is_back = scenario.steps.iter().any(|step| {
-                let is_start = matches!(step.command, Command::Start { .. } | Command::Resume { .. });
-                is_start && (at.saturating_sub(OBSERVATION_SECS)..=at).contains(&step.at.0.as_secs())
-            });
-            let processes = query_pods(&mut simulation, |_| true);
-            let has_started = processes.iter().any(|process| process.readiness == Some(Readiness::NotYet));
-            let is_steady = !has_network_faults && !is_back && !has_started && !simulation.is_rolling();
-            let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
-            let full = diagnose(&processes, &assumptions_for(&scenario));
-            let some_processes = query_pods(&mut simulation, |pod| is_queried[pod as usize]);
-            let partial = diagnose(&some_processes, &assumptions_for(&scenario));
+            let (full, wrong) = check_instant(&mut simulation, &scenario, at, has_network_faults, &mut prng);
+            failures.extend(wrong.iter().map(|failure| format!("seed {seed}, {at} s, {failure}")));
             if !has_network_faults {
                 *verdict_counts
                     .entry((full.verdict, full.findings.first().map_or("", |worst| worst.key)))
                     .or_default() += 1;
-            }
-            let is_healthy =
-                |diagnosis: &ClusterDiagnosis| diagnosis.verdict == Verdict::Healthy && is_steady;
-            let queried = simulation.pods.iter().zip(&is_queried).filter(|(_, is_selected)| **is_selected);
-            let queried: Vec<_> = queried.map(|(pod, _)| pod.name.to_string()).into_iter().collect();
-            // A process that wasn't queried may have a ring of its own.
-            let was_queried = |via: &str| queried.iter().any(|pod| pod == via);
-            let loss_check = if is_healthy(&full) || is_healthy(&partial) {
-                check_survives_a_loss(&simulation, &mut prng, |via| is_healthy(&full) || was_queried(via))
-            } else {
-                Ok(())
-            };
-            // A lossy network keeps losing messages after the entries are forgotten.
-            let forget_checks = [(&full, true), (&partial, false)].map(|(diagnosis, is_all)| {
-                check_forget_advice(diagnosis, &simulation, |via| {
-                    !has_network_faults && (is_all || was_queried(via))
-                })
-            });
-            let is_left_alone =
-                !scenario.steps.iter().any(|step| (at..=at + MAX_WAIT_SECS).contains(&step.at.0.as_secs()));
-            let wait_check = if full.verdict == Verdict::Wait && is_left_alone && is_steady {
-                check_recovers(&simulation, &scenario, &full)
-            } else {
-                Ok(())
-            };
-            let is_split =
-                full.findings.iter().any(|finding| finding.key == "split" && finding.verdict == Verdict::Act);
-            let restart_check = if is_split && !has_network_faults {
-                check_safe_restart(
-                    &simulation,
-                    &ClusterEvidence::new(&processes, &assumptions_for(&scenario), None),
-                )
-            } else {
-                Ok(())
-            };
-            let results = observe_requests(&mut simulation);
-            for error in [wait_check, restart_check].into_iter().filter_map(Result::err) {
-                failures.push(format!("seed {seed}, {at} s, all asked: {} But {error}", full.headline));
-            }
-            // The diagnosis can't foresee a process that is about to join the ring.
-            let after = query_pods(&mut simulation, |_| true);
-            for (diagnosis, before, forget_check, scope) in [
-                (&full, &processes, &forget_checks[0], "all"),
-                (&partial, &some_processes, &forget_checks[1], "some"),
-            ] {
-                let has_changed = has_membership_changed(before, &after);
-                let is_steady = is_steady && !has_changed;
-                let mut record_failure = |reason: String| {
-                    failures
-                        .push(format!("seed {seed}, {at} s, {scope} asked: {} {reason}", diagnosis.headline));
-                };
-                let claims_requests_work = match diagnosis.verdict {
-                    Verdict::Healthy | Verdict::Harmless => true,
-                    Verdict::NoSpare => scope == "all",
-                    _ => false,
-                };
-                let is_in_scope = |via: &str| scope == "all" || was_queried(via);
-                let error = results.persistent_error(is_in_scope);
-                if let Some(error) = error.filter(|_| claims_requests_work && is_steady) {
-                    record_failure(format!("But: {error}"));
-                }
-                if let Some(error) = loss_check.as_ref().err().filter(|_| is_healthy(diagnosis) && is_steady)
-                {
-                    record_failure(format!("But {error}"));
-                }
-                if !has_changed && overstates_failures(diagnosis, &results, is_in_scope) {
-                    record_failure(format!("But requests work: {results:?}"));
-                }
-                if let Some(command) = find_mutating_command(diagnosis) {
-                    record_failure(format!("But {command} changes something"));
-                }
-                if let Err(error) = forget_check {
-                    record_failure(format!("But {error}"));
-                }
             }
         }
     }
     let total = verdict_counts.values().sum::<u32>();
     let undecided = verdict_counts.iter().filter(|((verdict, _), _)| *verdict == Verdict::CantTell);
     let undecided = undecided.map(|(_, count)| count).sum::<u32>();
-    println!("{total} instants with all asked: {verdict_counts:?}");
+    println!("{total} instants with all asked: {verdict_counts:?}; skipped: {skipped:#?}");
     assert!(failures.is_empty(), "{verdict_counts:?}, {} wrong\n{}", failures.len(), failures.join("\n"));
     assert!(undecided * 20 <= total, "{undecided} of {total} can't be told: {verdict_counts:?}");
+    // A short range is for reproducing a failure.
+    let seed_count = seeds.end - seeds.start;
+    if seed_count >= SEEDS {
+        assert!(total >= MIN_INSTANTS, "only {total} instants were checked");
+        assert!(skipped.len() as u64 * 6 <= seed_count, "too many clusters can’t be built: {skipped:#?}");
+    }
 }
