@@ -4,14 +4,14 @@ pub(crate) mod bit_set;
 pub mod encoding;
 pub mod go;
 pub mod json;
-#[cfg(test)]
-pub(crate) mod kept;
 pub mod logfmt;
 pub mod markdown;
 pub(crate) mod prefetch;
 pub mod prng;
 pub mod query;
 pub mod redact;
+#[cfg(test)]
+pub(crate) mod snapshots;
 pub(crate) mod sort;
 pub mod text;
 pub mod time;

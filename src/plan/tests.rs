@@ -1,7 +1,7 @@
 use std::fmt::Write as _;
 
 use super::*;
-use crate::base::kept::assert_kept;
+use crate::base::snapshots::assert_snapshots;
 use crate::base::time::Instant;
 use crate::sim::Simulation;
 use crate::simulator::share::Permalink;
@@ -71,9 +71,9 @@ fn plan_request(old: &str, new: &str) -> PlanRequest {
 }
 
 /// Renders the text of a plan for the snapshot.
-fn snapshot_text(name: &str, plan: &Plan) -> String {
+fn snapshot_text(plan: &Plan) -> String {
     let Plan { verdict, headline, reason, rows, fix, order, .. } = plan;
-    let mut text = format!("{name}\n  {verdict:?}: {headline}\n  {reason}\n");
+    let mut text = format!("{verdict:?}: {headline}\n  {reason}\n");
     for PlanRow { what, now, after, is_worse, line, because, .. } in rows {
         let cell = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".into());
         let (mark, line) = (
@@ -89,35 +89,52 @@ fn snapshot_text(name: &str, plan: &Plan) -> String {
     text
 }
 
-#[test]
-fn plan_texts_match_the_snapshot() {
-    let zones = |changes: &[(&str, &str)]| edited(ZONES, changes);
-    let insert_loki_setting = |setting: &'static str| ("  useTestSchema", setting);
-    let with_operator = zones(&ENABLE_OPERATOR);
-    let without_zones = format!(
-        "# helm.sh/chart: loki-6.55.0\n{}",
-        zones(&[NO_ZONES, ("{enabled: true}", "{enabled: false}")])
-    );
-    let single_copy = edited(
-        &without_zones,
+fn zones(changes: &[(&str, &str)]) -> String {
+    edited(ZONES, changes)
+}
+
+fn insert_loki_setting(setting: &str) -> (&str, &str) {
+    ("  useTestSchema", setting)
+}
+
+fn with_operator() -> String {
+    zones(&ENABLE_OPERATOR)
+}
+
+fn without_zones() -> String {
+    format!("# helm.sh/chart: loki-6.55.0\n{}", zones(&[NO_ZONES, ("{enabled: true}", "{enabled: false}")]))
+}
+
+fn single_copy() -> String {
+    edited(
+        &without_zones(),
         &[insert_loki_setting("  commonConfig: {replication_factor: 1}\n  useTestSchema")],
-    );
-    let in_zones = edited(
-        &without_zones,
+    )
+}
+
+fn in_zones() -> String {
+    edited(
+        &without_zones(),
         &[("zoneAwareReplication: {enabled: false}", "zoneAwareReplication: {enabled: true}")],
-    );
-    let migrating = |paths: &str| {
-        let migration =
-            format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{paths}}}}}");
-        edited(&without_zones, &[("zoneAwareReplication: {enabled: false}", &migration)])
-    };
-    // These cases restart pods in small clusters, so they get the full simulation.
-    let simulated = [
+    )
+}
+
+fn migrating(paths: &str) -> String {
+    let migration = format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{paths}}}}}");
+    edited(&without_zones(), &[("zoneAwareReplication: {enabled: false}", &migration)])
+}
+
+/// A name, the old values and the new values.
+type Change = (&'static str, String, String);
+
+/// These restart pods in small clusters, so they get the full simulation.
+fn simulated_changes() -> Vec<Change> {
+    vec![
         ("a new image, zones side by side", zones(&[THREE_REPLICAS]), zones(&[THREE_REPLICAS, NEW_IMAGE])),
         (
             "a new image, zones and the operator",
-            edited(&with_operator, &[THREE_REPLICAS]),
-            edited(&with_operator, &[THREE_REPLICAS, NEW_IMAGE]),
+            edited(&with_operator(), &[THREE_REPLICAS]),
+            edited(&with_operator(), &[THREE_REPLICAS, NEW_IMAGE]),
         ),
         ("a new image, simple scalable", SCALABLE.to_owned(), edited(SCALABLE, &[NEW_IMAGE])),
         ("a new image, a single binary", SINGLE.to_owned(), edited(SINGLE, &[NEW_IMAGE])),
@@ -148,15 +165,52 @@ fn plan_texts_match_the_snapshot() {
             migrating(", writePath: true"),
             edited(&migrating(", writePath: true"), &[NEW_IMAGE]),
         ),
-    ];
-    let preliminary_only = [
+    ]
+}
+
+fn scaling_changes() -> Vec<Change> {
+    vec![
         ("3 ingesters to 2", SCALABLE.to_owned(), edited(SCALABLE, &[("replicas: 3", "replicas: 2")])),
         ("3 ingesters to 6", SCALABLE.to_owned(), edited(SCALABLE, &[("replicas: 3", "replicas: 6")])),
         ("6 ingesters to 3 in zones", ZONES.to_owned(), zones(&[THREE_REPLICAS])),
         ("9 ingesters to 6 in zones", zones(&[("replicas: 6", "replicas: 9")]), ZONES.to_owned()),
         ("4 ingesters to 6 in zones", zones(&[("replicas: 6", "replicas: 4")]), ZONES.to_owned()),
+        (
+            "6 ingesters to 5 with 1 copy, chart 6.55",
+            single_copy(),
+            edited(&single_copy(), &[("replicas: 6", "replicas: 5")]),
+        ),
+        (
+            "6 ingesters to 5 with 3 copies, chart 6.55",
+            without_zones(),
+            edited(&without_zones(), &[("replicas: 6", "replicas: 5")]),
+        ),
+        (
+            "6 ingesters to 3 with 3 copies, chart 6.55",
+            without_zones(),
+            edited(&without_zones(), &[THREE_REPLICAS]),
+        ),
+    ]
+}
+
+fn zone_changes() -> Vec<Change> {
+    vec![
         ("zones on", zones(&[NO_ZONES]), ZONES.to_owned()),
         ("zones off", ZONES.to_owned(), zones(&[NO_ZONES])),
+        ("zones, step 1: new ingesters beside the old ones", edited(&without_zones(), &[]), migrating("")),
+        ("zones, step 2: writePath", migrating(""), migrating(", writePath: true")),
+        (
+            "zones, step 3: readPath",
+            migrating(", writePath: true"),
+            migrating(", writePath: true, readPath: true"),
+        ),
+        ("zones, step 4: only those in zones", migrating(", writePath: true, readPath: true"), in_zones()),
+        ("zones, from step 1 to the end", migrating(""), in_zones()),
+    ]
+}
+
+fn ring_setting_changes() -> Vec<Change> {
+    vec![
         (
             "replication factor 1 to 3",
             edited(
@@ -167,9 +221,9 @@ fn plan_texts_match_the_snapshot() {
         ),
         (
             "heartbeat_timeout 1m to 10s",
-            with_operator.clone(),
+            with_operator(),
             edited(
-                &with_operator,
+                &with_operator(),
                 &[insert_loki_setting(
                     "  ingester: {lifecycler: {ring: {heartbeat_timeout: 10s}}}\n  useTestSchema",
                 )],
@@ -177,12 +231,53 @@ fn plan_texts_match_the_snapshot() {
         ),
         (
             "heartbeat_timeout 10s for all rings",
-            with_operator.clone(),
+            with_operator(),
             edited(
-                &with_operator,
+                &with_operator(),
                 &[insert_loki_setting("  commonConfig: {ring: {heartbeat_timeout: 10s}}\n  useTestSchema")],
             ),
         ),
+        (
+            "memberlist to Consul",
+            with_operator(),
+            edited(
+                &with_operator(),
+                &[insert_loki_setting(
+                    "  commonConfig: {ring: {kvstore: {store: consul, consul: {host: consul}}}}\n  useTestSchema",
+                )],
+            ),
+        ),
+        (
+            "a cluster label",
+            with_operator(),
+            edited(
+                &with_operator(),
+                &[insert_loki_setting("  extraMemberlistConfig: {cluster_label: prod}\n  useTestSchema")],
+            ),
+        ),
+        (
+            "autoforget",
+            SCALABLE.to_owned(),
+            edited(
+                SCALABLE,
+                &[insert_loki_setting("  ingester: {autoforget_unhealthy: true}\n  useTestSchema")],
+            ),
+        ),
+        (
+            "a template",
+            SCALABLE.to_owned(),
+            edited(
+                SCALABLE,
+                &[insert_loki_setting(
+                    "  commonConfig: {replication_factor: \"${FACTOR}\"}\n  useTestSchema",
+                )],
+            ),
+        ),
+    ]
+}
+
+fn other_changes() -> Vec<Change> {
+    vec![
         (
             "a new image that waits for deleted pods",
             zones(&ENABLE_OPERATOR[1..]),
@@ -201,34 +296,6 @@ fn plan_texts_match_the_snapshot() {
                 zones(&[("{enabled: true}", "{enabled: false}"), NEW_IMAGE])
             ),
         ),
-        (
-            "6 ingesters to 5 with 1 copy, chart 6.55",
-            single_copy.clone(),
-            edited(&single_copy, &[("replicas: 6", "replicas: 5")]),
-        ),
-        (
-            "6 ingesters to 5 with 3 copies, chart 6.55",
-            without_zones.clone(),
-            edited(&without_zones, &[("replicas: 6", "replicas: 5")]),
-        ),
-        (
-            "6 ingesters to 3 with 3 copies, chart 6.55",
-            without_zones.clone(),
-            edited(&without_zones, &[THREE_REPLICAS]),
-        ),
-        ("zones, step 1: new ingesters beside the old ones", edited(&without_zones, &[]), migrating("")),
-        ("zones, step 2: writePath", migrating(""), migrating(", writePath: true")),
-        (
-            "zones, step 3: readPath",
-            migrating(", writePath: true"),
-            migrating(", writePath: true, readPath: true"),
-        ),
-        (
-            "zones, step 4: only those in zones",
-            migrating(", writePath: true, readPath: true"),
-            in_zones.clone(),
-        ),
-        ("zones, from step 1 to the end", migrating(""), in_zones.clone()),
         ("only a comment", ZONES.to_owned(), format!("# Ask before you change this.\n{ZONES}")),
         (
             "runtime configuration",
@@ -239,70 +306,40 @@ fn plan_texts_match_the_snapshot() {
         ),
         (
             "limits",
-            with_operator.clone(),
+            with_operator(),
             edited(
-                &with_operator,
+                &with_operator(),
                 &[insert_loki_setting("  limits_config: {retention_period: 744h}\n  useTestSchema")],
             ),
         ),
         (
-            "memberlist to Consul",
-            with_operator.clone(),
-            edited(
-                &with_operator,
-                &[insert_loki_setting(
-                    "  commonConfig: {ring: {kvstore: {store: consul, consul: {host: consul}}}}\n  useTestSchema",
-                )],
-            ),
-        ),
-        (
-            "a cluster label",
-            with_operator.clone(),
-            edited(
-                &with_operator,
-                &[insert_loki_setting("  extraMemberlistConfig: {cluster_label: prod}\n  useTestSchema")],
-            ),
-        ),
-        (
-            "autoforget",
-            SCALABLE.to_owned(),
-            edited(
-                SCALABLE,
-                &[insert_loki_setting("  ingester: {autoforget_unhealthy: true}\n  useTestSchema")],
-            ),
-        ),
-        (
             "persistence off",
-            with_operator.clone(),
-            edited(&with_operator, &[("{enabled: true}", "{enabled: false}")]),
+            with_operator(),
+            edited(&with_operator(), &[("{enabled: true}", "{enabled: false}")]),
         ),
         (
             "more memory for queriers",
             ZONES.to_owned(),
             zones(&[("querier: {", "querier: {resources: {limits: {memory: 2Gi}}, ")]),
         ),
-        (
-            "a template",
-            SCALABLE.to_owned(),
-            edited(
-                SCALABLE,
-                &[insert_loki_setting(
-                    "  commonConfig: {replication_factor: \"${FACTOR}\"}\n  useTestSchema",
-                )],
-            ),
-        ),
-    ];
-    let mut text = String::new();
-    for (name, old, new) in simulated {
-        text += &snapshot_text(name, &plan_request(&old, &new).plan().unwrap());
-    }
-    for (name, old, new) in preliminary_only {
-        text += &snapshot_text(
-            &format!("{name} (counted only)"),
-            &plan_request(&old, &new).preliminary_plan().unwrap(),
-        );
-    }
-    assert_kept(&text, "said/before-you-merge", "RINGSIDE_WRITE_SAID", "same_is_said");
+    ]
+}
+
+#[test]
+fn simulated_plans_match_their_snapshots() {
+    let cases = simulated_changes()
+        .into_iter()
+        .map(|(name, old, new)| (name, snapshot_text(&plan_request(&old, &new).plan().unwrap())));
+    assert_snapshots("plan/simulated", cases);
+}
+
+#[test]
+fn preliminary_plans_match_their_snapshots() {
+    let changes = [scaling_changes(), zone_changes(), ring_setting_changes(), other_changes()].concat();
+    let cases = changes
+        .into_iter()
+        .map(|(name, old, new)| (name, snapshot_text(&plan_request(&old, &new).preliminary_plan().unwrap())));
+    assert_snapshots("plan/preliminary", cases);
 }
 
 #[test]

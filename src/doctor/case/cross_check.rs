@@ -272,10 +272,8 @@ pub(crate) fn check_cluster_label(named: NamedConfig<'_>, log: &LogFacts) -> Opt
 
 #[cfg(test)]
 mod tests {
-    use std::fmt::Write as _;
-
     use super::*;
-    use crate::base::kept::assert_kept;
+    use crate::base::snapshots::assert_snapshots;
     use crate::cluster::endpoints::ring;
     use crate::doctor::config::examine;
 
@@ -344,29 +342,39 @@ mod tests {
     }
 
     #[test]
-    fn of_inputs_that_contradict_each_other_the_same_is_said_as_before() {
+    fn findings_about_contradicting_inputs_match_their_snapshots() {
         let ring = "kvstore: {store: memberlist}";
         let joined =
             LogFacts { joined: vec!["loki-9-0123abcd".into()], ..log_with_line("err=\"empty ring\"") };
         let labelled = LogFacts { labels: ["test".to_owned()].into(), ..LogFacts::default() };
         let values = "deploymentMode: SingleBinary\nsingleBinary: {replicas: REPLICAS}\nloki: {commonConfig: {ring: {kvstore: {store: memberlist}}}}\n";
         let configs = [
-            MEMBERLIST.to_owned(),
-            "common: {replication_factor: 2}\n".to_owned(),
-            "common: {replication_factor: 4}\n".to_owned(),
-            "common: {replication_factor: 6}\n".to_owned(),
-            values.replace("REPLICAS", "5"),
-            values.replace("REPLICAS", "2"),
-            format!(
-                "common: {{ring: {{zone_awareness_enabled: true, instance_availability_zone: a, {ring}}}}}\n"
+            ("cluster label", MEMBERLIST.to_owned()),
+            ("replication factor 2", "common: {replication_factor: 2}\n".to_owned()),
+            ("replication factor 4", "common: {replication_factor: 4}\n".to_owned()),
+            ("replication factor 6", "common: {replication_factor: 6}\n".to_owned()),
+            ("5 replicas", values.replace("REPLICAS", "5")),
+            ("2 replicas", values.replace("REPLICAS", "2")),
+            (
+                "zones",
+                format!(
+                    "common: {{ring: {{zone_awareness_enabled: true, instance_availability_zone: a, {ring}}}}}\n"
+                ),
             ),
-            "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n".to_owned(),
-            format!("common: {{ring: {{{ring}}}}}\ningester: {{lifecycler: {{num_tokens: 512}}}}\n"),
+            (
+                "fast heartbeats",
+                "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n"
+                    .to_owned(),
+            ),
+            (
+                "512 tokens",
+                format!("common: {{ring: {{{ring}}}}}\ningester: {{lifecycler: {{num_tokens: 512}}}}\n"),
+            ),
         ];
-        let mut snapshot = String::new();
-        for config in &configs {
-            let _ = writeln!(snapshot, "\n## {}", config.trim_end().replace('\n', "; "));
-            let config = examine(config).unwrap();
+        let mut cases = Vec::new();
+        for (case, config) in configs {
+            let mut snapshot = format!("## {}\n", config.trim_end().replace('\n', "; "));
+            let config = examine(&config).unwrap();
             for (name, page) in
                 [("3 ingesters", HEALTHY), ("1 ingester", SINGLE_INGESTER), ("1 restarted", RESTARTED)]
             {
@@ -383,8 +391,9 @@ mod tests {
                     }
                 }
             }
+            cases.push((case, snapshot));
         }
-        assert_kept(&snapshot, "said/compared", "RINGSIDE_WRITE_SAID", "same_is_said");
+        assert_snapshots("doctor/cross-checks", cases);
     }
 
     #[test]

@@ -1,12 +1,10 @@
 //! Renders a scene as text, for snapshot tests of whole diagrams.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::base::kept::assert_kept;
-use crate::draw::scene::Scene;
-
-/// The limit for each layer, for the image and for the labels. Further lines are only hashed.
-const MAX_LINES: usize = 24;
+use crate::base::snapshots::assert_snapshot;
+use crate::draw::scene::{Image, Scene};
 
 /// Lists every layer with its role, style, opacity and shapes, then every label. Coordinates are rounded to
 /// whole pixels.
@@ -15,7 +13,7 @@ fn to_text(scene: &Scene) -> String {
     if let Some(image) = scene.current_image() {
         let rows = image.texels.len() / image.columns;
         let _ = writeln!(text, "image {:.0},{:.0} {}x{rows}", image.at.x, image.at.y, image.columns);
-        write_lines(&mut text, image.texels.chunks(image.columns).map(encode_runs));
+        write_lines(&mut text, summarize_tints(image));
     }
     for layer in scene.layers() {
         let (role, style, opacity) = (layer.role, layer.style, layer.opacity);
@@ -40,31 +38,30 @@ fn to_text(scene: &Scene) -> String {
     text
 }
 
-/// Writes the first `MAX_LINES` lines, then the count and an FNV-1a hash of the rest.
 fn write_lines(text: &mut String, lines: impl Iterator<Item = String>) {
-    let (mut omitted, mut hash) = (0, 0xcbf2_9ce4_8422_2325_u64);
-    for (index, line) in lines.enumerate() {
-        if index < MAX_LINES {
-            let _ = writeln!(text, "  {line}");
-            continue;
-        }
-        omitted += 1;
-        hash = line.bytes().fold(hash, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
-    }
-    if omitted > 0 {
-        let _ = writeln!(text, "  and {omitted} more, {hash:016x}");
+    for line in lines {
+        let _ = writeln!(text, "  {line}");
     }
 }
 
-/// Run-length encodes one row of an image.
-fn encode_runs(line: &[u8]) -> String {
-    let runs = line.chunk_by(|a, b| a == b).map(|run| format!("{}x{}", run.len(), run[0]));
-    runs.into_iter().collect::<Vec<_>>().join(" ")
+/// For each colour, how many pixels have it, their bounds and their centre. The centre is precise enough to move when two cells swap their colours.
+fn summarize_tints(image: &Image) -> impl Iterator<Item = String> {
+    let mut pixels = BTreeMap::<u8, (Vec<usize>, Vec<usize>)>::new();
+    for (index, tint) in image.texels.iter().enumerate() {
+        let (xs, ys) = pixels.entry(*tint).or_default();
+        xs.push(index % image.columns);
+        ys.push(index / image.columns);
+    }
+    let extent = |values: &[usize]| {
+        let (min, max) = (values.iter().min().unwrap(), values.iter().max().unwrap());
+        format!("{min}..={max} around {:.4}", values.iter().sum::<usize>() as f64 / values.len() as f64)
+    };
+    pixels.into_iter().map(move |(tint, (xs, ys))| {
+        let colour = image.tints[usize::from(tint)].0.map(|(role, opacity)| format!("{role:?} {opacity:.2}"));
+        format!("{}: {} pixels, x {}, y {}", colour.join(" + "), xs.len(), extent(&xs), extent(&ys))
+    })
 }
 
-/// Compares a scene with `tests/fixtures/scenes/<name>.txt`; with `RINGSIDE_WRITE_SCENES` set, writes that
-/// file instead.
-#[track_caller]
 pub(crate) fn assert_scene(scene: &Scene, name: &str) {
-    assert_kept(&to_text(scene), &format!("scenes/{name}"), "RINGSIDE_WRITE_SCENES", "draw");
+    assert_snapshot("scenes", name, &to_text(scene));
 }

@@ -415,7 +415,7 @@ fn format_failures(count: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::kept::assert_kept;
+    use crate::base::snapshots::assert_snapshots;
     use crate::dskit::ring::{InstanceDesc, InstanceState, RingConfig};
 
     const NOW: i64 = 1_000_000;
@@ -454,32 +454,33 @@ mod tests {
     const ACTIVE: InstanceState = InstanceState::Active;
 
     #[test]
-    fn of_verdicts_the_same_is_said_as_before() {
+    fn verdict_texts_match_their_snapshots() {
         let labels = Labels::parse("{app=\"one\"}").unwrap();
-        let mut output = String::new();
-        for (entries, dead) in [
-            (&[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)][..], &[][..]),
-            (&[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)], &[1]),
-            (&[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)], &[1, 2]),
-            (&[(1, ACTIVE), (61, ACTIVE), (3, ACTIVE)], &[1]),
-            (&[(1, ACTIVE), (61, ACTIVE), (70, ACTIVE)], &[1, 2]),
-            (&[(1, ACTIVE), (1, InstanceState::Leaving), (3, ACTIVE)], &[]),
-            (&[(1, ACTIVE)], &[]),
-            (&[(1, ACTIVE); 10], &[5]),
-            (&[(1, ACTIVE); 10], &[5, 6]),
-            (&[], &[]),
+        let mut cases = Vec::new();
+        for (case, entries, dead) in [
+            ("3 healthy", &[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)][..], &[][..]),
+            ("1 of 3 just died", &[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)], &[1]),
+            ("2 of 3 just died", &[(1, ACTIVE), (2, ACTIVE), (3, ACTIVE)], &[1, 2]),
+            ("1 of 3 unhealthy", &[(1, ACTIVE), (61, ACTIVE), (3, ACTIVE)], &[1]),
+            ("2 of 3 unhealthy", &[(1, ACTIVE), (61, ACTIVE), (70, ACTIVE)], &[1, 2]),
+            ("1 of 3 leaving", &[(1, ACTIVE), (1, InstanceState::Leaving), (3, ACTIVE)], &[]),
+            ("a single ingester", &[(1, ACTIVE)], &[]),
+            ("1 of 10 just died", &[(1, ACTIVE); 10], &[5]),
+            ("2 of 10 just died", &[(1, ACTIVE); 10], &[5, 6]),
+            ("empty ring", &[], &[]),
         ] {
             let (ring, now, cache) =
                 (test_ring(entries), WallTime::from_unix_secs(NOW), &mut PushOutcomeCache::default());
             let result =
                 verdicts(Some(&ring), now, "fake", &labels, |instance| !dead.contains(&instance), cache);
-            output += &format!("{} ingesters, dead: {dead:?}\n", entries.len());
+            let mut output = format!("{} ingesters, dead: {dead:?}\n", entries.len());
             for verdict in [result.write, result.read, result.ready] {
                 output += &format!("  {}: {}\n", verdict.word, verdict.sentence);
                 verdict.arithmetic.iter().for_each(|line| output += &format!("    {line}\n"));
             }
+            cases.push((case, output));
         }
-        assert_kept(&output, "said/verdicts", "RINGSIDE_WRITE_SAID", "same_is_said");
+        assert_snapshots("simulator/verdicts", cases);
     }
 
     #[test]

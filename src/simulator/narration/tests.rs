@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::*;
-use crate::base::kept::assert_kept;
+use crate::base::snapshots::assert_snapshots;
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
 use crate::simulator::Simulator;
@@ -99,10 +99,10 @@ fn the_next_event_is_announced() {
     );
 }
 
-/// Extra faults to narrate, in addition to the built-in scenarios.
+/// Named faults to narrate in `six-ingesters`, in addition to the built-in scenarios.
 const EXTRA_INCIDENTS: &[(&str, &[(u64, &str)])] = &[
     (
-        "six-ingesters",
+        "a split that heals",
         &[
             (
                 60,
@@ -112,11 +112,11 @@ const EXTRA_INCIDENTS: &[(&str, &[(u64, &str)])] = &[
         ],
     ),
     (
-        "six-ingesters",
+        "three ingesters cut off",
         &[(60, r#"{"partition": {"parts": [["ingester-0"], ["ingester-1"], ["ingester-2"]]}}"#)],
     ),
     (
-        "six-ingesters",
+        "a pause and a kill",
         &[
             (60, r#"{"pause": {"pod": "ingester-1"}}"#),
             (70, KILL_4),
@@ -124,7 +124,7 @@ const EXTRA_INCIDENTS: &[(&str, &[(u64, &str)])] = &[
         ],
     ),
     (
-        "six-ingesters",
+        "all killed and started",
         &[
             (60, KILL_4),
             (61, KILL_5),
@@ -132,11 +132,11 @@ const EXTRA_INCIDENTS: &[(&str, &[(u64, &str)])] = &[
             (150, r#"{"start": {"pod": "group:ingester"}}"#),
         ],
     ),
-    ("six-ingesters", &[(60, r#"{"cut": {"from": "ingester-0", "to": "ingester-1"}}"#)]),
-    ("six-ingesters", &[(60, r#"{"block_port": {"pod": "ingester-0"}}"#)]),
-    ("six-ingesters", &[(60, r#"{"scale": {"group": "ingester", "count": 4}}"#)]),
+    ("a cut link", &[(60, r#"{"cut": {"from": "ingester-0", "to": "ingester-1"}}"#)]),
+    ("a blocked port", &[(60, r#"{"block_port": {"pod": "ingester-0"}}"#)]),
+    ("scaled down", &[(60, r#"{"scale": {"group": "ingester", "count": 4}}"#)]),
     (
-        "six-ingesters",
+        "a clock ahead and a kill",
         &[
             (60, r#"{"clock": {"pod": "ingester-0", "step_ms": 600000}}"#),
             (75, r#"{"kill": {"pod": "ingester-0"}}"#),
@@ -145,15 +145,16 @@ const EXTRA_INCIDENTS: &[(&str, &[(u64, &str)])] = &[
 ];
 
 #[test]
-fn narration_matches_the_snapshot() {
-    let mut snapshot = String::new();
-    let mut seen_patterns = BTreeSet::new();
-    let mut malformed = Vec::new();
-    let cases = catalog::names().map(|name| (name, &[][..])).chain(EXTRA_INCIDENTS.iter().copied());
-    for (name, commands) in cases {
-        let mut simulator = open(name);
+fn narration_matches_its_snapshots() {
+    let (mut cases, mut malformed) = (Vec::new(), Vec::new());
+    let built_in = catalog::names().map(|name| (name.to_owned(), name, &[][..]));
+    let extra = EXTRA_INCIDENTS
+        .iter()
+        .map(|(name, commands)| (format!("six-ingesters with {name}"), "six-ingesters", *commands));
+    for (name, scenario, commands) in built_in.chain(extra) {
+        let mut simulator = open(scenario);
         apply_at(&mut simulator, commands);
-        let _ = writeln!(snapshot, "\n{name}{}", if commands.is_empty() { "" } else { ", and more" });
+        let (mut snapshot, mut seen_patterns) = (String::new(), BTreeSet::new());
         let last = commands.last().map_or(simulator.current().until().0.as_secs(), |(at, _)| at + 90);
         let first = commands.first().map_or(0, |(at, _)| *at);
         // Sample around each event, and every 15 seconds.
@@ -172,7 +173,8 @@ fn narration_matches_the_snapshot() {
                 malformed.push(format!("{name}: {text}"));
             }
         }
+        cases.push((name, snapshot));
     }
-    assert_kept(&snapshot, "said/simulator", "RINGSIDE_WRITE_SAID", "same_is_said");
+    assert_snapshots("simulator/narration", cases);
     assert!(malformed.is_empty(), "{malformed:#?}");
 }

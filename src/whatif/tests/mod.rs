@@ -1,10 +1,10 @@
 mod links;
+mod snapshots;
 mod zones;
 
 use super::counting::replica_sets::ReplicaMap;
 use super::counting::zone_sizes::even_zone_sizes;
 use super::*;
-use crate::base::kept::assert_kept;
 use crate::base::time::{Instant, WallTime};
 use crate::cluster::endpoints::ring;
 use crate::draw::geometry::Size;
@@ -59,11 +59,8 @@ fn replica_map_agrees_with_ring_lookups() {
             };
             (format!("{index:03}"), desc)
         };
-        let config = RingConfig {
-            replication_factor: replication_factor,
-            zone_awareness_enabled: zones > 0,
-            ..RingConfig::default()
-        };
+        let config =
+            RingConfig { replication_factor, zone_awareness_enabled: zones > 0, ..RingConfig::default() };
         let ring = Ring::new(&(0..ingesters).map(instance).collect::<Desc>(), config);
         for lost in 0_u128..1 << ingesters {
             let fails = service::query_outlook(&ring, now, |ingester| lost >> ingester & 1 == 0).service
@@ -143,135 +140,6 @@ fn replica_map_of_a_real_ring_agrees_with_its_lookups() {
             );
         }
     }
-}
-
-/// A snapshot of all What if texts: for exact questions, and for simulated ones with made-up runs.
-#[test]
-fn what_if_texts_match_the_snapshot() {
-    // The shares of failed pushes and queries, the second of the first failure, the seconds during which
-    // pushes and queries failed, the seconds with an outdated ring, and messages and bytes per second.
-    const HEALTHY_RUN: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 0.0, 150.0, 90_000.0];
-    const FAILING_RUN: &[f64] = &[0.12, 0.31, 58.0, 30.0, 31.0, 20.0, 170.0, 99_000.0];
-    // The first five numbers are as above, followed by the rollout's duration and the share of streams that
-    // can't be written.
-    const CLEAN_ROLLOUT: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 252.0, 0.0];
-    const BAD_ROLLOUT: &[f64] = &[0.3, 0.6, 3.0, 75.0, 76.0, 126.0, 0.5];
-    const STUCK_ROLLOUT: &[f64] = &[0.02, 0.0, 3.0, 80.0, 0.0, 3600.0, 0.03];
-    const GOSSIP_TIMES: &[f64] = &[0.4, 1.2, 5.0, 14.0, 41.0];
-    const ADDED_1: &[f64] = &[0.4, 0.14, 0.6, 0.5];
-    const ADDED_3: &[f64] = &[0.7, 0.33, 0.6, 0.4];
-
-    let mut snapshot = String::new();
-    let mut record = |query: &WhatIfQuery, answer: WhatIfAnswer| {
-        let changed = query.settings().filter(|(parameter, value)| *value != parameter.default);
-        let changed: Vec<_> =
-            changed.map(|(parameter, value)| format!(" {}={value}", parameter.name)).into_iter().collect();
-        let WhatIfAnswer { headline, detail, .. } = answer;
-        snapshot += &format!("{}{}\n  {headline}\n  {detail}\n", query.question.name, changed.concat());
-    };
-    for (name, settings) in [
-        ("lose-ingesters", &[][..]),
-        ("lose-ingesters", &[("lost", "0")]),
-        ("lose-ingesters", &[("lost", "1"), ("streams_per_push", "20")]),
-        ("lose-ingesters", &[("lost", "2"), ("streams_per_push", "20")]),
-        ("lose-ingesters", &[("ingesters", "6"), ("zones", "3")]),
-        ("lose-ingesters", &[("replication_factor", "5")]),
-        ("lose-ingesters", &[("replication_factor", "1"), ("lost", "1")]),
-        ("lose-ingesters", &[("ingesters", "1"), ("lost", "0")]),
-        ("lose-ingesters", &[("ingesters", "1"), ("replication_factor", "1"), ("lost", "1")]),
-        ("lose-ingesters", &[("replication_factor", "5"), ("zones", "2"), ("lost", "0")]),
-        ("lose-ingesters", &[("which", "3, 4")]),
-        ("lose-ingesters", &[("ingesters", "6"), ("zones", "3"), ("streams_per_push", "20")]),
-        (
-            "lose-ingesters",
-            &[("ingesters", "12"), ("zones", "4"), ("replication_factor", "4"), ("lost", "3")],
-        ),
-        (
-            "lose-ingesters",
-            &[("ingesters", "12"), ("zones", "5"), ("replication_factor", "5"), ("lost", "3")],
-        ),
-        ("lose-ingesters", &[("zones", "3"), ("zone_sizes", "6,2,2")]),
-        ("lose-ingesters", &[("zones", "2")]),
-        ("lose-a-zone", &[]),
-        ("lose-a-zone", &[("zones", "2")]),
-        ("lose-a-zone", &[("zones", "2"), ("more", "1")]),
-        ("lose-a-zone", &[("zone_sizes", "5,3,1"), ("more", "1")]),
-        ("lose-a-zone", &[("more", "1")]),
-        ("lose-a-zone", &[("more", "2"), ("streams_per_push", "100")]),
-        ("lose-a-zone", &[("zone_awareness", "off")]),
-        ("replication-factor", &[]),
-        ("replication-factor", &[("replication_factor", "2")]),
-        ("replication-factor", &[("replication_factor", "5")]),
-        ("replication-factor", &[("replication_factor", "7"), ("ingesters", "3")]),
-        ("replication-factor", &[("replication_factor", "1"), ("down_minutes", "600")]),
-        ("replication-factor", &[("streams_per_push", "20")]),
-        ("replication-factor", &[("zones", "3")]),
-        ("replication-factor", &[("zones", "2")]),
-        ("heartbeats", &[]),
-        ("heartbeats", &[("heartbeat_period", "15"), ("pause", "50")]),
-        ("heartbeats", &[("pause", "90")]),
-        ("heartbeats", &[("heartbeat_period", "60")]),
-    ] {
-        let query = query_with(name, settings);
-        record(&query, query.answer().unwrap());
-    }
-    for (states, settings) in [
-        (&["ACTIVE"; 2][..], &[][..]),
-        (&["ACTIVE"; 6], &[]),
-        (&["ACTIVE"; 6], &[("lost", "2")]),
-        (&["ACTIVE", "ACTIVE", "UNHEALTHY", "ACTIVE", "ACTIVE", "ACTIVE"], &[]),
-        (&["ACTIVE", "LEAVING", "UNHEALTHY", "ACTIVE", "ACTIVE", "ACTIVE"], &[("lost", "0")]),
-        (&["ACTIVE", "LEAVING", "ACTIVE", "ACTIVE", "ACTIVE", "ACTIVE"], &[]),
-        (&["ACTIVE", "LEAVING", "ACTIVE", "ACTIVE", "ACTIVE", "ACTIVE"], &[("which", "1")]),
-        (&["a ACTIVE", "b UNHEALTHY", "c ACTIVE", "a ACTIVE", "b ACTIVE", "c ACTIVE"], &[]),
-        (&["a ACTIVE", "b LEAVING", "c ACTIVE", "a ACTIVE", "b ACTIVE", "c ACTIVE"], &[("lost", "2")]),
-    ] {
-        let query = query_on_ring(states, settings);
-        record(&query, query.answer().unwrap());
-    }
-    for (name, settings, runs) in [
-        ("restart", &[][..], [CLEAN_ROLLOUT, BAD_ROLLOUT]),
-        ("restart", &[("pace", "90")], [BAD_ROLLOUT, CLEAN_ROLLOUT]),
-        ("restart", &[("pace", "30"), ("unregister_on_shutdown", "false")], [BAD_ROLLOUT, BAD_ROLLOUT]),
-        ("restart", &[("pace", "10"), ("wal_replay", "120")], [CLEAN_ROLLOUT, CLEAN_ROLLOUT]),
-        ("restart", &[("zones", "3")], [BAD_ROLLOUT, CLEAN_ROLLOUT]),
-        (
-            "restart",
-            &[("zones", "3"), ("ingesters", "10"), ("how", "zone-after-zone")],
-            [BAD_ROLLOUT, CLEAN_ROLLOUT],
-        ),
-        ("restart", &[("zones", "3"), ("how", "one-at-a-time")], [CLEAN_ROLLOUT, STUCK_ROLLOUT]),
-        ("restart", &[("zones", "3"), ("pace", "60")], [CLEAN_ROLLOUT, BAD_ROLLOUT]),
-        (
-            "restart",
-            &[("zones", "3"), ("pace", "60"), ("how", "zone-after-zone")],
-            [CLEAN_ROLLOUT, BAD_ROLLOUT],
-        ),
-        ("store", &[], [HEALTHY_RUN, FAILING_RUN]),
-        ("store", &[("outage", "180"), ("store", "etcd")], [HEALTHY_RUN, FAILING_RUN]),
-        ("store", &[("store", "memberlist")], [HEALTHY_RUN, HEALTHY_RUN]),
-        ("custom", &[], [FAILING_RUN, HEALTHY_RUN]),
-        ("custom", &[], [HEALTHY_RUN, HEALTHY_RUN]),
-        ("custom", &[("metric", "rings_outdated")], [FAILING_RUN, HEALTHY_RUN]),
-        (
-            "custom",
-            &[("metric", "bytes_per_second"), ("vary_too", "store"), ("values_too", "consul, etcd")],
-            [HEALTHY_RUN, FAILING_RUN],
-        ),
-        ("size", &[], [GOSSIP_TIMES, GOSSIP_TIMES]),
-        ("add-ingesters", &[], [ADDED_1, ADDED_1]),
-        ("add-ingesters", &[("added", "3")], [ADDED_3, ADDED_3]),
-        ("add-ingesters", &[("zones", "3"), ("megabytes", "200")], [ADDED_1, ADDED_1]),
-        ("hot-stream", &[], [&[1.3, 4.1], &[1.3, 1.5]]),
-        ("hot-stream", &[("shards", "16"), ("tokens", "spread-minimizing")], [&[1.0, 4.1], &[1.0, 1.2]]),
-        ("hot-stream", &[("shards", "64"), ("split", "only_the_hottest")], [&[1.3, 4.1], &[1.3, 1.8]]),
-    ] {
-        let query = query_with(name, settings);
-        let points = query.jobs().unwrap().len();
-        let samples = (0..points).map(|point| vec![runs[usize::from(2 * point >= points)].to_vec(); 2]);
-        record(&query, query.conclude(&samples.into_iter().collect::<Vec<_>>()));
-    }
-    assert_kept(&snapshot, "said/what-if", "RINGSIDE_WRITE_SAID", "same_is_said");
 }
 
 fn query_on_ring(states: &[&str], settings: &[(&str, &str)]) -> WhatIfQuery {

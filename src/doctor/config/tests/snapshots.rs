@@ -1,9 +1,9 @@
-//! A snapshot of every message about configurations, so that the wording can be reviewed in one place.
+//! Snapshots of every message about configurations, one for each rule, so that the wording can be reviewed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
-use crate::base::kept::assert_kept;
+use crate::base::snapshots::assert_snapshots;
 use crate::doctor::config::{compare, examine, scenario};
 
 /// Each of these is rejected for a different reason.
@@ -36,12 +36,10 @@ const CONFLICTING_EDITS: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn configuration_texts_match_the_snapshot() {
-    let (mut output, mut seen) = (String::new(), BTreeSet::new());
-    let mut record = |text: String| {
-        if seen.insert(text.clone()) {
-            output += &text;
-        }
+fn configuration_texts_match_their_snapshots() {
+    let mut cases = BTreeMap::<&str, BTreeSet<String>>::new();
+    let mut record = |case: &'static str, text: String| {
+        cases.entry(case).or_default().insert(text);
     };
     let reports: Vec<_> = EXAMPLES.iter().map(|(_, text)| examine(text).unwrap()).collect();
     let conflicts = CONFLICTING_EDITS.iter().flat_map(|(old, new)| {
@@ -50,17 +48,23 @@ fn configuration_texts_match_the_snapshot() {
     });
     for finding in reports.iter().flat_map(|report| &report.findings).cloned().chain(conflicts) {
         let (severity, rule) = (finding.severity, finding.rule);
-        record(format!(
-            "{rule} ({severity:?})\n  {}\n  {}\n  {}\n",
-            finding.what, finding.why, finding.advice
-        ));
+        record(
+            rule,
+            format!("{rule} ({severity:?})\n  {}\n  {}\n  {}\n", finding.what, finding.why, finding.advice),
+        );
     }
     for text in REJECTED_INPUTS {
-        record(format!("refused: {}\n", examine(text).unwrap_err()));
+        record("refused inputs", format!("{}\n", examine(text).unwrap_err()));
     }
     for simulated in reports.iter().filter_map(|report| scenario(report).ok()) {
-        simulated.assumed.into_iter().for_each(|text| record(format!("assumed: {text}\n")));
-        simulated.left_out.into_iter().for_each(|text| record(format!("left out: {text}\n")));
+        simulated.assumed.into_iter().for_each(|text| record("assumed in simulations", format!("{text}\n")));
+        simulated
+            .left_out
+            .into_iter()
+            .for_each(|text| record("left out of simulations", format!("{text}\n")));
     }
-    assert_kept(&output, "said/configurations", "RINGSIDE_WRITE_SAID", "same_is_said");
+    assert_snapshots(
+        "doctor/config",
+        cases.into_iter().map(|(case, texts)| (case, texts.into_iter().collect())),
+    );
 }

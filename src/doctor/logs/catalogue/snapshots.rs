@@ -1,12 +1,11 @@
-//! A snapshot of the report for each message in the catalogue, so that the wording can be reviewed in one
-//! place.
+//! A snapshot of the report for each message in the catalogue, so that the wording can be reviewed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use serde::Deserialize;
 
-use crate::base::kept::assert_kept;
+use crate::base::snapshots::assert_snapshots;
 use crate::base::text::join_sentences;
 use crate::doctor::finding::format_follow_up;
 use crate::doctor::logs::LogDecoder;
@@ -21,11 +20,11 @@ struct SampleLines {
 }
 
 #[test]
-fn message_texts_match_the_snapshot() {
+fn message_texts_match_their_snapshots() {
     let lines = serde_json::from_str::<BTreeMap<String, SampleLines>>(SAMPLE_LINES_JSON).unwrap();
-    let (mut text, mut seen) = (String::new(), BTreeSet::new());
+    let mut cases = Vec::new();
     for (id, SampleLines { hits }) in lines {
-        let _ = writeln!(text, "\n## {id}");
+        let (mut text, mut seen) = (String::new(), BTreeSet::new());
         for line in hits {
             let mut log = LogDecoder::new();
             log.feed(line.as_bytes());
@@ -33,14 +32,15 @@ fn message_texts_match_the_snapshot() {
             let check = report.incidents.first().filter(|first| !first.check.is_empty());
             let check = check.map(|first| format!("First: {}", first.check));
             let headline = format!("{}: {}", report.verdict.key(), report.headline);
-            // A text that occurs several times is only written once.
             let fix = Some(format_follow_up(report.fix())).filter(|text| !text.is_empty());
             let why = join_sentences([report.why.as_str()].into_iter().chain(report.avoid.as_deref()));
             let parts = [headline].into_iter().chain(check).chain(fix).chain([why]);
+            // Sample lines of the same message share most of their texts.
             for part in parts.filter(|part| seen.insert(part.clone())) {
                 let _ = writeln!(text, "{part}");
             }
         }
+        cases.push((id, text));
     }
-    assert_kept(&text, "said/messages", "RINGSIDE_WRITE_SAID", "same_is_said");
+    assert_snapshots("doctor/messages", cases);
 }

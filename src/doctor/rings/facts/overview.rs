@@ -367,11 +367,11 @@ mod tests {
     use std::fmt::Write as _;
 
     use super::*;
-    use crate::base::kept::assert_kept;
+    use crate::base::snapshots::assert_snapshots;
 
     /// Covers every combination of outcomes and of the processes through which requests fail.
     #[test]
-    fn of_requests_the_same_is_said_as_before() {
+    fn descriptions_of_requests_match_their_snapshots() {
         let process_sets: [[&[&str]; 3]; 6] = [
             [&[], &[], &[]],
             [&["a"], &[], &[]],
@@ -381,11 +381,12 @@ mod tests {
             [&[], &[], &["c"]],
         ];
         let services = [Availability::Works, Availability::NoSpare, Availability::Fails];
-        let mut table = String::new();
+        let mut cases = Vec::new();
         for (push, refused) in [(0, 0.0), (1, 0.0), (2, 0.5), (2, 1.0)] {
+            let mut table = String::new();
             for query in services {
                 let outcome = RequestOutcome { push: services[push], failing_share: refused, query };
-                let _ = writeln!(table, "\npushes {:?} ({refused}), queries {query:?}", services[push]);
+                let _ = writeln!(table, "pushes {:?} ({refused}), queries {query:?}", services[push]);
                 for [pushing, querying, late] in process_sets {
                     let late: BTreeSet<_> = late.iter().copied().collect();
                     let worst = WorstOutcome {
@@ -398,7 +399,8 @@ mod tests {
                     let _ = writeln!(table, "  {}", worst.describe());
                 }
             }
+            cases.push((format!("pushes {:?}, {} percent refused", services[push], refused * 100.0), table));
         }
-        assert_kept(&table, "said/requests", "RINGSIDE_WRITE_SAID", "same_is_said");
+        assert_snapshots("doctor/requests", cases);
     }
 }

@@ -9,7 +9,8 @@ use super::situations::{
     HEALTHY_RING, Row, process_with_response, process_with_ring, process_with_ring_at, process_with_skew,
     unresponsive_process, with_members,
 };
-use super::snapshots::{assert_diagnosis_snapshot, format_reason, without_digits};
+use super::snapshots::{format_reason, without_digits};
+use crate::base::snapshots::assert_snapshots;
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 
 struct IngesterCondition {
@@ -70,22 +71,23 @@ fn query_ingesters(conditions: [&IngesterCondition; 3], count: usize) -> Vec<Pro
     NAMES.into_iter().zip(conditions).take(count).map(to_process).collect()
 }
 
-/// A table of diagnoses. The explanations are listed once below it, because many rows share them.
+/// A table of diagnoses for each family of cases. Many rows share their explanations, so those have a snapshot of their own.
 #[derive(Default)]
-struct SnapshotTable {
-    text: String,
+struct SnapshotTables {
+    /// The name and the rows of each family.
+    families: Vec<(String, String)>,
     reasons: BTreeSet<String>,
 }
 
-impl SnapshotTable {
-    fn title(&mut self, title: impl std::fmt::Display) {
-        let _ = writeln!(self.text, "\n{title}");
+impl SnapshotTables {
+    fn begin_family(&mut self, name: impl std::fmt::Display) {
+        self.families.push((name.to_string(), String::new()));
     }
 
     fn add(&mut self, label: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
         let keys = diagnosis.findings.iter().map(|finding| finding.key).collect::<Vec<_>>().join(" ");
-        let _ =
-            writeln!(self.text, "  {label}: {}, {} [{keys}]", diagnosis.verdict.key(), diagnosis.headline);
+        let (_, rows) = self.families.last_mut().unwrap();
+        let _ = writeln!(rows, "{label}: {}, {} [{keys}]", diagnosis.verdict.key(), diagnosis.headline);
         // Warnings belong in `avoid`, not in the explanation.
         let has_warning =
             |explanation: &str| ["Don’t ", "Forgetting "].iter().any(|prefix| explanation.contains(prefix));
@@ -95,42 +97,45 @@ impl SnapshotTable {
     }
 
     #[track_caller]
-    fn assert_matches(mut self, name: &str) {
-        self.title("Reasons and first steps, without their numbers");
-        self.reasons.iter().for_each(|reason| self.text.extend(["  ", reason, "\n"]));
-        assert_diagnosis_snapshot(name, &self.text);
+    fn assert_match(mut self, area: &str) {
+        let reasons = self.reasons.into_iter().collect::<Vec<_>>().join("\n");
+        self.families.push(("reasons without numbers".to_owned(), reasons));
+        assert_snapshots(area, self.families);
     }
 }
 
 #[test]
-fn of_three_ingesters_in_every_mix_of_troubles_the_same_is_said_as_before() {
-    let mut table = SnapshotTable::default();
+fn diagnoses_of_three_ingesters_in_every_mix_of_faults_match_their_snapshots() {
+    let mut tables = SnapshotTables::default();
     for (index, first) in CONDITIONS.iter().enumerate() {
+        tables.begin_family(format_args!("first is {}", first.name));
         for (second_index, second) in CONDITIONS.iter().enumerate().skip(index) {
             for third in &CONDITIONS[second_index..] {
                 let conditions = [first, second, third];
-                table.title(format_args!("{}, {}, {}", first.name, second.name, third.name));
+                let mix = conditions.map(|condition| condition.name).join(", ");
                 for count in [3, 2, 1] {
                     let processes = query_ingesters(conditions, count);
                     let diagnosis =
                         diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes));
-                    table.add(format_args!("{count} asked"), &diagnosis);
+                    tables.add(format_args!("{mix}; {count} asked"), &diagnosis);
                 }
             }
         }
     }
-    table.assert_matches("mixes");
+    tables.assert_match("doctor/fault-mixes");
 }
 
 #[test]
-fn of_every_count_in_metrics_the_same_is_said_as_before() {
-    let mut table = SnapshotTable::default();
+fn diagnoses_of_every_count_in_metrics_match_their_snapshots() {
+    let mut tables = SnapshotTables::default();
     for (factor, is_aware) in [(1, false), (2, false), (3, false), (3, true), (5, false)] {
         let mut assumptions =
             RingAssumptions { is_factor_known: true, is_awareness_known: true, ..RingAssumptions::default() };
         (assumptions.ring.replication_factor, assumptions.ring.zone_awareness_enabled) = (factor, is_aware);
-        table
-            .title(format_args!("replication factor {factor}{}", if is_aware { ", with zones" } else { "" }));
+        tables.begin_family(format_args!(
+            "replication factor {factor}{}",
+            if is_aware { ", with zones" } else { "" }
+        ));
         for active in 0..=4 {
             for (unhealthy, joining) in [(0, 0), (0, 1), (1, 0), (1, 1), (2, 0), (3, 0)] {
                 let counts = [("ACTIVE", active), ("Unhealthy", unhealthy), ("JOINING", joining)];
@@ -142,7 +147,7 @@ fn of_every_count_in_metrics_the_same_is_said_as_before() {
                     &assumptions,
                 );
                 if diagnosis.verdict != Verdict::CantTell {
-                    table.add(
+                    tables.add(
                         format_args!("{active} ACTIVE, {unhealthy} Unhealthy, {joining} JOINING"),
                         &diagnosis,
                     );
@@ -150,17 +155,17 @@ fn of_every_count_in_metrics_the_same_is_said_as_before() {
             }
         }
     }
-    table.assert_matches("metrics");
+    tables.assert_match("doctor/metrics");
 }
 
 #[test]
-fn of_other_rings_alone_and_beside_ingesters_the_same_is_said_as_before() {
+fn diagnoses_of_other_rings_alone_and_beside_ingesters_match_their_snapshots() {
     const NAMES: [&str; 4] = ["other-1", "other-2", "other-3", "other-4"];
 
-    let mut table = SnapshotTable::default();
+    let mut tables = SnapshotTables::default();
     let rings = ["compactor", "scheduler", "indexgateway", "ruler", "distributor", "pattern"];
     for (ring, factor) in rings.map(|ring| (ring, 3)).into_iter().chain([("indexgateway", 1)]) {
-        table.title(format_args!("{ring}, replication factor {factor}"));
+        tables.begin_family(format_args!("{ring}, replication factor {factor}"));
         let mut assumptions = RingAssumptions { is_factor_known: true, ..RingAssumptions::default() };
         assumptions.ring.replication_factor = factor;
         for (alive, dead) in [(0, 0), (1, 0), (3, 0), (0, 1), (1, 1), (2, 1), (3, 1), (1, 2), (2, 2)] {
@@ -178,9 +183,9 @@ fn of_other_rings_alone_and_beside_ingesters_the_same_is_said_as_before() {
             with_ingesters[0].answer.as_mut().unwrap().others = auxiliary.answer.clone().unwrap().others;
             for (processes, label) in [(&[auxiliary][..], "alone"), (&with_ingesters, "beside ingesters")] {
                 let diagnosis = diagnose(processes, &assumptions);
-                table.add(format_args!("{alive} alive, {dead} dead, {label}"), &diagnosis);
+                tables.add(format_args!("{alive} alive, {dead} dead, {label}"), &diagnosis);
             }
         }
     }
-    table.assert_matches("other-rings");
+    tables.assert_match("doctor/other-rings");
 }

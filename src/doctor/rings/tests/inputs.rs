@@ -7,7 +7,8 @@ use std::fs;
 
 use super::recorded::incidents::render_diagnosis;
 use super::situations::{NOW, keys_of};
-use super::snapshots::{assert_diagnosis_snapshot, file_name, fixtures, sorted_entries};
+use super::snapshots::{file_name, fixtures, sorted_entries};
+use crate::base::snapshots::assert_snapshots;
 use crate::base::time::WallTime;
 use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::Verdict;
@@ -32,7 +33,7 @@ fn diagnose_inputs() -> Vec<DiagnosedInput> {
             case.add_input("pasted text", input.trim_end().as_bytes()).unwrap();
             let diagnosis = case.diagnose(WallTime::from_unix_secs(NOW)).situation;
             cases.push(DiagnosedInput {
-                title: format!("{} {title}", file_name(&file)),
+                title: format!("{} {title}", file_name(&file).trim_end_matches(".txt")),
                 expected: expected.trim_start_matches("> ").to_owned(),
                 verdict: diagnosis.verdict,
                 keys: keys_of(&diagnosis),
@@ -44,12 +45,8 @@ fn diagnose_inputs() -> Vec<DiagnosedInput> {
 }
 
 #[test]
-fn of_small_inputs_the_same_is_said_as_before() {
-    let mut snapshot = String::new();
-    for DiagnosedInput { title, output, .. } in diagnose_inputs() {
-        let _ = writeln!(snapshot, "\n## {title}\n{output}");
-    }
-    assert_diagnosis_snapshot("inputs", &snapshot);
+fn diagnoses_of_small_inputs_match_their_snapshots() {
+    assert_snapshots("doctor/inputs", diagnose_inputs().into_iter().map(|input| (input.title, input.output)));
 }
 
 #[test]

@@ -9,8 +9,8 @@ use std::time::Duration;
 use super::recorded::capture::read_replay;
 use super::recorded::replay;
 use super::simulated::{assumptions_for, harmless_advice, query_pods};
-use crate::base::kept::assert_kept;
 use crate::base::prng::Prng;
+use crate::base::snapshots::assert_snapshots;
 use crate::base::time::Instant;
 use crate::doctor::logs::LogDecoder;
 use crate::doctor::rings::facts::gather;
@@ -19,7 +19,7 @@ use crate::doctor::rings::{
 };
 use crate::sim::{Simulation, WorkloadOptions};
 
-/// Accumulates the diagnoses of one cluster after another, without repetitions.
+/// Accumulates the diagnoses of one cluster, without repetitions.
 #[derive(Default)]
 struct Snapshot {
     text: String,
@@ -42,11 +42,6 @@ pub(super) fn format_reason(finding: &Finding) -> String {
 }
 
 impl Snapshot {
-    fn begin(&mut self, name: &str) {
-        self.last.clear();
-        let _ = writeln!(self.text, "\n## {name}");
-    }
-
     /// Adds a diagnosis, unless it only differs from the previous one in its numbers.
     fn add(&mut self, at: impl std::fmt::Display, diagnosis: &ClusterDiagnosis) {
         let findings = diagnosis.findings.iter();
@@ -80,52 +75,50 @@ pub(super) fn fixtures() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures"))
 }
 
-/// Compares `text` with its snapshot. With `RINGSIDE_WRITE_SAID` set, writes the snapshot instead.
-#[track_caller]
-pub(super) fn assert_diagnosis_snapshot(name: &str, text: &str) {
-    assert_kept(text, &format!("said/{name}"), "RINGSIDE_WRITE_SAID", "same_is_said");
-}
-
 #[test]
-fn of_recorded_clusters_the_same_is_said_as_before() {
-    let mut snapshot = Snapshot::default();
-    for path in replay::replay_paths(&fixtures().join("replays")) {
-        snapshot.begin(&path.file_stem().unwrap().to_string_lossy());
-        let replay = read_replay(&path);
+fn diagnoses_of_recorded_clusters_match_their_snapshots() {
+    let cases = replay::replay_paths(&fixtures().join("replays")).into_iter().map(|path| {
+        let (replay, mut snapshot) = (read_replay(&path), Snapshot::default());
         for probe in &replay.probes {
             let processes = replay::query_all(&replay, probe.at);
             snapshot
                 .add(probe.at, &diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes)));
         }
-    }
-    assert_diagnosis_snapshot("recorded", &snapshot.text);
+        (path.file_stem().unwrap().to_string_lossy().into_owned(), snapshot.text)
+    });
+    assert_snapshots("doctor/recorded", cases);
 }
 
 #[test]
-fn of_simulated_clusters_the_same_is_said_as_before() {
+fn diagnoses_of_simulated_clusters_match_their_snapshots() {
     const SEEDS: u64 = 40;
 
+    let cases = (0..SEEDS).map(|seed| (format!("seed {seed:02}"), diagnose_random_cluster(seed)));
+    assert_snapshots("doctor/simulated", cases);
+}
+
+fn diagnose_random_cluster(seed: u64) -> String {
+    let mut scenario = harmless_advice::random_scenario(seed, seed % 4 == 3);
+    // Pages don't depend on the workload.
+    scenario.options.workload = WorkloadOptions::default();
+    let mut simulation = match Simulation::from_scenario(&scenario) {
+        Ok(simulation) => simulation,
+        Err(error) => return format!("not simulated: {error}"),
+    };
+    let mut prng = Prng::stream(seed, "said", 0);
+    let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
     let mut snapshots = [Snapshot::default(), Snapshot::default()];
-    for seed in 0..SEEDS {
-        let mut scenario = harmless_advice::random_scenario(seed, seed % 4 == 3);
-        // Pages don't depend on the workload.
-        scenario.options.workload = WorkloadOptions::default();
-        let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
-        let mut prng = Prng::stream(seed, "said", 0);
-        let is_queried: Vec<_> = simulation.pods.iter().map(|_| prng.below(3) > 0).collect();
-        snapshots.iter_mut().for_each(|snapshot| snapshot.begin(&format!("seed {seed}")));
-        for at in (10..scenario.until.0.as_secs()).step_by(13) {
-            simulation.run_until(Instant::START + Duration::from_secs(at));
-            for (snapshot, is_all) in snapshots.iter_mut().zip([true, false]) {
-                let is_queried =
-                    |pod: u32| is_all || is_queried.get(pod as usize).is_some_and(|is_queried| *is_queried);
-                let processes = query_pods(&mut simulation, is_queried);
-                snapshot.add(at, &diagnose(&processes, &assumptions_for(&scenario)));
-            }
+    for at in (10..scenario.until.0.as_secs()).step_by(13) {
+        simulation.run_until(Instant::START + Duration::from_secs(at));
+        for (snapshot, is_all) in snapshots.iter_mut().zip([true, false]) {
+            let is_queried =
+                |pod: u32| is_all || is_queried.get(pod as usize).is_some_and(|is_queried| *is_queried);
+            let processes = query_pods(&mut simulation, is_queried);
+            snapshot.add(at, &diagnose(&processes, &assumptions_for(&scenario)));
         }
     }
-    assert_diagnosis_snapshot("simulated-all-asked", &snapshots[0].text);
-    assert_diagnosis_snapshot("simulated-some-asked", &snapshots[1].text);
+    let [all, some] = snapshots;
+    format!("## all asked\n{}\n## some asked\n{}", all.text, some.text)
 }
 
 pub(super) fn sorted_entries(path: &Path) -> BTreeSet<PathBuf> {
@@ -146,10 +139,10 @@ fn pages_in(folder: &Path) -> Vec<ProcessEvidence> {
 }
 
 #[test]
-fn of_saved_pages_the_same_is_said_as_before() {
-    let mut snapshot = Snapshot::default();
+fn diagnoses_of_saved_pages_match_their_snapshots() {
+    let mut cases = Vec::new();
     for folder in sorted_entries(&fixtures().join("pages")).into_iter().filter(|path| path.is_dir()) {
-        snapshot.begin(file_name(&folder));
+        let mut snapshot = Snapshot::default();
         for page in sorted_entries(&folder) {
             let mut single = Vec::new();
             gather::add_pages(&mut single, file_name(&page), &std::fs::read_to_string(&page).unwrap());
@@ -162,15 +155,16 @@ fn of_saved_pages_the_same_is_said_as_before() {
         }
         let processes = pages_in(&folder);
         snapshot.add("all", &diagnose(&processes, &RingAssumptions::from_evidence([].iter(), &processes)));
+        cases.push((file_name(&folder).to_owned(), snapshot.text));
     }
-    assert_diagnosis_snapshot("saved", &snapshot.text);
+    assert_snapshots("doctor/saved-pages", cases);
 }
 
 #[test]
-fn of_logs_with_and_without_pages_the_same_is_said_as_before() {
-    let mut snapshot = Snapshot::default();
+fn diagnoses_of_logs_with_and_without_pages_match_their_snapshots() {
+    let mut cases = Vec::new();
     for folder in sorted_entries(&fixtures().join("captures")).into_iter().filter(|path| path.is_dir()) {
-        snapshot.begin(file_name(&folder));
+        let mut snapshot = Snapshot::default();
         let mut log = LogDecoder::new();
         for file in sorted_entries(&folder).iter().filter(|file| file_name(file).starts_with("log-")) {
             log.begin_file(file_name(file));
@@ -194,6 +188,7 @@ fn of_logs_with_and_without_pages_the_same_is_said_as_before() {
                 ),
             );
         }
+        cases.push((file_name(&folder).to_owned(), snapshot.text));
     }
-    assert_diagnosis_snapshot("logs", &snapshot.text);
+    assert_snapshots("doctor/saved-logs", cases);
 }

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::base::kept::assert_kept;
+use crate::base::snapshots::assert_snapshots;
 use crate::base::time::Instant;
 use crate::sim::{Scenario, Timeline};
 
@@ -43,7 +43,7 @@ fn targets() -> Vec<MenuTarget> {
 }
 
 #[test]
-fn menu_texts_match_the_snapshot() {
+fn menu_texts_match_their_snapshots() {
     let mut faulty = timeline();
     choose(&find(&pod_menu(&faulty, 1), 'k'), &mut faulty);
     choose(&find(&pod_menu(&faulty, 2), 'p'), &mut faulty);
@@ -52,9 +52,10 @@ fn menu_texts_match_the_snapshot() {
         let item = items.iter().find(|item| item.key == key).unwrap_or(&items[0]).clone();
         choose(&item, &mut faulty);
     }
-    let mut snapshot = String::new();
-    for (state, timeline) in [("healthy", &timeline()), ("with faults", &faulty)] {
-        for target in targets() {
+    let (healthy, mut cases) = (timeline(), Vec::new());
+    for target in targets() {
+        let mut snapshot = String::new();
+        for (state, timeline) in [("healthy", &healthy), ("with faults", &faulty)] {
             snapshot += &format!("{target:?}, {state}\n");
             for item in menu_for(target, Some(0), timeline.present()) {
                 let reason =
@@ -66,8 +67,9 @@ fn menu_texts_match_the_snapshot() {
                 snapshot += &format!("  {}: {}{prompt_text}{reason}\n", item.label, item.about);
             }
         }
+        cases.push((format!("{target:?}"), snapshot));
     }
-    assert_kept(&snapshot, "said/menus", "RINGSIDE_WRITE_SAID", "same_is_said");
+    assert_snapshots("simulator/menus", cases);
 }
 
 #[test]

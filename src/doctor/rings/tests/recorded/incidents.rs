@@ -5,10 +5,11 @@ use std::fmt::Write as _;
 use std::fs::File;
 use std::path::Path;
 
+use crate::base::snapshots::assert_snapshots;
 use crate::base::time::WallTime;
 use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::tests::situations::{NOW, assert_top_finding};
-use crate::doctor::rings::tests::snapshots::{assert_diagnosis_snapshot, file_name, sorted_entries};
+use crate::doctor::rings::tests::snapshots::{file_name, fixtures, sorted_entries};
 use crate::doctor::rings::{ClusterDiagnosis, NextStep, Verdict};
 
 struct ExpectedDiagnosis {
@@ -96,23 +97,17 @@ pub(crate) fn render_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
 }
 
 #[test]
-fn at_night_the_same_is_said_as_before() {
-    let mut snapshot = String::new();
-    for night in sorted_entries(&crate::doctor::rings::tests::snapshots::fixtures().join("nights"))
-        .into_iter()
-        .filter(|path| path.is_dir())
-    {
-        let _ =
-            writeln!(snapshot, "\n## {}\n{}", file_name(&night), render_diagnosis(&diagnose_folder(&night)));
-    }
-    assert_diagnosis_snapshot("nights", &snapshot);
+fn diagnoses_of_incidents_match_their_snapshots() {
+    let nights = sorted_entries(&fixtures().join("nights")).into_iter().filter(|path| path.is_dir());
+    let cases =
+        nights.map(|night| (file_name(&night).to_owned(), render_diagnosis(&diagnose_folder(&night))));
+    assert_snapshots("doctor/nights", cases);
 }
 
 #[test]
 fn incidents_get_the_expected_verdict_and_first_step() {
     for ExpectedDiagnosis { night, verdict, finding, command_part } in EXPECTED {
-        let diagnosis =
-            diagnose_folder(&crate::doctor::rings::tests::snapshots::fixtures().join("nights").join(night));
+        let diagnosis = diagnose_folder(&fixtures().join("nights").join(night));
         assert_top_finding(&diagnosis, verdict, finding, &[]);
         let command = diagnosis.first.command.as_deref().unwrap_or_default();
         assert!(command.contains(command_part), "{night}: no {command_part:?} in {command:?}");
