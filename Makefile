@@ -147,7 +147,7 @@ fmt: toolchain ## Is the source formatted?
 lint: toolchain ## Clippy, for this machine and for the browser
 	cargo clippy --locked --features bench --all-targets -- --deny warnings
 	# Those that are no default targets; beside --all-targets they would be passed over.
-	cargo clippy --locked --features bench --test e2e --bench arrival --bench frames --bench laboratory -- --deny warnings
+	cargo clippy --locked --features bench --test e2e --bench arrival --bench frames --bench simulator -- --deny warnings
 	# With the profile of the page, whose macros are compiled already.
 	cargo clippy $(WEB) --profile wasm-release --lib --bins --test web --bench web -- --deny warnings
 
@@ -194,7 +194,7 @@ bench-web: page chromium ## Look-ups, clusters and the frames of the page in hea
 	cargo bench $(WASM) --bench web
 	cargo bench $(WASM) --bench web_clusters
 	cargo bench $(WASM) --bench web_doctor
-	cargo bench --locked --bench arrival --bench frames --bench laboratory
+	cargo bench --locked --bench arrival --bench frames --bench simulator
 
 # rustup installs what rust-toolchain.toml names, unless it was told to wait until asked.
 toolchain:

@@ -146,5 +146,5 @@ fn with_newer_heartbeats(desc: &Desc) -> Desc {
     desc.ingesters.iter().map(|(id, entry)| (Arc::clone(id), advance(entry))).collect()
 }
 
-criterion_group!(engine, get, merge, tokens, shuffle_shard, other);
+criterion_group!(engine, get, merge, tokens, shuffle_shard, miscellaneous);
 criterion_main!(engine);

@@ -10,14 +10,14 @@ mod web {
 
     use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
-    use super::clusters::{settled, warm};
+    use super::clusters::{settled, warmed_up};
 
     wasm_bindgen_test_configure!(run_in_browser);
 
     /// Each call advances the same cluster by 50 ms.
     #[wasm_bindgen_bench]
     fn simulated_time(c: &mut Criterion) {
-        for (nodes, mut cluster) in [(100, warm(100)), (300, settled(300)), (1000, settled(1000))] {
+        for (nodes, mut cluster) in [(100, warmed_up(100)), (300, settled(300)), (1000, settled(1000))] {
             c.bench_function(&format!("50 ms of {nodes} nodes"), |b| {
                 b.iter(|| {
                     cluster.run_until(cluster.now() + Duration::from_millis(50));

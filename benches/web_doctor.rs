@@ -14,10 +14,10 @@ mod web {
 
     #[wasm_bindgen_bench]
     fn decode(c: &mut Criterion) {
-        let log = logs::log(4 << 20, 100);
+        let log = logs::generate_log(4 << 20, 100);
         c.bench_function("decode 4 MiB, 1% matches", |b| {
             b.iter(|| {
-                let mut decoder = Decoder::new();
+                let mut decoder = LogDecoder::new();
                 log.as_bytes().chunks(256 << 10).for_each(|chunk| decoder.feed(chunk));
                 decoder.finish().totals.lines
             });

@@ -64,7 +64,7 @@ fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
         let report = ScenarioReport::run(&scenario).unwrap();
         format!("{} {:016x}", scenario.name, report.simulation.fingerprint())
     });
-    let runs = runs.into_iter().collect::<Vec<_>>().join("\n");
+    let runs = runs.collect::<Vec<_>>().join("\n");
     assert_eq!(
         hex::encode(Sha256::digest(&runs)),
         "d2a955e432e08ba7567befe4e8e81c47c570a760dcdaf609316abe2018148274",

@@ -1,7 +1,7 @@
 //! Measures the simulator in headless Chromium without a GPU: the work for a frame while a cluster runs, and
 //! the latency of scrubbing through time and of stepping back.
 //!
-//! `make bench-web` runs it on the built site. `cargo bench --bench laboratory -- travel` runs only that
+//! `make bench-web` runs it on the built site. `cargo bench --bench simulator -- travel` runs only that
 //! part; the others are `frames` and `speed`. `make soak` checks whether the web UI's memory grows when it is
 //! left running.
 
