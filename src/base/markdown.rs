@@ -1,4 +1,4 @@
-//! Escapes untrusted text for Markdown.
+//! Escapes untrusted text for Markdown, and finds code between backticks.
 
 /// Escapes Markdown's special characters in inline text, and prevents URLs from becoming links.
 pub fn escape(text: &str) -> String {
@@ -45,6 +45,28 @@ fn fence(text: &str, min_len: usize) -> String {
 #[doc(hidden)]
 pub use crate::compat::in_base_markdown::*;
 
+/// A run of plain text or of code.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TextSpan<'a> {
+    Words(&'a str),
+    /// Code, without its backticks.
+    Code(&'a str),
+}
+
+/// Splits a text into plain text and code. An unmatched backtick is plain text.
+pub fn parse_spans(text: &str) -> Vec<TextSpan<'_>> {
+    let mut spans = Vec::new();
+    let mut rest = text;
+    while let Some((before, after)) = rest.split_once('`') {
+        let Some((code, remainder)) = after.split_once('`') else { break };
+        spans.extend((!before.is_empty()).then_some(TextSpan::Words(before)));
+        spans.extend((!code.is_empty()).then_some(TextSpan::Code(code)));
+        rest = remainder;
+    }
+    spans.extend((!rest.is_empty()).then_some(TextSpan::Words(rest)));
+    spans
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -54,5 +76,16 @@ mod tests {
         assert_eq!(escape("<img> @team\n[a](b)"), "\\<img\\> @\u{200b}team \\[a\\](b)");
         assert_eq!(escape("see http://evil, www.evil"), "see http\\://evil, www\\.evil");
         assert_eq!(code_block("a\n```\nb\n", "diff"), "````diff\na\n```\nb\n````\n");
+    }
+
+    #[test]
+    fn text_between_backticks_is_code() {
+        use TextSpan::{Code, Words};
+        assert_eq!(
+            parse_spans("look for `a b` in `c`"),
+            [Words("look for "), Code("a b"), Words(" in "), Code("c")]
+        );
+        assert_eq!(parse_spans("one ` alone"), [Words("one ` alone")]);
+        assert_eq!(parse_spans(""), []);
     }
 }

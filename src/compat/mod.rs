@@ -189,9 +189,8 @@ pub mod diagnose {
     }
 
     pub mod prose {
-        pub use crate::doctor::finding::prose::{
-            TextSpan as Piece, commands, parse_sources as links, parse_spans as pieces, passages,
-        };
+        pub use crate::base::markdown::{TextSpan as Piece, parse_spans as pieces};
+        pub use crate::doctor::finding::prose::{commands, parse_sources as links, passages};
 
         #[deprecated = "use `doctor::finding::prose::Passage`"]
         pub type Passage<'a> = crate::doctor::finding::prose::Passage<'a>;

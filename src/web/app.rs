@@ -1,4 +1,5 @@
-//! The root component and its hash router. The header, the theme and the home page are in index.html.
+//! The root component and its hash router. The theme and the home page are in index.html, and the site
+//! generator adds the header.
 
 use leptos::ev::{self, Custom};
 use leptos::prelude::*;
@@ -12,6 +13,8 @@ use super::page::{PageContext, listen};
 use super::simulator::SimulatorPage;
 use super::{browser, doctor};
 use crate::cluster::access::address;
+use crate::doctor::input::kind;
+use crate::doctor::input::unsupported::UnsupportedInput;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Route {
@@ -54,7 +57,7 @@ pub(super) fn App() -> impl IntoView {
     let is_home = Memo::new(move |_| current_route.get() == Route::Home);
     let page_view = move || match current_route.get() {
         Route::Home => ().into_any(),
-        Route::Simulate => view! { <SimulatorPage /> }.into_any(),
+        Route::Simulate => view! { <SimulatorPage wrong_file_hint /> }.into_any(),
         Route::Cluster => view! { <ClusterPage /> }.into_any(),
         Route::Drill => view! { <DrillPage /> }.into_any(),
         Route::Unknown => view! {
@@ -71,6 +74,11 @@ pub(super) fn App() -> impl IntoView {
         </Show>
         <p class="unseen" role="status" aria-live="polite" id="said">{move || page.announcement.get()}</p>
     }
+}
+
+/// Passed to the simulator, which doesn't know the files that the other pages read.
+fn wrong_file_hint(text: &str) -> Option<String> {
+    kind::wrong_input_hint(text, Err(UnsupportedInput::Simulation))
 }
 
 /// Adds what was pasted on the home page to My cluster, and navigates there.

@@ -1,18 +1,17 @@
-//! Passes a cluster from another page to the simulator, so that neither page has to import the other.
+//! Passes a scenario from another page to the simulator, so that neither page has to import the other.
 
 use leptos::prelude::*;
 
 use super::browser;
 use crate::simulator::setup::from_ring::ScenarioAt;
 
-/// A cluster passed from another page to the simulator.
+/// The scenario that the simulator opens next, if another page has asked for one.
 #[derive(Clone, Copy, Default)]
 pub(super) struct PendingScenario(RwSignal<Option<ScenarioAt>>);
 
 impl PendingScenario {
-    /// Passes a cluster, and opens the simulator.
-    pub(super) fn leave(self, handover: ScenarioAt) {
-        self.0.set(Some(handover));
+    pub(super) fn open_in_simulator(self, scenario: ScenarioAt) {
+        self.0.set(Some(scenario));
         browser::navigate("#/simulate");
     }
 

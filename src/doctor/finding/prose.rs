@@ -1,29 +1,8 @@
 //! Parses the texts of the catalogue and of findings, in which text between backticks is code, and some of
 //! that code is a command.
 
+use crate::base::markdown::{TextSpan, parse_spans};
 use crate::cluster::platform::PROGRAMS;
-
-/// A run of plain text or of code.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum TextSpan<'a> {
-    Words(&'a str),
-    /// Code, without its backticks.
-    Code(&'a str),
-}
-
-/// Splits a text into plain text and code. An unmatched backtick is plain text.
-pub fn parse_spans(text: &str) -> Vec<TextSpan<'_>> {
-    let mut spans = Vec::new();
-    let mut rest = text;
-    while let Some((before, after)) = rest.split_once('`') {
-        let Some((code, remainder)) = after.split_once('`') else { break };
-        spans.extend((!before.is_empty()).then_some(TextSpan::Words(before)));
-        spans.extend((!code.is_empty()).then_some(TextSpan::Code(code)));
-        rest = remainder;
-    }
-    spans.extend((!rest.is_empty()).then_some(TextSpan::Words(rest)));
-    spans
-}
 
 /// The commands in a text that can be run as they are, without an ellipsis.
 pub fn commands(text: &str) -> Vec<&str> {
@@ -80,17 +59,6 @@ pub fn parse_sources(source: &str) -> Vec<TextSpan<'_>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn text_between_backticks_is_code() {
-        use TextSpan::{Code, Words};
-        assert_eq!(
-            parse_spans("look for `a b` in `c`"),
-            [Words("look for "), Code("a b"), Words(" in "), Code("c")]
-        );
-        assert_eq!(parse_spans("one ` alone"), [Words("one ` alone")]);
-        assert_eq!(parse_spans(""), []);
-    }
 
     #[test]
     fn only_whole_commands_can_be_run() {

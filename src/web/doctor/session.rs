@@ -1,8 +1,10 @@
-//! The session of My cluster: what was given, what is watched, and what is looked at. It stays while the reader visits other pages.
+//! The state of My cluster: its inputs, the polled sources and the selection. It survives visits to other
+//! pages.
 //!
-//! What can be done with it stands beside it: [`super::input::dispatch`] takes texts and files, [`super::input::ring_pages`] the pages of
-//! processes among them; [`super::logs::progress`] has logs read in the background, [`super::live::polling`] asks processes again and
-//! again, [`super::verdict::diagnosis`] has all of it judged, and [`super::ring`] draws the ring that is selected.
+//! Its methods are in the modules that they belong to: [`super::input::dispatch`] adds texts and files,
+//! [`super::input::ring_pages`] adds pages of processes, [`super::logs::progress`] reads logs in the
+//! background, [`super::live::polling`] polls, [`super::verdict::diagnosis`] diagnoses, and [`super::ring`]
+//! draws the selected ring.
 
 use std::sync::Arc;
 use std::time::Duration;

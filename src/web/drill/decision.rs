@@ -24,7 +24,8 @@ pub(super) fn DecisionPanel() -> impl IntoView {
             call_button == Assessment::Act && session.stage.with(|stage| *stage == DrillStage::ChoosingAction)
         };
         view! {
-            <button type="button" on:click=decide data-call=call_button.label() aria-expanded=move || (call_button == Assessment::Act).then(|| is_expanded().to_string())>
+            <button type="button" on:click=decide data-call=call_button.label()
+                aria-expanded=move || (call_button == Assessment::Act).then(|| is_expanded().to_string())>
                 <strong>{call_button.label()}</strong><span class="note">{meaning}</span>
             </button>
         }
@@ -47,7 +48,8 @@ pub(super) fn DecisionPanel() -> impl IntoView {
         {move || session.stage.with(|stage| matches!(stage, DrillStage::Running { .. })).then(|| view! {
             <section class="drill-decision" role="status">
                 <h2>"The cluster runs on…"</h2>
-                <progress max=move || session.trial_progress.get().1.to_string() value=move || session.trial_progress.get().0.to_string()></progress>
+                <progress max=move || session.trial_progress.get().1.to_string()
+                    value=move || session.trial_progress.get().0.to_string()></progress>
             </section>
         })}
     }
@@ -126,9 +128,12 @@ fn ActionForm() -> impl IntoView {
                 <span><strong>{name}</strong><span class="note">{meaning}</span></span>
             </label>
             {move || (is_selected() && matches!(option_kind, ActionKind::Restart | ActionKind::Forget)).then(|| view! {
-                <select aria-label=format!("{name}: which one") on:change=move |event| target.set(event_target_value(&event).parse().ok())>
+                <select aria-label=format!("{name}: which one")
+                    on:change=move |event| target.set(event_target_value(&event).parse().ok())>
                     <option value="">"Which one?"</option>
-                    {targets().into_iter().enumerate().map(|(index, name)| view! { <option value=index.to_string()>{name}</option> }).collect_view()}
+                    {targets().into_iter().enumerate().map(|(index, name)| view! {
+                        <option value=index.to_string()>{name}</option>
+                    }).collect_view()}
                 </select>
             })}
         }

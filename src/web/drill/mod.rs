@@ -27,7 +27,9 @@ pub(super) fn DrillPage() -> impl IntoView {
         <div class="drill">
             <DrillHeader />
             {move || session.problem.get().map(|problem| view! {
-                <section class="drill-told"><h1>"This link leads to no drill"</h1><p role="alert" id="drill-problem">{problem}</p></section>
+                <section class="drill-told">
+                    <h1>"This link leads to no drill"</h1><p role="alert" id="drill-problem">{problem}</p>
+                </section>
             })}
             <Show when=move || session.snapshot.with(Option::is_some)>
                 <section class="drill-told">

@@ -12,7 +12,7 @@ use crate::base::text::plural;
 use crate::drill::review::describe_outcome;
 use crate::drill::trial::TRIAL_SECS;
 use crate::drill::{Action, Assessment, Difficulty, DrillReview, DrillSet, TrialOutcome};
-use crate::web::text::unbroken;
+use crate::web::text::prose_nowrap;
 
 #[component]
 pub(super) fn OutcomePanel() -> impl IntoView {
@@ -68,9 +68,11 @@ fn render_outcome(
         <p class="note">"The 5 minutes after your step; red: requests fail"</p>
         <h2>{title}</h2>
         <ol class="drill-story">
-            {events.into_iter().map(|(time, description)| view! { <li><time>{time}</time><span>{unbroken(&description)}</span></li> }).collect_view()}
+            {events.into_iter().map(|(time, description)| view! {
+                <li><time>{time}</time><span>{prose_nowrap(&description)}</span></li>
+            }).collect_view()}
         </ol>
-        <p>{unbroken(&about)}</p>
+        <p>{prose_nowrap(&about)}</p>
         {score.map(|score| view! {
             <section class="drill-score" id="drill-score"><h2>{score.summary()}</h2><p>{score.advice()}</p></section>
         })}
@@ -106,9 +108,19 @@ fn NextLinks(link: Option<String>) -> impl IntoView {
     };
     let next_set = invitation.next();
     let next = if index + 1 < invitation.seeds.len() {
-        view! { <button type="button" class="primary" id="drill-next" on:click=move |_| session.open(index + 1)>"Next drill"</button> }.into_any()
+        view! {
+            <button type="button" class="primary" id="drill-next" on:click=move |_| session.open(index + 1)>
+                "Next drill"
+            </button>
+        }
+        .into_any()
     } else {
-        view! { <a class="button primary" id="drill-next" href=format!("#/drill?{}", next_set.to_link())>{plural(next_set.seeds.len() as u64, "more drill")}</a> }.into_any()
+        view! {
+            <a class="button primary" id="drill-next" href=format!("#/drill?{}", next_set.to_link())>
+                {plural(next_set.seeds.len() as u64, "more drill")}
+            </a>
+        }
+        .into_any()
     };
     let harder = Difficulty::ALL
         .into_iter()
@@ -141,7 +153,9 @@ fn NextLinks(link: Option<String>) -> impl IntoView {
             })}
             {link.map(|link| view! { <a class="button" href=format!("#/simulate?{link}")>"Watch it"</a> })}
             {copy_button(this_drill, "Copy link to this drill".to_owned())}
-            {(invitation.seeds.len() > 1).then(|| copy_button(invitation.clone(), format!("Copy link to all {}", invitation.seeds.len())))}
+            {(invitation.seeds.len() > 1).then(|| {
+                copy_button(invitation.clone(), format!("Copy link to all {}", invitation.seeds.len()))
+            })}
         </div>
     }
 }

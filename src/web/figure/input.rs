@@ -10,7 +10,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlInputElement, KeyboardEvent, PointerEvent};
 
 use super::FigureState;
-use super::elements::{ButtonTarget, button_target};
+use super::elements::{ButtonTarget, FigureElements, button_target};
 use crate::base::time::Instant;
 use crate::draw::Hover;
 use crate::simulator::StopCondition;
@@ -20,11 +20,12 @@ use crate::web::surface::pointer_position;
 const TOUCH_TOLERANCE: f64 = 14.0;
 
 type SharedState = Rc<RefCell<FigureState>>;
+type Handler = fn(&mut FigureState, &web_sys::Event);
 
 /// Attaches the event listeners. They work for as long as the returned closures live.
 pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
     let mut listeners: Vec<Box<dyn Any>> = Vec::new();
-    let mut on = |target: &Element, event: &str, handler: fn(&mut FigureState, &web_sys::Event)| {
+    let mut on = |target: &Element, event: &str, handler: Handler| {
         let weak = Rc::downgrade(state);
         let listener = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
             if let Some(state) = weak.upgrade() {
@@ -37,7 +38,13 @@ pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
         listeners.push(Box::new(listener));
     };
     let state = state.borrow();
-    let (canvas, buttons) = (Element::from(state.elements.canvas.clone()), &state.elements.buttons);
+    attach_to_controls(&state.elements, &mut on);
+    attach_to_canvas(&state.elements.canvas, &mut on);
+    listeners
+}
+
+fn attach_to_controls(elements: &FigureElements, on: &mut impl FnMut(&Element, &str, Handler)) {
+    let buttons = &elements.buttons;
     on(&buttons.kill, "click", |state, _| state.kill());
     on(&buttons.freeze, "click", |state, _| state.freeze());
     on(&buttons.cut, "click", |state, _| {
@@ -66,12 +73,15 @@ pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
             state.runner.seek(Instant::START + to);
         }
     });
-    if let Some(link) = state.elements.link() {
+    if let Some(link) = elements.link() {
         for event in ["pointerenter", "focus", "click"] {
             on(link, event, |state, _| state.elements.update_link(&state.runner));
         }
     }
-    on(&canvas, "pointermove", |state, event| {
+}
+
+fn attach_to_canvas(canvas: &Element, on: &mut impl FnMut(&Element, &str, Handler)) {
+    on(canvas, "pointermove", |state, event| {
         let hovered = state.ingester_at(event, 6.0);
         state.runner.look.hover = hovered.map(Hover::Node);
         if let Some(((_, to), event)) = state.runner.look.drag.as_mut().zip(event.dyn_ref()) {
@@ -79,16 +89,16 @@ pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
         }
         let _ = state.elements.canvas.set_attribute("data-over", if hovered.is_some() { "hits" } else { "" });
     });
-    on(&canvas, "pointerleave", |state, _| {
+    on(canvas, "pointerleave", |state, _| {
         (state.runner.look.hover, state.runner.look.drag) = (None, None);
     });
-    on(&canvas, "pointerdown", |state, event| {
+    on(canvas, "pointerdown", |state, event| {
         let pressed = event.dyn_ref::<PointerEvent>().filter(|event| event.button() == 0);
         state.runner.look.drag = pressed.and_then(|pressed| {
             state.ingester_at(event, TOUCH_TOLERANCE).zip(Some(pointer_position(pressed)))
         });
     });
-    on(&canvas, "click", |state, event| {
+    on(canvas, "click", |state, event| {
         // A press on one ingester and a release on another cuts their link.
         let from = state.runner.look.drag.take().map(|(from, _)| from);
         match (from, state.ingester_at(event, TOUCH_TOLERANCE)) {
@@ -106,14 +116,13 @@ pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
             _ => state.runner.look.node = None,
         }
     });
-    on(&canvas, "keydown", |state, event| {
+    on(canvas, "keydown", |state, event| {
         if let Some(event) = event.dyn_ref::<KeyboardEvent>()
             && state.handle_key(&event.key())
         {
             event.prevent_default();
         }
     });
-    listeners
 }
 
 impl FigureState {
@@ -168,13 +177,13 @@ impl FigureState {
 
     /// Arrow keys select the next or previous ingester, and Enter kills or starts it. Returns whether the key
     /// was handled.
-    fn handle_key(&mut self, handle_key: &str) -> bool {
+    fn handle_key(&mut self, key: &str) -> bool {
         let names: Vec<_> =
             self.runner.view().ingesters.iter().map(|ingester| Arc::clone(&ingester.name)).collect();
         let selected =
             self.runner.selected().and_then(|name| names.iter().position(|candidate| candidate == name));
         let count = names.len();
-        let next = match handle_key {
+        let next = match key {
             "ArrowRight" | "ArrowDown" => selected.map_or(0, |index| (index + 1) % count.max(1)),
             "ArrowLeft" | "ArrowUp" => {
                 selected.map_or(count.saturating_sub(1), |index| (index + count - 1) % count.max(1))

@@ -19,7 +19,7 @@ use leptos::ev;
 use leptos::prelude::*;
 use playback::transport::Transport;
 use session::SimulatorSession;
-use share::{MismatchWarning, SharePanel};
+use share::{MismatchWarning, SharePanel, WrongFileHint};
 use shortcuts::palette::{CommandPalette, HelpSheet};
 use stage::Stage;
 use stage::narration::Narration;
@@ -32,13 +32,13 @@ use super::page::{PageContext, listen};
 
 /// The page at `#/simulate`.
 #[component]
-pub(super) fn SimulatorPage() -> impl IntoView {
+pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let session = SimulatorSession::new(page.dark);
     provide_context(session);
     provide_context(drawer::log::LogState::new());
     session::preferences::restore(session);
-    share::open_from_url(session);
+    share::open_from_url(session, wrong_file_hint);
     if !page.embedded {
         session::preferences::persist_changes(session);
     }
@@ -135,7 +135,12 @@ fn ErrorBanner() -> impl IntoView {
                 <div class="row">
                     {session.offered_remedy.get().map(|remedy| {
                         let label = remedy.words.clone();
-                        view! { <button type="button" data-testid="offer" on:click=move |_| session.apply_remedy(remedy.clone())>{label}</button> }
+                        view! {
+                            <button type="button" data-testid="offer"
+                                on:click=move |_| session.apply_remedy(remedy.clone())>
+                                {label}
+                            </button>
+                        }
                     })}
                     <button type="button" class="quiet" on:click=move |_| session.problem.set(None)>"Dismiss"</button>
                 </div>

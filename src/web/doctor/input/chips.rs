@@ -74,7 +74,8 @@ pub(crate) fn InputList() -> impl IntoView {
     let has_many = Memo::new(move |_| count.get() > MAX_COLLAPSED_CHIPS + 1 || secondary_count() > 1);
     view! {
         <ul class="chips" class:folded=move || is_collapsed.get() && has_many.get() id="sources" aria-label="Inputs">
-            <For each=move || processes.get() key=|entry| *entry children=|(id, is_secondary)| view! { <ProcessChip id is_secondary /> } />
+            <For each=move || processes.get() key=|entry| *entry
+                children=|(id, is_secondary)| view! { <ProcessChip id is_secondary /> } />
             <For each=move || files.get() key=|id| *id children=|id| view! { <FileChip id /> } />
             <Show when=move || has_many.get()>
                 <li><button type="button" class="quiet" id="all-sources" aria-expanded=move || (!is_collapsed.get()).to_string()
@@ -85,7 +86,11 @@ pub(crate) fn InputList() -> impl IntoView {
             // Without a verdict, the top of the page has the button.
             <Show when=move || has_diagnosis.get()><li><ConsentButton /></li></Show>
             <Show when=move || { count.get() > 0 }>
-                <li><button type="button" class="quiet" id="start-over" on:click=move |_| session.start_over()>"Start over"</button></li>
+                <li>
+                    <button type="button" class="quiet" id="start-over" on:click=move |_| session.start_over()>
+                        "Start over"
+                    </button>
+                </li>
             </Show>
         </ul>
         <LogProgress />
@@ -129,7 +134,10 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
     view! {
         <li data-testid="source" data-status=move || status.get().0 class:beside=is_secondary>
             <details class="chip-card" name="given-card">
-                <summary><i class=move || format!("dot {}", status.get().1) aria-hidden="true"></i><bdi>{move || name.get()}</bdi>{status_suffix}</summary>
+                <summary>
+                    <i class=move || format!("dot {}", status.get().1) aria-hidden="true"></i>
+                    <bdi>{move || name.get()}</bdi>{status_suffix}
+                </summary>
                 <div class="card">
                     <p class=move || format!("note {}", status.get().1) data-testid="source-status">{move || status.get().2}</p>
                     <p class="note">{move || session.with_source(id, source_summary)}</p>
@@ -146,12 +154,17 @@ fn ProcessChip(id: u32, is_secondary: bool) -> impl IntoView {
                             aria-pressed=move || (session.selected.get() == Some(id)).to_string()
                             on:click=move |_| session.selected.set(Some(id))>"Show its ring"</button>
                         <Show when=move || is_paused.with(Option::is_some)>
-                            <button type="button" class="chip" data-testid="source-pause" aria-label=move || format!("{} {}", toggle_label(), name.get())
-                                on:click=move |_| session.set_paused(id, is_paused.get_untracked() != Some(true))>{toggle_label}</button>
-                            <button type="button" class="chip" data-testid="source-refresh" aria-label=move || format!("Refresh {} now", name.get())
+                            <button type="button" class="chip" data-testid="source-pause"
+                                aria-label=move || format!("{} {}", toggle_label(), name.get())
+                                on:click=move |_| session.set_paused(id, is_paused.get_untracked() != Some(true))>
+                                {toggle_label}
+                            </button>
+                            <button type="button" class="chip" data-testid="source-refresh"
+                                aria-label=move || format!("Refresh {} now", name.get())
                                 on:click=move |_| session.refresh(id)>"Refresh now"</button>
                         </Show>
-                        <button type="button" class="chip" data-testid="source-remove" aria-label=move || format!("Remove {}", name.get())
+                        <button type="button" class="chip" data-testid="source-remove"
+                            aria-label=move || format!("Remove {}", name.get())
                             on:click=move |_| session.remove(id)>"Remove"</button>
                     </div>
                 </div>
@@ -222,7 +235,9 @@ fn FileChip(id: u32) -> impl IntoView {
                     {is_example.then(|| view! { <span class="tag">"Example"</span> })}
                 </summary>
                 <div class="card">
-                    {move || problem.get().map(|problem| view! { <p class="note bad" data-testid="input-problem">{format!("✕ {problem}")}</p> })}
+                    {move || problem.get().map(|problem| view! {
+                        <p class="note bad" data-testid="input-problem">{format!("✕ {problem}")}</p>
+                    })}
                     <div class="row">
                         <select aria-label=format!("Type of {name}") data-testid="input-kind" on:change=move |event| {
                             if let Some(kind) = InputKind::from_key(&event_target_value(&event)) {

@@ -114,7 +114,8 @@ impl ClusterSession {
             return false;
         };
         if self.has_user_input() {
-            let message = "This link opens an example, and examples aren’t mixed with your own data. Press Start over, then open it again.";
+            let message = "This link opens an example, and examples aren’t mixed with your own data. \
+                           Press Start over, then open it again.";
             self.problem.set(Some(message.to_owned()));
             return false;
         }

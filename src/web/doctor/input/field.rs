@@ -34,7 +34,7 @@ pub(crate) fn element() -> Option<HtmlTextAreaElement> {
 pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let node = NodeRef::<Textarea>::new();
-    let [name, tenant, user, secret, fetch_extra] = std::array::from_fn(|_| NodeRef::<Input>::new());
+    let options = AddressOptions::default();
     let error = RwSignal::new(None::<String>);
     node.on_load(move |field| {
         // No autofocus on a phone, where the keyboard would cover the page, or for a link to an example,
@@ -46,22 +46,11 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
             });
         }
     });
-    let value = |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
-    let start_polling = move |address: &str| -> Result<(), String> {
-        let address = address::complete(address).map_err(|reason| reason.to_string())?;
-        let headers = build_headers(&value(tenant), &value(user), &value(secret))?;
-        let with_extra_pages = fetch_extra.get_untracked().is_some_and(|node| node.checked());
-        session.watch_user_source(value(name).trim(), &address, headers, with_extra_pages);
-        if let Some(name) = name.get_untracked() {
-            name.set_value("");
-        }
-        Ok(())
-    };
     let submit = move || {
         let Some(field) = node.get_untracked() else { return };
         let text = field.value();
         let result = if address::looks_like_address(&text) {
-            start_polling(&text)
+            options.start_polling(session, &text)
         } else {
             session.add_text(&text);
             Ok(())
@@ -71,7 +60,6 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         }
         error.set(result.err());
     };
-    let is_compact = move || has_inputs.get() || session.show_connect.get();
     // After a click on "Connect to a real ring", the user types an address next.
     Effect::new(move |previous: Option<bool>| {
         let is_connecting = session.show_connect.get();
@@ -80,6 +68,70 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         }
         is_connecting
     });
+    view! {
+        <form class="cluster-field" on:submit=move |event: SubmitEvent| {
+            event.prevent_default();
+            submit();
+        }>
+            <Show when=move || !has_inputs.get()><Introduction /></Show>
+            <PasteRow node has_inputs error submit />
+            <p class="error" id="given-error" role="alert">{move || error.get().or_else(|| session.problem.get())}</p>
+            <div class="row">
+                <FilePicker />
+                <AddressOptionsPanel options />
+                <Show when=move || !has_inputs.get()><ModeLink /></Show>
+            </div>
+            <Show when=move || !has_inputs.get()><FirstSteps /></Show>
+            <Show when=move || !has_inputs.get() || session.has_only_examples()><Examples has_inputs /></Show>
+            <Show when=move || !has_inputs.get()>
+                <p class="note" id="promise">
+                    "Nothing that you paste or drop leaves your browser. The page only sends GET requests, and only to \
+                     addresses that you enter."
+                </p>
+            </Show>
+        </form>
+    }
+}
+
+#[component]
+fn Introduction() -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    let heading = move || {
+        if session.show_connect.get() {
+            view! {
+                <h1>"Connect to a real ring"</h1>
+                <p class="lead">
+                    "Enter the address of a Loki process. This page asks it for its ring every few seconds, and shows what \
+                     changes."
+                </p>
+            }
+            .into_any()
+        } else {
+            view! {
+                <h1>"Is my cluster healthy?"</h1>
+                <p class="lead">"Paste a log, a configuration or a ring page, or drop files anywhere on this page."</p>
+            }
+            .into_any()
+        }
+    };
+    view! {
+        {heading}
+        <Show when=move || session.settings.with(|settings| *settings != RingSettings::default())>
+            <p class="note" id="no-ring">"This link has settings for a ring, but not the ring itself. Paste the ring again."</p>
+        </Show>
+    }
+}
+
+/// The text area and its submit button.
+#[component]
+fn PasteRow(
+    node: NodeRef<Textarea>,
+    has_inputs: Memo<bool>,
+    error: RwSignal<Option<String>>,
+    submit: impl Fn() + Send + 'static,
+) -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    let is_compact = move || has_inputs.get() || session.show_connect.get();
     let on_key = move |event: KeyboardEvent| {
         let is_address =
             || node.get_untracked().is_some_and(|field| address::looks_like_address(&field.value()));
@@ -88,6 +140,31 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
             submit();
         }
     };
+    view! {
+        <div class="row">
+            <textarea id=FIELD_ID rows=move || if is_compact() { "1" } else { "5" } spellcheck="false"
+                autocomplete="off" node_ref=node
+                aria-label="A log, a configuration, a ring page or an address" aria-describedby="given-error"
+                aria-invalid=move || error.with(Option::is_some).to_string() on:keydown=on_key
+                placeholder=move || match (has_inputs.get(), session.show_connect.get()) {
+                    (true, _) => "Paste the next output…",
+                    (false, true) => "localhost:3100",
+                    (false, false) => "level=error … msg=\"failed to fast-join the memberlist cluster at startup\" …",
+                }></textarea>
+            <button type="submit" id="take" class:primary=move || !has_inputs.get()>
+                {move || match (has_inputs.get(), session.show_connect.get()) {
+                    (true, _) => "Add",
+                    (false, true) => "Connect",
+                    (false, false) => "Check it",
+                }}
+            </button>
+        </div>
+    }
+}
+
+#[component]
+fn FilePicker() -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
     let on_files = move |event: Event| {
         let Some(input) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok()) else {
             return;
@@ -99,99 +176,98 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         input.set_value("");
     };
     view! {
-            <form class="cluster-field" on:submit=move |event: SubmitEvent| {
-                event.prevent_default();
-                submit();
-            }>
-                <Show when=move || !has_inputs.get()>
-                    {move || if session.show_connect.get() {
-    view! {
-                            <h1>"Connect to a real ring"</h1>
-                            <p class="lead">"Enter the address of a Loki process. This page asks it for its ring every few seconds, and shows what \
-                                changes."</p>
-                        }.into_any()
-    } else {
-    view! {
-                            <h1>"Is my cluster healthy?"</h1>
-                            <p class="lead">"Paste a log, a configuration or a ring page, or drop files anywhere on this page."</p>
-                        }.into_any()
-    }}
-                    <Show when=move || session.settings.with(|settings| *settings != RingSettings::default())>
-                        <p class="note" id="no-ring">"This link has settings for a ring, but not the ring itself. Paste the ring again."</p>
-                    </Show>
-                </Show>
-                <div class="row">
-                    <textarea id=FIELD_ID rows=move || if is_compact() { "1" } else { "5" } spellcheck="false" autocomplete="off" node_ref=node
-                        aria-label="A log, a configuration, a ring page or an address" aria-describedby="given-error"
-                        aria-invalid=move || error.with(Option::is_some).to_string() on:keydown=on_key
-                        placeholder=move || match (has_inputs.get(), session.show_connect.get()) {
-                            (true, _) => "Paste the next output…",
-                            (false, true) => "localhost:3100",
-                            (false, false) => "level=error … msg=\"failed to fast-join the memberlist cluster at startup\" …",
-                        }></textarea>
-                    <button type="submit" id="take" class:primary=move || !has_inputs.get()>
-                        {move || match (has_inputs.get(), session.show_connect.get()) {
-                            (true, _) => "Add",
-                            (false, true) => "Connect",
-                            (false, false) => "Check it",
-                        }}
-                    </button>
-                </div>
-                <p class="error" id="given-error" role="alert">{move || error.get().or_else(|| session.problem.get())}</p>
-                <div class="row">
-                    <label class="button" for="given-files">"Choose files…"</label>
-                    <input id="given-files" class="unseen" type="file" multiple on:change=on_files />
-                    <details id="given-options">
-                        <summary>"Options"</summary>
-                        <div class="card">
-                            <p class="note">"For an address that you enter:"</p>
-                            <TextInput id="live-name" title="Name" kind="text" node=name />
-                            <TextInput id="live-tenant" title="Tenant (X-Scope-OrgID); ring pages need none" kind="text" node=tenant />
-                            <TextInput id="live-user" title="User; leave it empty to send a token" kind="text" node=user />
-                            <TextInput id="live-secret" title="Password or token" kind="password" node=secret />
-                            <p class="note">"These stay in this page’s memory. Links and recordings never have them."</p>
-                            <label class="check" for="live-others">
-                                <input id="live-others" type="checkbox" node_ref=fetch_extra />
-                                "Also fetch /memberlist, /metrics and /partition-ring"
-                            </label>
-                            <IntervalSelect />
-                            <p class="note">
-                                "If the browser can’t read the address, drag "
-                                <a class="button chip" id="bookmarklet" href=BOOKMARKLET on:click=|event| event.prevent_default()>"Copy ring for Ringside"</a>
-                                " to your bookmarks. Click it on any page that Loki serves: it copies "
-                                <code>"/ring"</code>" and "<code>"/memberlist"</code>" of that process, to paste here."
-                            </p>
-                        </div>
-                    </details>
-                    <Show when=move || !has_inputs.get()>
-                        {move || if session.show_connect.get() {
-    view! { <a class="button quiet" href="#/cluster">"Paste something instead"</a> }.into_any()
-    } else {
-    view! { <a class="button quiet" id="connect" href="#/cluster?connect=1">"Connect to a real ring"</a> }
-                                .into_any()
-    }}
-                    </Show>
-                </div>
-                <Show when=move || !has_inputs.get()>
-                    {move || if session.show_connect.get() {
-    view! { <HowToConnect /> }.into_any()
-    } else {
-    view! {
-                            <section id="ask-all">
-                                <h2>"In Kubernetes, start with the rings of all pods"</h2>
-                                <p class="note">"Run this, and paste what it prints:"</p>
-                                {fetch_all_rings_step().command.map(|command| view! { <CommandBlock command /> })}
-                            </section>
-                        }.into_any()
-    }}
-                </Show>
-                <Show when=move || !has_inputs.get() || session.has_only_examples()><Examples has_inputs /></Show>
-                <Show when=move || !has_inputs.get()>
-                    <p class="note" id="promise">"Nothing that you paste or drop leaves your browser. The page only sends GET requests, and only to \
-                        addresses that you enter."</p>
-                </Show>
-            </form>
+        <label class="button" for="given-files">"Choose files…"</label>
+        <input id="given-files" class="unseen" type="file" multiple on:change=on_files />
+    }
+}
+
+/// Switches between pasting and connecting.
+#[component]
+fn ModeLink() -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    move || {
+        if session.show_connect.get() {
+            view! { <a class="button quiet" href="#/cluster">"Paste something instead"</a> }.into_any()
+        } else {
+            view! { <a class="button quiet" id="connect" href="#/cluster?connect=1">"Connect to a real ring"</a> }
+                .into_any()
         }
+    }
+}
+
+/// How to get a first input.
+#[component]
+fn FirstSteps() -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    move || {
+        if session.show_connect.get() {
+            view! { <HowToConnect /> }.into_any()
+        } else {
+            view! {
+                <section id="ask-all">
+                    <h2>"In Kubernetes, start with the rings of all pods"</h2>
+                    <p class="note">"Run this, and paste what it prints:"</p>
+                    {fetch_all_rings_step().command.map(|command| view! { <CommandBlock command /> })}
+                </section>
+            }
+            .into_any()
+        }
+    }
+}
+
+/// The fields that only apply to an address.
+#[derive(Clone, Copy, Default)]
+struct AddressOptions {
+    name: NodeRef<Input>,
+    tenant: NodeRef<Input>,
+    user: NodeRef<Input>,
+    secret: NodeRef<Input>,
+    fetch_extra: NodeRef<Input>,
+}
+
+impl AddressOptions {
+    fn start_polling(self, session: ClusterSession, address: &str) -> Result<(), String> {
+        let value = |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
+        let address = address::complete(address).map_err(|reason| reason.to_string())?;
+        let headers = build_headers(&value(self.tenant), &value(self.user), &value(self.secret))?;
+        let with_extra_pages = self.fetch_extra.get_untracked().is_some_and(|node| node.checked());
+        session.watch_user_source(value(self.name).trim(), &address, headers, with_extra_pages);
+        if let Some(name) = self.name.get_untracked() {
+            name.set_value("");
+        }
+        Ok(())
+    }
+}
+
+#[component]
+fn AddressOptionsPanel(options: AddressOptions) -> impl IntoView {
+    let AddressOptions { name, tenant, user, secret, fetch_extra } = options;
+    view! {
+        <details id="given-options">
+            <summary>"Options"</summary>
+            <div class="card">
+                <p class="note">"For an address that you enter:"</p>
+                <TextInput id="live-name" title="Name" kind="text" node=name />
+                <TextInput id="live-tenant" title="Tenant (X-Scope-OrgID); ring pages need none" kind="text" node=tenant />
+                <TextInput id="live-user" title="User; leave it empty to send a token" kind="text" node=user />
+                <TextInput id="live-secret" title="Password or token" kind="password" node=secret />
+                <p class="note">"These stay in this page’s memory. Links and recordings never have them."</p>
+                <label class="check" for="live-others">
+                    <input id="live-others" type="checkbox" node_ref=fetch_extra />
+                    "Also fetch /memberlist, /metrics and /partition-ring"
+                </label>
+                <IntervalSelect />
+                <p class="note">
+                    "If the browser can’t read the address, drag "
+                    <a class="button chip" id="bookmarklet" href=BOOKMARKLET on:click=|event| event.prevent_default()>
+                        "Copy ring for Ringside"
+                    </a>
+                    " to your bookmarks. Click it on any page that Loki serves: it copies "
+                    <code>"/ring"</code>" and "<code>"/memberlist"</code>" of that process, to paste here."
+                </p>
+            </div>
+        </details>
+    }
 }
 
 #[component]
@@ -245,10 +321,14 @@ fn IntervalSelect() -> impl IntoView {
                 }
             }>
                 {POLL_INTERVALS_SECS.map(|seconds| view! {
-                    <option value=seconds.to_string() selected=move || current_secs() == seconds>{duration::format(Duration::from_secs(seconds))}</option>
+                    <option value=seconds.to_string() selected=move || current_secs() == seconds>
+                        {duration::format(Duration::from_secs(seconds))}
+                    </option>
                 })}
                 {move || (!POLL_INTERVALS_SECS.contains(&current_secs())).then(|| view! {
-                    <option value=current_secs().to_string() selected=true>{duration::format(Duration::from_secs(current_secs()))}</option>
+                    <option value=current_secs().to_string() selected=true>
+                        {duration::format(Duration::from_secs(current_secs()))}
+                    </option>
                 })}
             </select>
         </div>

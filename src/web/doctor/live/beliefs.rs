@@ -59,8 +59,10 @@ pub(crate) fn Beliefs() -> impl IntoView {
     view! {
         <figure class="copies-figure beliefs">
             <div class="canvas-box">
-                <canvas class="live-canvas" data-testid="canvas-beliefs" tabindex="0" role="img" aria-label=move || summary.get() node_ref=drawing.node
-                    on:pointerdown=move |event| hover(Some(pointer_position(&event))) on:pointermove=move |event| hover(Some(pointer_position(&event)))
+                <canvas class="live-canvas" data-testid="canvas-beliefs" tabindex="0" role="img"
+                    aria-label=move || summary.get() node_ref=drawing.node
+                    on:pointerdown=move |event| hover(Some(pointer_position(&event)))
+                    on:pointermove=move |event| hover(Some(pointer_position(&event)))
                     on:pointerleave=move |_| hover(None)></canvas>
             </div>
             <HoverReadout text hint=HINT />

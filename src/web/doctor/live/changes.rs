@@ -47,7 +47,8 @@ pub(crate) fn Changes() -> impl IntoView {
                 <h2 id="changes-title">"Changes"</h2>
                 <span class="note" id="changes-count">{count_text}</span>
                 <label class="unseen" for="changes-filter">"Filter changes"</label>
-                <input id="changes-filter" type="search" autocomplete="off" spellcheck="false" placeholder="Filter: name, UNHEALTHY…"
+                <input id="changes-filter" type="search" autocomplete="off" spellcheck="false"
+                    placeholder="Filter: name, UNHEALTHY…"
                     on:input=move |event| filter.set(event_target_value(&event)) />
             </div>
             <Show when=move || matches.with(|(rows, ..)| !rows.is_empty())

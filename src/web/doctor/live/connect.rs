@@ -33,8 +33,8 @@ pub(crate) fn HowToConnect() -> impl IntoView {
     let first = options.next().map(|ProxySnippet { text, note, .. }| {
         view! {
             <h2>"Let this page read your ring"</h2>
-            <p class="note">"Loki doesn’t let other sites read its pages. These commands open the ring pages of one pod, and only to \
-                this page. Then enter the address that the last one prints."</p>
+            <p class="note">"Loki doesn’t let other sites read its pages. These commands open the ring pages of one pod, \
+                and only to this page. Then enter the address that the last one prints."</p>
             <CommandBlock command=text />
             <p class="note">{note}</p>
         }

@@ -52,7 +52,9 @@ pub(crate) fn Disagreements() -> impl IntoView {
                     <p>"Compared with the newest copy:"</p>
                     <ul class="copies">
                         {rows.into_iter().map(|(id, pods, description)| view! {
-                            <li data-testid="disagreement"><strong><bdi>{pods}</bdi></strong>" on "<strong><bdi>{id}</bdi></strong>": "{description}</li>
+                            <li data-testid="disagreement">
+                                <strong><bdi>{pods}</bdi></strong>" on "<strong><bdi>{id}</bdi></strong>": "{description}
+                            </li>
                         }).collect_view()}
                     </ul>
                     {(count > MAX_SHOWN).then(|| view! { <p class="note">{format!("and {} more", count - MAX_SHOWN)}</p> })}

@@ -38,7 +38,8 @@ pub(crate) fn SourceFailures() -> impl IntoView {
             <CollapsibleSection id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
                 <div class="failures" role="alert" id="failures">
                     // Keyed by content, so that an unchanged panel stays open.
-                    <For each=move || failing.get() key=|source| (source.0, source.3.summary()) children=|failing| view! { <FailurePanel failing /> } />
+                    <For each=move || failing.get() key=|source| (source.0, source.3.summary())
+                        children=|failing| view! { <FailurePanel failing /> } />
                 </div>
             </CollapsibleSection>
         </Show>
@@ -61,7 +62,9 @@ fn FailurePanel(failing: FailingSource) -> impl IntoView {
             {failure.needs_path_help().then(|| view! { <RingPathList /> })}
             {failure.needs_cors_help().then(|| view! { <CorsWorkarounds request=request.clone() /> })}
             <div class="row">
-                <button type="button" class="chip" data-testid="failure-again" on:click=move |_| session.refresh(id)>"Ask again"</button>
+                <button type="button" class="chip" data-testid="failure-again" on:click=move |_| session.refresh(id)>
+                    "Ask again"
+                </button>
             </div>
         </section>
     }

@@ -48,7 +48,7 @@ pub(crate) fn HistoryControls() -> impl IntoView {
     let open_in_simulator = move |_| match session
         .with_ring_untracked(|ring_view| scenario_from_ring(ring_view.ring(), ring_view.now))
     {
-        Some(Ok(handover)) => pending.leave(handover),
+        Some(Ok(handover)) => pending.open_in_simulator(handover),
         Some(Err(error)) => problem.set(Some(error.to_string())),
         None => {}
     };
@@ -69,7 +69,8 @@ pub(crate) fn HistoryControls() -> impl IntoView {
                 <div class="row">
                     <button type="button" id="live-back" aria-label="Previous response" disabled=move || current_index() == 0
                         on:click=move |_| go_to_frame(current_index().saturating_sub(1))>"‹"</button>
-                    <input id="live-time" type="range" min="0" max=move || last_index().to_string() prop:value=move || current_index().to_string()
+                    <input id="live-time" type="range" min="0" max=move || last_index().to_string()
+                        prop:value=move || current_index().to_string()
                         aria-label="Time" aria-valuetext=position_text
                         on:input=move |event| {
                             if let Ok(index) = event_target_value(&event).parse() {
@@ -78,7 +79,9 @@ pub(crate) fn HistoryControls() -> impl IntoView {
                         } />
                     <button type="button" id="live-forward" aria-label="Next response" disabled=is_latest
                         on:click=move |_| go_to_frame(current_index() + 1)>"›"</button>
-                    <button type="button" id="live-now" disabled=is_latest on:click=move |_| session.cursor.set(None)>"Now"</button>
+                    <button type="button" id="live-now" disabled=is_latest on:click=move |_| session.cursor.set(None)>
+                        "Now"
+                    </button>
                 </div>
                 <p class="note" id="live-when">{position_text}</p>
                 <div class="row">

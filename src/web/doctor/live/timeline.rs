@@ -74,24 +74,7 @@ pub(crate) fn Timeline() -> impl IntoView {
         false
     });
     let (text, summary) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
-    Effect::new(move || {
-        let Some((start, end)) = session.extent() else { return };
-        let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected.get());
-        let source_index =
-            session.tracked.with(|sources| sources.iter().position(|watched| Some(watched.id) == selected));
-        drawing.with(|state| {
-            state.start = Some(start);
-            (state.snapshot, state.history) = session
-                .with_sources(|sources| observed::timeline(sources, source_index.unwrap_or_default(), at));
-            summary.set(format!(
-                "Timeline of {} instances with {} changes. The list of changes below has the same data.",
-                state.history.lanes.len(),
-                state.history.milestones.len()
-            ));
-            text.set(state.describe());
-        });
-        drawing.repaint();
-    });
+    show_history(session, drawing, text, summary);
     let hover = move |at: Option<Point>| {
         drawing.with(|state| {
             state.hover = at.and_then(|at| state.picture.hit_test(at, HIT_TOLERANCE));
@@ -145,11 +128,40 @@ pub(crate) fn Timeline() -> impl IntoView {
     view! {
         <figure class="copies-figure timeline">
             <div class="canvas-box">
-                <canvas class="live-canvas" data-testid="canvas-timeline" tabindex="0" role="img" aria-label=move || summary.get() node_ref=drawing.node
-                    on:pointerdown=on_pointer_down on:pointermove=on_pointer_move on:pointerup=on_release on:pointercancel=on_release
+                <canvas class="live-canvas" data-testid="canvas-timeline" tabindex="0" role="img"
+                    aria-label=move || summary.get() node_ref=drawing.node
+                    on:pointerdown=on_pointer_down on:pointermove=on_pointer_move on:pointerup=on_release
+                    on:pointercancel=on_release
                     on:pointerleave=move |_| hover(None) on:wheel=on_wheel on:dblclick=move |_| set_window(&|_| None)></canvas>
             </div>
             <HoverReadout text hint="Drag to go back in time, scroll to zoom, double-click to show everything." />
         </figure>
     }
+}
+
+/// Keeps the diagram, its readout and its summary up to date with the polled history.
+fn show_history(
+    session: ClusterSession,
+    drawing: CanvasHandle<TimelineState>,
+    text: RwSignal<String>,
+    summary: RwSignal<String>,
+) {
+    Effect::new(move || {
+        let Some((start, end)) = session.extent() else { return };
+        let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected.get());
+        let source_index =
+            session.tracked.with(|sources| sources.iter().position(|watched| Some(watched.id) == selected));
+        drawing.with(|state| {
+            state.start = Some(start);
+            (state.snapshot, state.history) = session
+                .with_sources(|sources| observed::timeline(sources, source_index.unwrap_or_default(), at));
+            summary.set(format!(
+                "Timeline of {} instances with {} changes. The list of changes below has the same data.",
+                state.history.lanes.len(),
+                state.history.milestones.len()
+            ));
+            text.set(state.describe());
+        });
+        drawing.repaint();
+    });
 }

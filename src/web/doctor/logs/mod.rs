@@ -116,18 +116,26 @@ fn incident_body(incident: &Incident, is_first: bool, has_ring: bool) -> impl In
     view! { <p class="note">"The ring pages that you gave answer that: see the top of this page."</p> }.into_any()
     } else {
     view! {
-                    {is_urgent.then(|| unless_in_summary(&incident.check, repeats_part(IncidentSection::Check), |check| labelled_text("Check", check)))}
-                    {is_urgent.then(|| unless_in_summary(&incident.advice(), repeats_part(IncidentSection::Fix), |fix| labelled_text("Do", fix)))}
+                    {is_urgent.then(|| unless_in_summary(&incident.check, repeats_part(IncidentSection::Check), |check| {
+                        labelled_text("Check", check)
+                    }))}
+                    {is_urgent.then(|| unless_in_summary(&incident.advice(), repeats_part(IncidentSection::Fix), |fix| {
+                        labelled_text("Do", fix)
+                    }))}
                 }.into_any()
     }}
             {peer_list(incident)}
             {line_counts(None, incident.reasons.clone(), |lines| format!("Reason given: {lines}"))}
             {line_counts(None, incident.symptoms.clone(), |lines| format!("Caused by this: {lines}"))}
             {(!evidence.is_empty()).then(|| view! {
-                <ul class="evidence" aria-label="Lines">{expandable_list(evidence, INITIAL_EVIDENCE_LINES, "lines", evidence_row)}</ul>
+                <ul class="evidence" aria-label="Lines">
+                    {expandable_list(evidence, INITIAL_EVIDENCE_LINES, "lines", evidence_row)}
+                </ul>
             })}
             {(!links.is_empty()).then(|| view! {
-                <ul class="doctor-links" aria-label="Threads">{expandable_list(links, INITIAL_LINKS, "links", |link| view! { <li>{external_link(link)}</li> })}</ul>
+                <ul class="doctor-links" aria-label="Threads">
+                    {expandable_list(links, INITIAL_LINKS, "links", |link| view! { <li>{external_link(link)}</li> })}
+                </ul>
             })}
             {incident.versions.clone().map(|versions| view! { <p class="soft">{versions}</p> })}
             {incident.scenario.as_deref().map(scenario_link)}
@@ -153,7 +161,10 @@ fn peer_list(incident: &Incident) -> Option<impl IntoView + use<>> {
             <p class="told"><strong>"About: "</strong></p>
             <ul class="doctor-peers">
                 {expandable_list(peers, INITIAL_PEERS, "names", |peer| view! {
-                    <li><bdi class="mono">{peer.name.clone()}</bdi>" "<span class="soft">{format!("{}×", text::format_count(peer.count))}</span></li>
+                    <li>
+                        <bdi class="mono">{peer.name.clone()}</bdi>" "
+                        <span class="soft">{format!("{}×", text::format_count(peer.count))}</span>
+                    </li>
                 })}
             </ul>
         }
@@ -173,7 +184,12 @@ fn line_counts(
                 <summary>{title(lines)}</summary>
                 <ul>
                     {kinds.into_iter().map(|kind| view! {
-                        <li>{kind.title}" "<span class="soft">{format!("{}×, ", text::format_count(kind.count))}<span class="mono">{kind.id}</span></span></li>
+                        <li>
+                            {kind.title}" "
+                            <span class="soft">
+                                {format!("{}×, ", text::format_count(kind.count))}<span class="mono">{kind.id}</span>
+                            </span>
+                        </li>
                     }).collect_view()}
                 </ul>
             </details>
@@ -197,11 +213,16 @@ fn UnknownLines(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
     view! {
         <section class="panel" aria-labelledby="unknown-title" id="unknown">
             <h2 id="unknown-title">"Unknown warnings and errors"</h2>
-            <p class="note">{format!("{} that Ringside doesn’t know. They don’t count for the verdict.", text::plural(count, "line"))}</p>
+            <p class="note">
+                {format!("{} that Ringside doesn’t know. They don’t count for the verdict.", text::plural(count, "line"))}
+            </p>
             <ul class="evidence">
                 {expandable_list(unknown, INITIAL_UNKNOWN_KINDS, "kinds", |line| view! {
                     <li data-testid="unknown">
-                        <span class="soft">{format!("{}× {}, ", text::format_count(line.count), line.level)}<bdi>{line.example.file.clone()}</bdi>{format!(":{}", line.example.line)}</span>
+                        <span class="soft">
+                            {format!("{}× {}, ", text::format_count(line.count), line.level)}
+                            <bdi>{line.example.file.clone()}</bdi>{format!(":{}", line.example.line)}
+                        </span>
                         <bdi class="mono">{line.text.clone()}</bdi>
                     </li>
                 })}

@@ -71,7 +71,9 @@ pub(crate) fn LogProgress() -> impl IntoView {
             <div class="doctor-progress" id="doctor-progress">
                 <progress max="1" prop:value=fraction aria-label="Logs read"></progress>
                 <span class="note">{progress_text}</span>
-                <button type="button" class="chip" id="doctor-cancel" on:click=move |_| session.stop_reading_logs()>"Cancel"</button>
+                <button type="button" class="chip" id="doctor-cancel" on:click=move |_| session.stop_reading_logs()>
+                    "Cancel"
+                </button>
             </div>
         })}
         {move || match session.log_state.get() {

@@ -185,7 +185,10 @@ pub(crate) fn RingFigure() -> impl IntoView {
             </div>
             <div class="zoom" role="group" aria-label="Zoom">
                 <button type="button" id="zoom-in" aria-label="Zoom in"
-                    title="Or click the ring, then scroll. Drag to move it, double-click to see all of it" on:click=move |_| canvas.zoom_by(2.0)>"+"</button>
+                    title="Or click the ring, then scroll. Drag to move it, double-click to see all of it"
+                    on:click=move |_| canvas.zoom_by(2.0)>
+                    "+"
+                </button>
                 <button type="button" id="zoom-out" aria-label="Zoom out" on:click=move |_| canvas.zoom_by(0.5)>"−"</button>
                 <button type="button" id="zoom-reset" title="Show the whole ring"
                     disabled=move || !zoomed.get() on:click=move |_| canvas.reset_zoom()>"Fit"</button>

@@ -42,7 +42,9 @@ pub(crate) fn TracePanel() -> impl IntoView {
                 write=|settings, on| settings.service_name = on
             />
             <div id="trace-result">
-                {move || trace().and_then(|trace| session.with_ring_untracked(|ring_view| trace_result(session, ring_view, &trace)))}
+                {move || trace().and_then(|trace| {
+                    session.with_ring_untracked(|ring_view| trace_result(session, ring_view, &trace))
+                })}
             </div>
         </section>
     }
@@ -72,12 +74,18 @@ fn trace_result(
             <dt>"Hashed as"</dt>
             <dd class="mono" id="trace-canonical">{trace.canonical.clone()}</dd>
             <dt>"Key"</dt>
-            <dd class="mono"><span id="trace-key">{trace.key}</span>" "<span class="soft" id="trace-key-hex">{text::format_hex(trace.key)}</span></dd>
+            <dd class="mono">
+                <span id="trace-key">{trace.key}</span>" "
+                <span class="soft" id="trace-key-hex">{text::format_hex(trace.key)}</span>
+            </dd>
         </dl>
         <ol class="replicas" id="trace-replicas" aria-label="Replicas">
-            {trace.write.candidates.iter().zip(1..).map(|(candidate, number)| replica_view(ring_view, candidate, number)).collect_view()}
+            {trace.write.candidates.iter().zip(1..)
+                .map(|(candidate, number)| replica_view(ring_view, candidate, number))
+                .collect_view()}
         </ol>
-        <VerdictLine id="trace-write" title="Push" outcome=trace.write.outcome.clone() arithmetic=trace.write.arithmetic.clone() />
+        <VerdictLine id="trace-write" title="Push" outcome=trace.write.outcome.clone()
+            arithmetic=trace.write.arithmetic.clone() />
         <VerdictLine id="trace-read" title="Query" outcome=trace.read.outcome.clone() arithmetic=trace.read.arithmetic.clone() />
         <h3 class="label">"The walk clockwise from the key"</h3>
         <div id="trace-steps">
@@ -89,7 +97,9 @@ fn trace_result(
                 </details>
             })}
         </div>
-        {(omitted > 0).then(|| view! { <p class="note">{format!("… and {} more tokens.", text::format_count(omitted as u64))}</p> })}
+        {(omitted > 0).then(|| view! {
+            <p class="note">{format!("… and {} more tokens.", text::format_count(omitted as u64))}</p>
+        })}
     }
 }
 
@@ -133,7 +143,12 @@ fn ZoneAwarenessHint() -> impl IntoView {
     view! {
         <Show when=move || { zone_count.get() > 1 }>
             <div class="strip" id="zones-strip">
-                <p>{move || format!("This ring has {} zones, but zone awareness is off in the settings below.", zone_count.get())}</p>
+                <p>
+                    {move || format!(
+                        "This ring has {} zones, but zone awareness is off in the settings below.",
+                        zone_count.get(),
+                    )}
+                </p>
                 <button type="button" id="turn-on-zones"
                     on:click=move |_| session.settings.update(|settings| settings.zone_awareness = true)>"Turn on"</button>
             </div>

@@ -119,7 +119,7 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
                     {list("Assumed, as the configuration doesn’t say", assumed)}
                     {list("Left out, as the simulator doesn’t model it", left_out)}
                     <div><button type="button" data-testid="run-it" on:click=move |_| {
-                        pending.leave(ScenarioAt { scenario: scenario.clone(), at: Instant::START });
+                        pending.open_in_simulator(ScenarioAt { scenario: scenario.clone(), at: Instant::START });
                     }>"Run it in the simulator"</button></div>
                 </div>
             }
@@ -158,7 +158,8 @@ fn EffectiveValues(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
             <summary>{format!("Effective values: {non_default} set or derived, {total} in total")}</summary>
             <div class="row">
                 <label for=select_id.clone()>"Show"</label>
-                <select id=select_id data-testid="values-filter" on:change=move |event| show_all.set(event_target_value(&event) == "all")>
+                <select id=select_id data-testid="values-filter"
+                    on:change=move |event| show_all.set(event_target_value(&event) == "all")>
                     <option value="told">"set or derived"</option>
                     <option value="all">"all"</option>
                 </select>

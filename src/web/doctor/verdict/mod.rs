@@ -21,7 +21,7 @@ use crate::base::time::WallTime;
 use crate::doctor::case::report::{InputsReport, Urgency, render_markdown};
 use crate::doctor::rings::{Finding, NextStep, Verdict};
 use crate::web::browser;
-use crate::web::text::unbroken;
+use crate::web::text::prose_nowrap;
 
 const fn verdict_class(verdict: Verdict) -> &'static str {
     match verdict {
@@ -49,9 +49,14 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
             <section class="answer" aria-labelledby="verdict-headline" id="verdict">
                 <div class="row wrap">
                     {move || verdict.get().map(|verdict| view! {
-                        <p class=format!("verdict-chip {}", verdict_class(verdict)) id="verdict-word" data-verdict=verdict.key()>{verdict.title()}</p>
+                        <p class=format!("verdict-chip {}", verdict_class(verdict)) id="verdict-word"
+                            data-verdict=verdict.key()>
+                            {verdict.title()}
+                        </p>
                     })}
-                    {move || session.has_only_examples().then(|| view! { <p id="source" class="sample">"Example, not your cluster"</p> })}
+                    {move || session.has_only_examples().then(|| view! {
+                        <p id="source" class="sample">"Example, not your cluster"</p>
+                    })}
                 </div>
                 {move || if has_diagnosis.get() {
     view! { <VerdictDetails /> }.into_any()
@@ -86,9 +91,11 @@ fn VerdictDetails() -> impl IntoView {
     });
     view! {
         <h1 id="verdict-headline" data-key=move || key.get().flatten()>{move || headline.get().map(|(gist, consequence)| {
-            view! { {unbroken(&gist)}<span class="follows">{prose(&consequence)}</span> }
+            view! { {prose_nowrap(&gist)}<span class="follows">{prose(&consequence)}</span> }
         })}</h1>
-        {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! { <p class="mono" id="verdict-quote">{quote}</p> })}
+        {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
+            <p class="mono" id="verdict-quote">{quote}</p>
+        })}
         <SinceLine />
         {move || step.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> })}
     }
@@ -234,7 +241,10 @@ pub(super) fn ReportButtons() -> impl IntoView {
     let is_disabled = move || !has_diagnosis.get();
     view! {
         <div class="row wrap">
-            <button type="button" class="chip" id="copy-report" title="Markdown, for a ticket" disabled=is_disabled on:click=copy>"Copy report"</button>
+            <button type="button" class="chip" id="copy-report" title="Markdown, for a ticket" disabled=is_disabled
+                on:click=copy>
+                "Copy report"
+            </button>
             <button type="button" class="chip" id="save-report" disabled=is_disabled on:click=save>"Save as .md"</button>
         </div>
     }

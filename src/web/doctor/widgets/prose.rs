@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::doctor::finding::prose::{Passage, TextSpan, parse_sources, parse_spans, passages};
+use crate::base::markdown::{TextSpan, parse_spans};
+use crate::doctor::finding::prose::{Passage, parse_sources, passages};
 use crate::web::page::PageContext;
 
 /// Renders a sentence, with text between backticks as code.
@@ -89,7 +90,8 @@ where
             view! {
                 <li class="more"><button type="button" class="chip" data-testid="more"
                     on:click=move |_| visible_count.update(|visible| *visible += initial_count * 10)>
-                    {format!("Show {} more {noun}", rest.min(initial_count * 10))}{(rest > initial_count * 10).then(|| format!(" of {rest}"))}
+                    {format!("Show {} more {noun}", rest.min(initial_count * 10))}
+                    {(rest > initial_count * 10).then(|| format!(" of {rest}"))}
                 </button></li>
             }
         })}

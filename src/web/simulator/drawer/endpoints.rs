@@ -43,7 +43,6 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
         let fallback = session.observer.get().or(session.selection.get().node());
         pod.get().or(fallback).unwrap_or(0)
     });
-    let names = session.node_names();
     let paths = Memo::new(move |_| {
         let pod_index = target_pod.get();
         session.read(|state| endpoints::paths(state.simulator.simulation(), pod_index)).unwrap_or_default()
@@ -57,26 +56,7 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
         }
         options
     });
-    let last_refresh = StoredValue::new_local((f64::MIN, 0_u64));
-    let result = Memo::new(move |previous: Option<&((u32, String), Option<ResponseView>)>| {
-        let request = (target_pod.get(), path.get());
-        let edits = session.edits.get();
-        session.tick.track();
-        let now = browser::performance_now();
-        let (last_at, last_edits) = last_refresh.get_value();
-        if let Some(previous) = previous
-            && session.playing.get_untracked()
-            && previous.0 == request
-            && last_edits == edits
-            && now - last_at < REFRESH_MILLIS
-        {
-            return previous.clone();
-        }
-        last_refresh.set_value((now, edits));
-        let display = fetch_page(session, request.0, &request.1)
-            .map(|(response, text)| to_response_view(&response, text));
-        (request, display)
-    });
+    let result = throttled_response(session, target_pod, path);
     let field = move |field: fn(&ResponseView) -> String| {
         Memo::new(move |_| result.with(|(_, display)| display.as_ref().map_or_else(String::new, field)))
     };
@@ -96,19 +76,7 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
     view! {
         <div class="lab-pages" data-testid="pages">
             <div class="lab-bar">
-                <label>"node "
-                    <select data-testid="pages-pod" on:change=move |event| pod.set(event_target_value(&event).parse().ok())
-                        prop:value=move || pod.get().map_or(String::new(), |pod| pod.to_string())>
-                        <option value="">{move || names.with(|names| {
-                            let fallback = session.observer.get().or(session.selection.get().node()).unwrap_or(0);
-                            let name = names.get(fallback as usize).cloned().unwrap_or_default();
-                            format!("the selected node or observer ({name})")
-                        })}</option>
-                        {move || names.get().into_iter().zip(0_u32..).map(|(name, number)| view! {
-                            <option value=number.to_string() selected=move || pod.get() == Some(number)>{name}</option>
-                        }).collect_view()}
-                    </select>
-                </label>
+                <PodSelect pod />
                 <label>"GET "
                     <select data-testid="pages-path" class="mono" on:change=move |event| path.set(event_target_value(&event))
                         prop:value=move || path.get()>
@@ -123,14 +91,67 @@ pub(crate) fn PagesPanel(state: PagesState) -> impl IntoView {
                     {move || status.get()}
                 </p>
             </div>
-            <pre class="lab-page" tabindex="0" role="region" aria-label="Response" data-testid="pages-body">{move || text.get()}</pre>
+            <pre class="lab-page" tabindex="0" role="region" aria-label="Response" data-testid="pages-body">
+                {move || text.get()}
+            </pre>
             {move || full_len.get().map(|total| view! {
-                <p class="note">{format!("Showing the first {} kB of {} kB. Copy takes all of it.", MAX_SHOWN_BYTES / 1000, total / 1000)}</p>
+                <p class="note">
+                    {format!("Showing the first {} kB of {} kB. Copy takes all of it.", MAX_SHOWN_BYTES / 1000, total / 1000)}
+                </p>
             })}
             <p class="note">"Reading pages here does not affect the run. A real request to /ready would: it starts \
                              min_ready_duration."</p>
         </div>
     }
+}
+
+#[component]
+fn PodSelect(pod: RwSignal<Option<u32>>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let names = session.node_names();
+    view! {
+        <label>"node "
+            <select data-testid="pages-pod" on:change=move |event| pod.set(event_target_value(&event).parse().ok())
+                prop:value=move || pod.get().map_or(String::new(), |pod| pod.to_string())>
+                <option value="">{move || names.with(|names| {
+                    let fallback = session.observer.get().or(session.selection.get().node()).unwrap_or(0);
+                    let name = names.get(fallback as usize).cloned().unwrap_or_default();
+                    format!("the selected node or observer ({name})")
+                })}</option>
+                {move || names.get().into_iter().zip(0_u32..).map(|(name, number)| view! {
+                    <option value=number.to_string() selected=move || pod.get() == Some(number)>{name}</option>
+                }).collect_view()}
+            </select>
+        </label>
+    }
+}
+
+/// The request and its response. During playback, it is only repeated every `REFRESH_MILLIS`.
+fn throttled_response(
+    session: SimulatorSession,
+    target_pod: Memo<u32>,
+    path: RwSignal<String>,
+) -> Memo<((u32, String), Option<ResponseView>)> {
+    let last_refresh = StoredValue::new_local((f64::MIN, 0_u64));
+    Memo::new(move |previous: Option<&((u32, String), Option<ResponseView>)>| {
+        let request = (target_pod.get(), path.get());
+        let edits = session.edits.get();
+        session.tick.track();
+        let now = browser::performance_now();
+        let (last_at, last_edits) = last_refresh.get_value();
+        if let Some(previous) = previous
+            && session.playing.get_untracked()
+            && previous.0 == request
+            && last_edits == edits
+            && now - last_at < REFRESH_MILLIS
+        {
+            return previous.clone();
+        }
+        last_refresh.set_value((now, edits));
+        let display = fetch_page(session, request.0, &request.1)
+            .map(|(response, text)| to_response_view(&response, text));
+        (request, display)
+    })
 }
 
 /// Requests `path` from a pod. Returns the response and its formatted body.

@@ -24,7 +24,7 @@ use crate::simulator::view::inspect;
 use crate::simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
 use crate::simulator::view::snapshot::{SnapshotObserver, SnapshotRequest};
 use crate::web::browser;
-use crate::web::text::unbroken;
+use crate::web::text::prose_nowrap;
 
 /// Wall-clock time between updates during playback. Large clusters are updated less often.
 const REFRESH_MILLIS: f64 = 200.0;
@@ -101,7 +101,7 @@ pub(super) fn Inspector() -> impl IntoView {
             </div>
             {move || match (node.get(), is_unselected.get()) {
                 (Some(node), _) => view! { <NodeSummary node /> }.into_any(),
-                (None, true) => view! { <p class="lab-about">{move || unbroken(&description.get())}</p> }.into_any(),
+                (None, true) => view! { <p class="lab-about">{move || prose_nowrap(&description.get())}</p> }.into_any(),
                 (None, false) => view! { <MenuItems target=session.selection.get() done=Callback::new(|()| ()) /> }.into_any(),
             }}
             <EventList />

@@ -51,27 +51,7 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
             }
         }
     };
-    let on_key_down = move |event: KeyboardEvent| {
-        let event_target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-        let is_typing = event_target.is_some_and(|element| element.tag_name() == "INPUT");
-        if is_typing || event.ctrl_key() || event.meta_key() || event.alt_key() {
-            return;
-        }
-        let key = event.key();
-        match key.as_str() {
-            "ArrowDown" => move_focus(list, 1),
-            "ArrowUp" => move_focus(list, -1),
-            _ => {
-                let mut letters = key.chars();
-                let (Some(letter), None) = (letters.next(), letters.next()) else { return };
-                let index = items.with_untracked(|items| items.iter().position(|item| item.key == letter));
-                let Some(index) = index else { return };
-                run_item(index);
-            }
-        }
-        event.prevent_default();
-        event.stop_propagation();
-    };
+    let on_key_down = move |event: KeyboardEvent| handle_key(&event, list, items, run_item);
     let on_close = Callback::new(move |is_done: bool| {
         if let (Some(list), Some((index, _))) = (list.get_untracked(), open_question.get_untracked()) {
             focus_first(&list, &format!("[data-place='{index}']"));
@@ -90,7 +70,7 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
                         {indices.into_iter().map(|index| view! {
                             <li>
                                 <MenuButton items index hovered on_act=Callback::new(run_item) />
-                                {move || open_question.get().filter(|(question_index, _)| *question_index == index).map(|(_, question)| view! {
+                                {move || open_question.get().filter(|(asked, _)| *asked == index).map(|(_, question)| view! {
                                     <QuestionForm question on_close />
                                 })}
                             </li>
@@ -101,6 +81,34 @@ pub(crate) fn MenuItems(target: MenuTarget, done: Callback<()>) -> impl IntoView
             <p class="lab-menu-about" data-testid="menu-about">{move || items.with(|items| hint_text(items, hovered.get()))}</p>
         </div>
     }
+}
+
+/// Arrow keys move the focus, and an item’s letter runs it.
+fn handle_key(
+    event: &KeyboardEvent,
+    list: NodeRef<Div>,
+    items: Memo<Vec<MenuItem>>,
+    run_item: impl Fn(usize),
+) {
+    let event_target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+    let is_typing = event_target.is_some_and(|element| element.tag_name() == "INPUT");
+    if is_typing || event.ctrl_key() || event.meta_key() || event.alt_key() {
+        return;
+    }
+    let key = event.key();
+    match key.as_str() {
+        "ArrowDown" => move_focus(list, 1),
+        "ArrowUp" => move_focus(list, -1),
+        _ => {
+            let mut letters = key.chars();
+            let (Some(letter), None) = (letters.next(), letters.next()) else { return };
+            let index = items.with_untracked(|items| items.iter().position(|item| item.key == letter));
+            let Some(index) = index else { return };
+            run_item(index);
+        }
+    }
+    event.prevent_default();
+    event.stop_propagation();
 }
 
 /// The groups of a menu, each with the indices of its items.

@@ -59,8 +59,11 @@ pub(super) fn NodeMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
     let top = move || format!("min({:.0}px, 12%)", origin().1);
     view! {
         <Show when=move || menu.with(Option::is_some)>
-            <div class="lab-menu" node_ref=menu_ref role="group" aria-label="Actions" style:left=left style:top=top data-testid="menu"
-                on:keydown=move |event| if event.key() == "Escape" { event.prevent_default(); event.stop_propagation(); close(); }>
+            <div class="lab-menu" node_ref=menu_ref role="group" aria-label="Actions" style:left=left style:top=top
+                data-testid="menu"
+                on:keydown=move |event| if event.key() == "Escape" {
+                    event.prevent_default(); event.stop_propagation(); close();
+                }>
                 <div class="row spread">
                     <h3>{title}</h3>
                     <button type="button" class="quiet icon" aria-label="Close" data-testid="menu-close"

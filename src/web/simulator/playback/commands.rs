@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::sim::TimedCommand;
+use crate::sim::{Command, TimedCommand};
 use crate::simulator::actions::script;
 use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
@@ -72,7 +72,9 @@ pub(crate) fn CommandList() -> impl IntoView {
                 </For>
             </ol>
             <Show when=move || editing.get() == EditTarget::New fallback=move || view! {
-                <button type="button" data-testid="command-add" on:click=move |_| editing.set(EditTarget::New)>"Add a command"</button>
+                <button type="button" data-testid="command-add" on:click=move |_| editing.set(EditTarget::New)>
+                    "Add a command"
+                </button>
             }>
                 <CommandEditor row=None editing />
             </Show>
@@ -122,7 +124,10 @@ fn CommandRowView(
     view! {
         <li class:past=move || is_past.get() data-testid="command">
             <div class="lab-command">
-                <button type="button" class="lab-when" aria-label=go_label title="Go there" data-testid="command-go" on:click=go_to_command>{time_text}</button>
+                <button type="button" class="lab-when" aria-label=go_label title="Go there" data-testid="command-go"
+                    on:click=go_to_command>
+                    {time_text}
+                </button>
                 <span class="lab-words">
                     {description}
                     <span class="unseen">{move || if is_past.get() { ", done" } else { ", to come" }}</span>
@@ -130,7 +135,11 @@ fn CommandRowView(
                 </span>
                 <button type="button" class="quiet" aria-label=edit_label aria-expanded=move || is_edited().to_string()
                     data-testid="command-edit"
-                    on:click=move |_| editing.set(if untrack(is_edited) { EditTarget::Nothing } else { EditTarget::Row(step_index) })>"Edit"</button>
+                    on:click=move |_| editing.set(if untrack(is_edited) {
+                        EditTarget::Nothing
+                    } else { EditTarget::Row(step_index) })>
+                    "Edit"
+                </button>
             </div>
             {
                 let row = StoredValue::new(row);
@@ -150,22 +159,15 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     let session = expect_context::<SimulatorSession>();
     let step_index = row.as_ref().map(|row| row.step_index);
     let templates = session.with(|state| script::templates(state.simulator.simulation())).unwrap_or_default();
-    let template_json =
-        |index: usize| templates.get(index).map(|(_, command)| script::to_json(command)).unwrap_or_default();
+    let first_template =
+        || templates.first().map(|(_, command)| script::to_json(command)).unwrap_or_default();
     let now = session.with(|state| state.now()).unwrap_or_default();
     // A new command defaults to a little later, so that it doesn't change recorded history.
     let at = row.as_ref().map_or(now + std::time::Duration::from_secs(5), |row| row.at);
-    // Use the clock's short format unless it loses precision.
-    let at = match at.format_compact() {
-        short if Instant::parse(&short) == Some(at) => short,
-        _ => duration::format(at.since(Instant::START)),
-    };
-    let at = RwSignal::new(at);
+    let at = RwSignal::new(format_time(at));
     let note = RwSignal::new(row.as_ref().map(|row| row.note.clone()).unwrap_or_default());
-    let json = RwSignal::new(row.map_or_else(|| template_json(0), |row| row.json));
+    let json = RwSignal::new(row.map_or_else(first_template, |row| row.json));
     let error_message = RwSignal::new(None::<String>);
-    let labels: Vec<_> = templates.iter().map(|(label, _)| *label).collect();
-    let templates = StoredValue::new(templates);
     let field_names = Memo::new(move |_| {
         json.with(|json| script::fields(json)).into_iter().map(|(name, _)| name).collect::<Vec<_>>()
     });
@@ -200,81 +202,105 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
             apply_steps(steps);
         }
     };
-    let choose_template = move |event: leptos::ev::Event| {
-        let index = event_target_value(&event).parse::<usize>().ok();
-        let chosen = index.and_then(|index| {
-            templates
-                .with_value(|templates| templates.get(index).map(|(_, command)| script::to_json(command)))
-        });
-        if let Some(chosen) = chosen {
-            json.set(chosen);
-        }
-    };
-    let field_view = move |name: String| {
-        let field_name = name.clone();
-        let value = Memo::new(move |_| {
-            json.with(|json| script::fields(json))
-                .into_iter()
-                .find(|(name, _)| *name == field_name)
-                .map(|(_, text)| text)
-                .unwrap_or_default()
-        });
-        let key = name.clone();
-        let set_field = move |text: String| json.update(|json| *json = script::with_field(json, &key, &text));
-        let is_bool = value.with_untracked(|value| value == "true" || value == "false");
-        if is_bool {
-            view! {
-                <label class="check">
-                    <input type="checkbox" prop:checked=move || value.with(|value| value == "true")
-                        on:change=move |event| set_field(event_target_checked(&event).to_string()) />
-                    {name}
-                </label>
-            }
-            .into_any()
-        } else {
-            view! {
-                <label>{name}
-                    <input type="text" class="mono" autocomplete="off" spellcheck="false" prop:value=move || value.get()
-                        on:change=move |event| set_field(event_target_value(&event)) />
-                </label>
-            }
-            .into_any()
-        }
-    };
     view! {
         <form class="lab-editor" on:submit=save data-testid="command-editor"
             on:keydown=move |event| if event.key() == "Escape" { editing.set(EditTarget::Nothing); event.stop_propagation(); }>
-            {step_index.is_none().then(|| view! {
-                <label>"What"
-                    <select data-testid="command-kind" on:change=choose_template>
-                        {labels.into_iter().enumerate().map(|(index, label)| view! {
-                            <option value=index.to_string()>{label}</option>
-                        }).collect_view()}
-                    </select>
-                </label>
-            })}
+            {step_index.is_none().then(|| view! { <TemplateSelect templates json /> })}
             <label>"When, from the start"
                 <input type="text" class="mono" autocomplete="off" data-testid="command-at" prop:value=move || at.get()
                     on:input=move |event| at.set(event_target_value(&event)) />
             </label>
-            <For each=move || field_names.get() key=|name| name.clone() children=field_view />
-            <label>"Note"
-                <input type="text" data-testid="command-note" prop:value=move || note.get()
-                    on:input=move |event| note.set(event_target_value(&event)) />
-            </label>
-            <details>
-                <summary>"As JSON"</summary>
-                <textarea rows="4" spellcheck="false" aria-label="The command as JSON" data-testid="command-json"
-                    prop:value=move || json.get() on:input=move |event| json.set(event_target_value(&event))></textarea>
-            </details>
+            <For each=move || field_names.get() key=|name| name.clone()
+                children=move |name| view! { <CommandField name json /> } />
+            <NoteAndJson note json />
             <p class="error" role="alert" data-testid="command-error">{move || error_message.get()}</p>
             <div class="row">
-                <button type="submit" class="primary" data-testid="command-save">{if step_index.is_some() { "Change" } else { "Add" }}</button>
+                <button type="submit" class="primary" data-testid="command-save">
+                    {if step_index.is_some() { "Change" } else { "Add" }}
+                </button>
                 <button type="button" class="quiet" on:click=move |_| editing.set(EditTarget::Nothing)>"Cancel"</button>
                 {step_index.map(|_| view! {
                     <button type="button" class="quiet bad" data-testid="command-delete" on:click=delete>"Delete"</button>
                 })}
             </div>
         </form>
+    }
+}
+
+/// Uses the clock's short format unless it loses precision.
+fn format_time(at: Instant) -> String {
+    match at.format_compact() {
+        short if Instant::parse(&short) == Some(at) => short,
+        _ => duration::format(at.since(Instant::START)),
+    }
+}
+
+/// Replaces `json` with the chosen template.
+#[component]
+fn TemplateSelect(templates: Vec<(&'static str, Command)>, json: RwSignal<String>) -> impl IntoView {
+    let labels: Vec<_> = templates.iter().map(|(label, _)| *label).collect();
+    let choose_template = move |event: leptos::ev::Event| {
+        let index = event_target_value(&event).parse::<usize>().ok();
+        if let Some((_, command)) = index.and_then(|index| templates.get(index)) {
+            json.set(script::to_json(command));
+        }
+    };
+    view! {
+        <label>"What"
+            <select data-testid="command-kind" on:change=choose_template>
+                {labels.into_iter().enumerate().map(|(index, label)| view! {
+                    <option value=index.to_string()>{label}</option>
+                }).collect_view()}
+            </select>
+        </label>
+    }
+}
+
+/// Edits one field of the command in `json`.
+#[component]
+fn CommandField(name: String, json: RwSignal<String>) -> impl IntoView {
+    let field_name = name.clone();
+    let value = Memo::new(move |_| {
+        json.with(|json| script::fields(json))
+            .into_iter()
+            .find(|(name, _)| *name == field_name)
+            .map(|(_, text)| text)
+            .unwrap_or_default()
+    });
+    let key = name.clone();
+    let set_field = move |text: String| json.update(|json| *json = script::with_field(json, &key, &text));
+    let is_bool = value.with_untracked(|value| value == "true" || value == "false");
+    if is_bool {
+        view! {
+            <label class="check">
+                <input type="checkbox" prop:checked=move || value.with(|value| value == "true")
+                    on:change=move |event| set_field(event_target_checked(&event).to_string()) />
+                {name}
+            </label>
+        }
+        .into_any()
+    } else {
+        view! {
+            <label>{name}
+                <input type="text" class="mono" autocomplete="off" spellcheck="false" prop:value=move || value.get()
+                    on:change=move |event| set_field(event_target_value(&event)) />
+            </label>
+        }
+        .into_any()
+    }
+}
+
+#[component]
+fn NoteAndJson(note: RwSignal<String>, json: RwSignal<String>) -> impl IntoView {
+    view! {
+        <label>"Note"
+            <input type="text" data-testid="command-note" prop:value=move || note.get()
+                on:input=move |event| note.set(event_target_value(&event)) />
+        </label>
+        <details>
+            <summary>"As JSON"</summary>
+            <textarea rows="4" spellcheck="false" aria-label="The command as JSON" data-testid="command-json"
+                prop:value=move || json.get() on:input=move |event| json.set(event_target_value(&event))></textarea>
+        </details>
     }
 }

@@ -6,7 +6,7 @@ use crate::base::text::ellipsize;
 use crate::draw::snapshot::MilestoneCause;
 use crate::simulator::narration::event_list::{TimelineEvent, TimelineEventKind, timeline_events};
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::text::unbroken;
+use crate::web::text::prose_nowrap;
 
 /// Longer texts are truncated.
 const MAX_TEXT_CHARS: usize = 110;
@@ -24,11 +24,16 @@ pub(crate) fn EventList() -> impl IntoView {
         <ol class="lab-story" data-testid="story">
             <For each=move || events.get() key=Clone::clone children=move |TimelineEvent { at, words, why, kind }| view! {
                 <li class:soft=kind == TimelineEventKind::Coming class:turn=kind == TimelineEventKind::Turn>
-                    <button type="button" class="quiet" title="Go there" on:click=move |_| session.go_to(at)>{at.format_stopwatch(0)}</button>
+                    <button type="button" class="quiet" title="Go there" on:click=move |_| session.go_to(at)>
+                        {at.format_stopwatch(0)}
+                    </button>
                     <span>
-                        {(kind == TimelineEventKind::Coming).then_some("next: ")}{unbroken(&ellipsize(&words, MAX_TEXT_CHARS))}
+                        {(kind == TimelineEventKind::Coming).then_some("next: ")}
+                        {prose_nowrap(&ellipsize(&words, MAX_TEXT_CHARS))}
                         {why.map(|why| match why {
-                            MilestoneCause::Reason(text) => view! { <small>{unbroken(&ellipsize(&text, MAX_TEXT_CHARS))}</small> }.into_any(),
+                            MilestoneCause::Reason(text) => view! {
+                                <small>{prose_nowrap(&ellipsize(&text, MAX_TEXT_CHARS))}</small>
+                            }.into_any(),
                             MilestoneCause::Loki(text) => view! { <code>{ellipsize(&text, MAX_TEXT_CHARS)}</code> }.into_any(),
                         })}
                     </span>

@@ -21,12 +21,6 @@ pub(crate) fn UntilMenu() -> impl IntoView {
         open.set(false);
         session.change(|simulator| simulator.run_until(run_until));
     };
-    let entry = move |condition: StopCondition, id: &'static str| {
-        let label = condition.to_string();
-        view! {
-            <li><button type="button" class="quiet" data-testid=id on:click=move |_| run_until(condition.clone())>{label}</button></li>
-        }
-    };
     let submit_log_text = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         let text = text.get_untracked();
@@ -45,17 +39,19 @@ pub(crate) fn UntilMenu() -> impl IntoView {
             Err(error) => error_message.set(Some(error.to_string())),
         }
     };
-    let selected_name = move || {
-        let node = session.selection.get().node()?;
-        session.read(|state| state.pod_name(node))?
-    };
     let container = NodeRef::<Div>::new();
     let is_running = move || session.read(|state| state.simulator.is_busy()).unwrap_or(false);
     view! {
-        <div class="lab-until" node_ref=container on:focusout=move |event| if is_focus_leaving(container, &event) { open.set(false) }
-            on:keydown=move |event| if event.key() == "Escape" && open.get_untracked() { open.set(false); event.stop_propagation(); }>
+        <div class="lab-until" node_ref=container
+            on:focusout=move |event| if is_focus_leaving(container, &event) { open.set(false) }
+            on:keydown=move |event| if event.key() == "Escape" && open.get_untracked() {
+                open.set(false); event.stop_propagation();
+            }>
             <Show when=move || !is_running() fallback=move || view! {
-                <button type="button" data-testid="until-stop" on:click=move |_| session.change(|simulator| simulator.stop())>"stop"</button>
+                <button type="button" data-testid="until-stop"
+                    on:click=move |_| session.change(|simulator| simulator.stop())>
+                    "stop"
+                </button>
             }>
                 <button type="button" data-testid="until" aria-expanded=move || open.get().to_string()
                     on:click=move |_| open.update(|open| *open = !*open)>"run until…"</button>
@@ -63,17 +59,7 @@ pub(crate) fn UntilMenu() -> impl IntoView {
             <Show when=move || open.get()>
                 <div class="lab-popover" role="group" aria-label="Run until" tabindex="-1">
                     <h2>"Run until"</h2>
-                    <ul>
-                        {entry(StopCondition::FirstFailedPush, "until-push")}
-                        {entry(StopCondition::FirstFailedQuery, "until-query")}
-                        {entry(StopCondition::Served, "until-served")}
-                        {entry(StopCondition::ViewsAgree, "until-agree")}
-                        {entry(StopCondition::NextMilestone, "until-next")}
-                        {move || selected_name().map(|name| view! {
-                            {entry(StopCondition::Unhealthy { id: name.clone() }, "until-unhealthy")}
-                            {entry(StopCondition::Suspected { pod: name }, "until-suspected")}
-                        })}
-                    </ul>
+                    <ConditionList run_until />
                     <form on:submit=submit_log_text class="field">
                         <label>"a log line contains "
                             <input type="text" data-testid="until-text" prop:value=move || text.get()
@@ -92,5 +78,38 @@ pub(crate) fn UntilMenu() -> impl IntoView {
                 </div>
             </Show>
         </div>
+    }
+}
+
+/// The conditions that need no typing.
+#[component]
+fn ConditionList(run_until: impl Fn(StopCondition) + Copy + Send + Sync + 'static) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let entry = move |condition: StopCondition, id: &'static str| {
+        let label = condition.to_string();
+        view! {
+            <li>
+                <button type="button" class="quiet" data-testid=id on:click=move |_| run_until(condition.clone())>
+                    {label}
+                </button>
+            </li>
+        }
+    };
+    let selected_name = move || {
+        let node = session.selection.get().node()?;
+        session.read(|state| state.pod_name(node))?
+    };
+    view! {
+        <ul>
+            {entry(StopCondition::FirstFailedPush, "until-push")}
+            {entry(StopCondition::FirstFailedQuery, "until-query")}
+            {entry(StopCondition::Served, "until-served")}
+            {entry(StopCondition::ViewsAgree, "until-agree")}
+            {entry(StopCondition::NextMilestone, "until-next")}
+            {move || selected_name().map(|name| view! {
+                {entry(StopCondition::Unhealthy { id: name.clone() }, "until-unhealthy")}
+                {entry(StopCondition::Suspected { pod: name }, "until-suspected")}
+            })}
+        </ul>
     }
 }

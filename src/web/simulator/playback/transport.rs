@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::run_until::UntilMenu;
 use crate::base::time::Instant;
-use crate::simulator::Speed;
+use crate::simulator::{Simulator, Speed};
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::shortcuts::UiAction;
 use crate::web::simulator::stage::TimelineStrip;
@@ -23,32 +23,8 @@ struct PlaybackState {
 #[component]
 pub(crate) fn Transport() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let playback = Memo::new(move |_| {
-        session
-            .read(|state| {
-                let simulator = &state.simulator;
-                let explored = simulator.current().record().history.explored;
-                let scenario_end = Instant::START + simulator.current().until().0;
-                PlaybackState {
-                    now_nanos: simulator.now().nanos(),
-                    end_nanos: scenario_end.max(explored).nanos(),
-                    lag: simulator.clock.lagging_speed().map(|factor| {
-                        format!(
-                            "running at {}× instead of {}",
-                            format_speed_factor(factor),
-                            simulator.clock.speed
-                        )
-                    }),
-                    busy: simulator
-                        .search_target()
-                        .map(|condition| format!("running until {condition}…"))
-                        .or_else(|| simulator.seek_progress().map(format_seek_progress)),
-                    speed_index: simulator.speed().index(),
-                    skips_idle: simulator.clock.skips_idle,
-                }
-            })
-            .unwrap_or_default()
-    });
+    let playback =
+        Memo::new(move |_| session.read(|state| playback_state(&state.simulator)).unwrap_or_default());
     let button = move |action: UiAction, icon: Icon, name: &'static str, key: &'static str| {
         view! {
             <button type="button" class="icon" aria-label=name title=format!("{name} ({key})")
@@ -60,18 +36,15 @@ pub(crate) fn Transport() -> impl IntoView {
             session.go_to(Instant::from_nanos((millis.max(0.0) * 1e6) as u64));
         }
     };
-    let on_speed_input = move |event: leptos::ev::Event| {
-        if let Ok(index) = event_target_value(&event).parse::<i8>() {
-            session.change_speed(|_| Speed::from_index(index));
-        }
-    };
+    let progress = move || playback.with(|playback| playback.busy.clone().or_else(|| playback.lag.clone()));
     let now_text =
         move || Instant::from_nanos(playback.with(|playback| playback.now_nanos)).format_stopwatch(3);
-    let speed_name = move || playback.with(|playback| Speed::from_index(playback.speed_index).to_string());
     view! {
         <section class="lab-transport" aria-label="Time">
             <div class="lab-clock">
-                <output class="lab-now" data-testid="now" title="Time since the start: minutes, seconds, milliseconds">{now_text}</output>
+                <output class="lab-now" data-testid="now" title="Time since the start: minutes, seconds, milliseconds">
+                    {now_text}
+                </output>
                 <div class="lab-buttons">
                     {button(UiAction::ToStart, Icon::Start, "To the start", "Home")}
                     {button(UiAction::StepBack, Icon::Back, "One event back", ",")}
@@ -84,33 +57,67 @@ pub(crate) fn Transport() -> impl IntoView {
                     {button(UiAction::Step, Icon::Forward, "One event forward", ".")}
                     {button(UiAction::NextMilestone, Icon::Next, "Next moment", "n")}
                 </div>
-                <div class="lab-pace">
-                    <label class="lab-speed">
-                        <span class="unseen">"Speed"</span>
-                        <input type="range" min=Speed::SLOWEST.index() max=Speed::FASTEST.index() step="1"
-                            data-testid="speed" aria-valuetext=speed_name
-                            prop:value=move || playback.with(|playback| playback.speed_index).to_string() on:input=on_speed_input />
-                        <span class="lab-speed-name" data-testid="speed-name">{speed_name}</span>
-                    </label>
-                    <label class="check lab-skip" title="10× while nothing happens, 1× for 10 s after each event (i)">
-                        <input type="checkbox" data-testid="skip-idle" prop:checked=move || playback.with(|playback| playback.skips_idle)
-                            on:change=move |_| session.run(UiAction::SkipIdle) />
-                        "skip idle"
-                    </label>
-                    <UntilMenu />
-                </div>
+                <PaceControls playback />
             </div>
             // The timeline needs a pointer; this slider does the same for keyboards and screen readers.
             <input type="range" class="unseen" min="0" step="1" aria-label="Instant" data-testid="scrubber"
                 max=move || playback.with(|playback| playback.end_nanos / 1_000_000)
                 prop:value=move || playback.with(|playback| playback.now_nanos / 1_000_000).to_string()
                 aria-valuetext=now_text on:input=scrub
-                on:keydown=move |event| if session.seek_with_arrow_key(&event) { event.prevent_default(); event.stop_propagation(); } />
+                on:keydown=move |event| if session.seek_with_arrow_key(&event) {
+                    event.prevent_default(); event.stop_propagation();
+                } />
             <TimelineStrip />
             <p class="lab-lag note" data-testid="lag" aria-live="off">
-                {move || playback.with(|playback| playback.busy.clone().or_else(|| playback.lag.clone())).unwrap_or_else(|| session.announcement.get())}
+                {move || progress().unwrap_or_else(|| session.announcement.get())}
             </p>
         </section>
+    }
+}
+
+#[component]
+fn PaceControls(playback: Memo<PlaybackState>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let on_speed_input = move |event: leptos::ev::Event| {
+        if let Ok(index) = event_target_value(&event).parse::<i8>() {
+            session.change_speed(|_| Speed::from_index(index));
+        }
+    };
+    let speed_name = move || playback.with(|playback| Speed::from_index(playback.speed_index).to_string());
+    view! {
+        <div class="lab-pace">
+            <label class="lab-speed">
+                <span class="unseen">"Speed"</span>
+                <input type="range" min=Speed::SLOWEST.index() max=Speed::FASTEST.index() step="1"
+                    data-testid="speed" aria-valuetext=speed_name
+                    prop:value=move || playback.with(|playback| playback.speed_index).to_string() on:input=on_speed_input />
+                <span class="lab-speed-name" data-testid="speed-name">{speed_name}</span>
+            </label>
+            <label class="check lab-skip" title="10× while nothing happens, 1× for 10 s after each event (i)">
+                <input type="checkbox" data-testid="skip-idle" prop:checked=move || playback.with(|playback| playback.skips_idle)
+                    on:change=move |_| session.run(UiAction::SkipIdle) />
+                "skip idle"
+            </label>
+            <UntilMenu />
+        </div>
+    }
+}
+
+fn playback_state(simulator: &Simulator) -> PlaybackState {
+    let explored = simulator.current().record().history.explored;
+    let scenario_end = Instant::START + simulator.current().until().0;
+    PlaybackState {
+        now_nanos: simulator.now().nanos(),
+        end_nanos: scenario_end.max(explored).nanos(),
+        lag: simulator.clock.lagging_speed().map(|factor| {
+            format!("running at {}× instead of {}", format_speed_factor(factor), simulator.clock.speed)
+        }),
+        busy: simulator
+            .search_target()
+            .map(|condition| format!("running until {condition}…"))
+            .or_else(|| simulator.seek_progress().map(format_seek_progress)),
+        speed_index: simulator.speed().index(),
+        skips_idle: simulator.clock.skips_idle,
     }
 }
 

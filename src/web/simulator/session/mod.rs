@@ -23,7 +23,7 @@ use crate::simulator::story::{DEFAULT_STREAM, opens_at, stream_of};
 use crate::simulator::view::snapshot::{
     SnapshotObserver, SnapshotRequest, collect_messages, observe_ring_from,
 };
-use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, StopCondition};
+use crate::simulator::{FrameResult, PushOutcomeCache, Simulator, SimulatorError, Speed, StopCondition};
 use crate::web::browser;
 use crate::web::stopped::RecoveryPoint;
 
@@ -345,20 +345,8 @@ impl SimulatorSession {
             if state.last_frame.is_none() {
                 state.last_painted = start;
             }
-            let max_paint_delay = if state.is_opening {
-                MAX_OPENING_WAIT_MILLIS
-            } else {
-                TICK_MILLIS.max(BUSY_PAINT_DIVISOR * state.paint_millis)
-            };
-            let is_overdue = start - state.last_painted >= max_paint_delay;
-            let budget = match state.paint_millis {
-                paint_millis if state.simulator.is_busy() && is_overdue => {
-                    (BUSY_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS)
-                }
-                _ if state.simulator.is_busy() => BUSY_MILLIS,
-                SLOW_PAINT_MILLIS.. => state.paint_millis / 2.0,
-                paint_millis => (FRAME_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS),
-            };
+            let is_overdue = state.is_paint_overdue(start);
+            let budget = state.simulation_budget(is_overdue);
             let has_time_left = || browser::performance_now() - start < budget;
             let awaits_recovery = state.simulator.search_target() == Some(&StopCondition::Served);
             let frame =
@@ -412,6 +400,17 @@ impl SimulatorSession {
         if self.playing.get_untracked() != playing {
             self.playing.set(playing);
         }
+        self.report_outcome(frame, offer);
+        if should_tick {
+            self.tick.update(|tick| *tick += 1);
+        }
+        if needs_frame {
+            self.invalidate();
+        }
+    }
+
+    /// Tells the user if a search has ended, or if the run has reached its memory limit.
+    fn report_outcome(self, frame: FrameResult, offer: Option<Remedy>) {
         if let Some(found) = frame.found {
             match found {
                 Ok(found) => self.announce(format!("Found: {}", found.why)),
@@ -427,12 +426,6 @@ impl SimulatorSession {
                 "The run stops here: it has reached {MAX_MEGABYTES} MB, the most this page keeps. Go back, \
                  restart with fewer pods or lower rates, or use the command line."
             )));
-        }
-        if should_tick {
-            self.tick.update(|tick| *tick += 1);
-        }
-        if needs_frame {
-            self.invalidate();
         }
     }
 }
@@ -551,5 +544,27 @@ impl SimulatorState {
 
     pub(super) fn now(&self) -> Instant {
         self.simulator.now()
+    }
+
+    /// Whether the user has waited for a seek or search long enough to see an intermediate state.
+    fn is_paint_overdue(&self, now: f64) -> bool {
+        let max_delay = if self.is_opening {
+            MAX_OPENING_WAIT_MILLIS
+        } else {
+            TICK_MILLIS.max(BUSY_PAINT_DIVISOR * self.paint_millis)
+        };
+        now - self.last_painted >= max_delay
+    }
+
+    /// How many milliseconds of this frame the simulation may take.
+    fn simulation_budget(&self, is_paint_overdue: bool) -> f64 {
+        match self.paint_millis {
+            paint_millis if self.simulator.is_busy() && is_paint_overdue => {
+                (BUSY_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS)
+            }
+            _ if self.simulator.is_busy() => BUSY_MILLIS,
+            SLOW_PAINT_MILLIS.. => self.paint_millis / 2.0,
+            paint_millis => (FRAME_MILLIS - paint_millis).max(MIN_SIMULATION_MILLIS),
+        }
     }
 }

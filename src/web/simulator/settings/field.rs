@@ -50,19 +50,24 @@ pub(crate) fn SettingField(
         <div class="lab-field" class:wide=is_wide class:gone=move || !is_visible.get() class:changed=move || is_changed.get()
             data-testid=path.with_value(|path| format!("field-{path}"))>
             <button type="button" class="lab-what" title=setting.loki.unwrap_or("not in Loki's configuration")
-                aria-expanded=move || is_help_open.get().to_string() on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)>
+                aria-expanded=move || is_help_open.get().to_string()
+                on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)>
                 <span id=name_id.clone()>{label}</span>
                 {setting.loki.map(|key| view! { <code>{breakable(last_two_segments(key))}</code> })}
-                {applies_live.then(|| view! { <span class="lab-live" title="Applied at once to a running cluster">"live"</span> })}
+                {applies_live.then(|| view! {
+                    <span class="lab-live" title="Applied at once to a running cluster">"live"</span>
+                })}
             </button>
-            <SettingInput setting value submit=Callback::new(move |text: String| submit(&text)) name_id=name_id note_id=note_id.clone()
+            <SettingInput setting value submit=Callback::new(move |text: String| submit(&text)) name_id=name_id
+                note_id=note_id.clone()
                 is_invalid=Signal::derive(move || error.with(Option::is_some)) />
             <div class="lab-notes" id=note_id>
                 <p class="error" role="alert">{move || error.get()}</p>
                 <Show when=move || is_changed.get()>
                     <p class="lab-back">
                         <span>"default "<code>{default}</code></span>
-                        <button type="button" class="quiet" data-testid="to-default" aria-label=format!("{label}: reset to {default}")
+                        <button type="button" class="quiet" data-testid="to-default"
+                            aria-label=format!("{label}: reset to {default}")
                             on:click=move |_| { submit(setting.default); }>"Reset"</button>
                     </p>
                 </Show>
@@ -92,18 +97,6 @@ fn SettingInput(
     note_id: String,
     is_invalid: Signal<bool>,
 ) -> impl IntoView {
-    let invalid = move || is_invalid.get().to_string();
-    let commit = move |input: &HtmlInputElement| {
-        // Show the normalised text: 60s becomes 1m0s.
-        if submit.run(input.value()) {
-            input.set_value(&value.get_untracked());
-        }
-    };
-    let change = move |event: leptos::ev::Event| {
-        if let Some(input) = input_of(&event) {
-            commit(&input);
-        }
-    };
     match setting.kind {
         SettingKind::Bool => {
             let change = move |event: leptos::ev::Event| {
@@ -138,55 +131,85 @@ fn SettingInput(
             .into_any()
         }
         SettingKind::Subset(choices) => {
-            let is_selected =
-                move |choice: &str| value.with(|value| value.split(", ").any(|item| item == choice));
-            let set_selected = move |choice: &'static str, on: bool| {
-                let is_included =
-                    |item: &&&str| if **item == choice { on } else { untrack(|| is_selected(item)) };
-                let items: Vec<_> = choices.iter().filter(is_included).copied().collect();
-                submit.run(items.join(", "));
-            };
-            view! {
-                <div role="group" class="lab-subset" aria-labelledby=name_id aria-describedby=note_id>
-                    {choices.iter().map(|choice| view! {
-                        <label class="check">
-                            <input type="checkbox" prop:checked=move || is_selected(choice)
-                                on:change=move |event| set_selected(choice, event_target_checked(&event)) />
-                            {*choice}
-                        </label>
-                    }).collect_view()}
-                </div>
-            }
-            .into_any()
+            view! { <SubsetInput choices value submit name_id note_id /> }.into_any()
         }
-        kind => {
-            let mode = match kind {
-                SettingKind::Count { .. } => "numeric",
-                SettingKind::Percent => "decimal",
-                _ => "text",
-            };
-            // Emulate a number field's arrow keys. A real number field would hide invalid input.
-            let on_key_down = move |event: leptos::ev::KeyboardEvent| {
-                let SettingKind::Count { min, max } = kind else { return };
-                let Some(input) = input_of(&event) else { return };
-                let Ok(count) = input.value().trim().parse::<u64>() else { return };
-                let count = match event.key().as_str() {
-                    "ArrowUp" => count.saturating_add(1),
-                    "ArrowDown" => count.saturating_sub(1),
-                    _ => return,
-                };
-                event.prevent_default();
-                input.set_value(&count.clamp(min, max).to_string());
-                commit(&input);
-            };
-            view! {
-                <input type="text" inputmode=mode class="mono" autocomplete="off" spellcheck="false"
-                    aria-labelledby=name_id aria-describedby=note_id aria-invalid=invalid
-                    prop:value=move || value.get() on:change=change on:keydown=on_key_down
-                    on:focus=move |event| if let Some(input) = input_of(&event) { input.select() } />
-            }
-            .into_any()
+        kind => view! { <TextInput kind value submit name_id note_id is_invalid /> }.into_any(),
+    }
+}
+
+/// A checkbox for each choice.
+#[component]
+fn SubsetInput(
+    choices: &'static [&'static str],
+    value: Memo<String>,
+    submit: Callback<String, bool>,
+    name_id: String,
+    note_id: String,
+) -> impl IntoView {
+    let is_selected = move |choice: &str| value.with(|value| value.split(", ").any(|item| item == choice));
+    let set_selected = move |choice: &'static str, on: bool| {
+        let is_included = |item: &&&str| if **item == choice { on } else { untrack(|| is_selected(item)) };
+        let items: Vec<_> = choices.iter().filter(is_included).copied().collect();
+        submit.run(items.join(", "));
+    };
+    view! {
+        <div role="group" class="lab-subset" aria-labelledby=name_id aria-describedby=note_id>
+            {choices.iter().map(|choice| view! {
+                <label class="check">
+                    <input type="checkbox" prop:checked=move || is_selected(choice)
+                        on:change=move |event| set_selected(choice, event_target_checked(&event)) />
+                    {*choice}
+                </label>
+            }).collect_view()}
+        </div>
+    }
+}
+
+#[component]
+fn TextInput(
+    kind: SettingKind,
+    value: Memo<String>,
+    submit: Callback<String, bool>,
+    name_id: String,
+    note_id: String,
+    is_invalid: Signal<bool>,
+) -> impl IntoView {
+    let invalid = move || is_invalid.get().to_string();
+    let commit = move |input: &HtmlInputElement| {
+        // Show the normalised text: 60s becomes 1m0s.
+        if submit.run(input.value()) {
+            input.set_value(&value.get_untracked());
         }
+    };
+    let change = move |event: leptos::ev::Event| {
+        if let Some(input) = input_of(&event) {
+            commit(&input);
+        }
+    };
+    let mode = match kind {
+        SettingKind::Count { .. } => "numeric",
+        SettingKind::Percent => "decimal",
+        _ => "text",
+    };
+    // Emulate a number field's arrow keys. A real number field would hide invalid input.
+    let on_key_down = move |event: leptos::ev::KeyboardEvent| {
+        let SettingKind::Count { min, max } = kind else { return };
+        let Some(input) = input_of(&event) else { return };
+        let Ok(count) = input.value().trim().parse::<u64>() else { return };
+        let count = match event.key().as_str() {
+            "ArrowUp" => count.saturating_add(1),
+            "ArrowDown" => count.saturating_sub(1),
+            _ => return,
+        };
+        event.prevent_default();
+        input.set_value(&count.clamp(min, max).to_string());
+        commit(&input);
+    };
+    view! {
+        <input type="text" inputmode=mode class="mono" autocomplete="off" spellcheck="false"
+            aria-labelledby=name_id aria-describedby=note_id aria-invalid=invalid
+            prop:value=move || value.get() on:change=change on:keydown=on_key_down
+            on:focus=move |event| if let Some(input) = input_of(&event) { input.select() } />
     }
 }
 

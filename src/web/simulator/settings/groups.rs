@@ -42,7 +42,9 @@ pub(crate) fn IngesterFields() -> impl IntoView {
             <PresetSizeButtons path=format!("groups.{group}.count") />
             <div class="lab-field" class:gone=hidden data-testid="field-zones">
                 <button type="button" class="lab-what" aria-expanded=move || is_help_open.get().to_string()
-                    on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)><span id="lab-zones-name">"Zones"</span></button>
+                    on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)>
+                    <span id="lab-zones-name">"Zones"</span>
+                </button>
                 <input type="text" inputmode="numeric" class="mono" autocomplete="off" aria-labelledby="lab-zones-name"
                     aria-describedby="lab-zones-note" aria-invalid=move || error_message.with(Option::is_some).to_string()
                     prop:value=move || zones().to_string() on:change=on_zones_change />
@@ -94,14 +96,17 @@ pub(crate) fn GroupList() -> impl IntoView {
     };
     view! {
         <div class:gone=move || panel.is_searching() && !has_match()>
-            <Collapsible title=Signal::derive(move || format!("Pods ({} {})", count.get(), if count.get() == 1 { "group" } else { "groups" }))
+            <Collapsible title=Signal::derive(move || format!("Pods ({} {})", count.get(), if count.get() == 1 {
+                "group"
+            } else { "groups" }))
                 changed=Signal::stored(0) key="Pods">
                 <For each=move || 0..count.get() key=|number| *number let:number>
                     <GroupView number />
                 </For>
                 <div class="row lab-add">
                     <label>"Target"
-                        <select data-testid="group-target" prop:value=move || target.get() on:change=move |event| target.set(event_target_value(&event))>
+                        <select data-testid="group-target" prop:value=move || target.get()
+                            on:change=move |event| target.set(event_target_value(&event))>
                             {Target::NAMES.into_iter().map(|name| view! {
                                 <option value=name selected=name == "querier">{name}</option>
                             }).collect_view()}
@@ -144,7 +149,9 @@ fn GroupView(number: usize) -> impl IntoView {
                 <SettingField path=format!("groups.{number}.{}", setting.path) setting />
             }).collect_view()}
             <Show when=move || has_several_groups.get()>
-                <button type="button" class="quiet" data-testid="group-remove" on:click=remove>{move || format!("Remove {}", name.get())}</button>
+                <button type="button" class="quiet" data-testid="group-remove" on:click=remove>
+                    {move || format!("Remove {}", name.get())}
+                </button>
             </Show>
             <p class="error" role="alert">{move || error_message.get()}</p>
         </fieldset>

@@ -126,7 +126,8 @@ fn PendingChanges() -> impl IntoView {
                 <ul>{move || descriptions.get().into_iter().map(|line| view! { <li>{line}</li> }).collect_view()}</ul>
                 <p class="error">{draft_error}</p>
                 <div class="row">
-                    <button type="button" class="primary" data-testid="compare-change" title="Two rings side by side, on one clock"
+                    <button type="button" class="primary" data-testid="compare-change"
+                        title="Two rings side by side, on one clock"
                         on:click=move |_| restart(true)>"Compare with and without"</button>
                     <button type="button" data-testid="restart" on:click=move |_| restart(false)>"Restart with it"</button>
                     <button type="button" class="quiet" data-testid="drop-changes"

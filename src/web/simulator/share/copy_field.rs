@@ -44,7 +44,8 @@ pub(super) fn CopyField(
     view! {
         <div class="share-copied">
             <label for=id>{label}</label>
-            <textarea id=id readonly spellcheck="false" rows=rows node_ref=field data-testid=id prop:value=move || text.get() on:focus=move |_| select()></textarea>
+            <textarea id=id readonly spellcheck="false" rows=rows node_ref=field data-testid=id
+                prop:value=move || text.get() on:focus=move |_| select()></textarea>
             <button type="button" autofocus=is_first data-testid=format!("{id}-copy") on:click=copy>"Copy"</button>
             <p class="note" role="status">{status_text}</p>
         </div>

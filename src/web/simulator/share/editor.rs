@@ -122,27 +122,11 @@ pub(super) fn EmbedEditor(
     let is_embeddable = move || figure.with(Option::is_some);
     let rows = move || if form.get() == EmbedFormat::Frame { 4 } else { 6 };
     let preview = NodeRef::<leptos::html::Div>::new();
-    // Keep the caption in view while the author types: it is the last line of the preview.
-    Effect::new(move |previous: Option<String>| {
-        let caption = effective_options.with(|options| options.caption.clone());
-        if previous.is_some_and(|previous| previous != caption)
-            && let Some(preview) = preview.get_untracked()
-        {
-            request_animation_frame(move || browser::scroll_down_to_end(&preview));
-        }
-        caption
-    });
+    keep_caption_in_view(preview, effective_options);
     view! {
         <section class="share-page" aria-labelledby="share-page-title">
             <h3 id="share-page-title">"Put it into a page"</h3>
-            <div class="segments" role="group" aria-label="How">
-                {FORMS.into_iter().map(|(choice, name, key)| view! {
-                    <Show when=move || choice != EmbedFormat::Picture || has_picture.get()>
-                        <button type="button" class="segment" data-testid=format!("share-{key}")
-                            aria-pressed=move || (form.get() == choice).to_string() on:click=move |_| chosen_form.set(choice)>{name}</button>
-                    </Show>
-                }).collect_view()}
-            </div>
+            <FormatButtons form chosen_form has_picture />
             <p class="note">{move || usage_note(form.get())}</p>
             <Show when=is_embeddable fallback=|| view! {
                 <p class="warn">"This run is too long for that. Choose File, or save it for the simulator."</p>
@@ -167,6 +151,40 @@ pub(super) fn EmbedEditor(
             </Show>
         </section>
     }
+}
+
+#[component]
+fn FormatButtons(
+    form: Memo<EmbedFormat>,
+    chosen_form: RwSignal<EmbedFormat>,
+    has_picture: Signal<bool>,
+) -> impl IntoView {
+    view! {
+        <div class="segments" role="group" aria-label="How">
+            {FORMS.into_iter().map(|(choice, name, key)| view! {
+                <Show when=move || choice != EmbedFormat::Picture || has_picture.get()>
+                    <button type="button" class="segment" data-testid=format!("share-{key}")
+                        aria-pressed=move || (form.get() == choice).to_string()
+                        on:click=move |_| chosen_form.set(choice)>
+                        {name}
+                    </button>
+                </Show>
+            }).collect_view()}
+        </div>
+    }
+}
+
+/// Scrolls down while the author types the caption, which is the last line of the preview.
+fn keep_caption_in_view(preview: NodeRef<leptos::html::Div>, effective_options: Memo<EmbedOptions>) {
+    Effect::new(move |previous: Option<String>| {
+        let caption = effective_options.with(|options| options.caption.clone());
+        if previous.is_some_and(|previous| previous != caption)
+            && let Some(preview) = preview.get_untracked()
+        {
+            request_animation_frame(move || browser::scroll_down_to_end(&preview));
+        }
+        caption
+    });
 }
 
 /// The goals that aren't met yet and can be reached, each as its attribute value and its label.
@@ -281,12 +299,14 @@ fn EmbedFields(
     let theme = Memo::new(move |_| options.with(|options| options.theme(form.get())));
     view! {
         <label>"Caption"
-            <input type="text" data-testid="share-caption" placeholder="What the figure is about" prop:value=move || options.with(|options| options.caption.clone())
+            <input type="text" data-testid="share-caption" placeholder="What the figure is about"
+                prop:value=move || options.with(|options| options.caption.clone())
                 on:input=on_text_input(|options, text| options.caption = text) />
         </label>
         <Show when=is_figure>
             <label>"Hint"
-                <input type="text" data-testid="share-hint" placeholder="What readers can try: Click an ingester." prop:value=move || options.with(|options| options.hint.clone())
+                <input type="text" data-testid="share-hint" placeholder="What readers can try: Click an ingester."
+                    prop:value=move || options.with(|options| options.hint.clone())
                     on:input=on_text_input(|options, text| options.hint = text) />
             </label>
             <div class="share-goal">
@@ -300,8 +320,9 @@ fn EmbedFields(
                 </label>
                 <Show when=has_goal>
                     <label>"Steps at most"
-                        <input type="number" min="1" max="99" data-testid="share-steps" placeholder="any" prop:value=move || max_steps.get().map_or_else(String::new, |max_steps| max_steps.to_string())
-                            on:input=move |event| max_steps.set(parse_number(&event).filter(|max_steps| (1..100).contains(max_steps))) />
+                        <input type="number" min="1" max="99" data-testid="share-steps" placeholder="any"
+                            prop:value=move || max_steps.get().map_or_else(String::new, |max_steps| max_steps.to_string())
+                            on:input=move |event| max_steps.set(parse_number(&event).filter(|n| (1..100).contains(n))) />
                     </label>
                 </Show>
             </div>
@@ -317,7 +338,9 @@ fn EmbedFields(
             </select>
         </label>
         <details class="share-more">
-            <summary data-testid="share-more">{move || if is_figure() { "Stream, time, start, height" } else { "Stream, time" }}</summary>
+            <summary data-testid="share-more">
+                {move || if is_figure() { "Stream, time, start, height" } else { "Stream, time" }}
+            </summary>
             <StreamField />
             <TimeField />
             <Show when=is_figure>
@@ -356,7 +379,8 @@ fn StreamField() -> impl IntoView {
     };
     view! {
         <label>"Log stream"
-            <input type="text" class="mono" spellcheck="false" data-testid="share-stream" aria-invalid=move || error_message.with(Option::is_some).to_string()
+            <input type="text" class="mono" spellcheck="false" data-testid="share-stream"
+                aria-invalid=move || error_message.with(Option::is_some).to_string()
                 prop:value=move || session.labels.get() on:change=change />
         </label>
         <p class="error" role="alert">{error_message}</p>
@@ -387,9 +411,12 @@ fn TimeField() -> impl IntoView {
     };
     view! {
         <label>"Begins at"
-            <input type="text" spellcheck="false" data-testid="share-time" aria-invalid=move || is_invalid.get().to_string() prop:value=move || now.get() on:change=change />
+            <input type="text" spellcheck="false" data-testid="share-time"
+                aria-invalid=move || is_invalid.get().to_string() prop:value=move || now.get() on:change=change />
         </label>
-        <p class="error" role="alert">{move || is_invalid.get().then_some("Write a time such as 1:15 or 1m15s, up to 1 hour.")}</p>
+        <p class="error" role="alert">
+            {move || is_invalid.get().then_some("Write a time such as 1:15 or 1m15s, up to 1 hour.")}
+        </p>
     }
 }
 
@@ -407,8 +434,10 @@ fn HeightField(options: RwSignal<EmbedOptions>) -> impl IntoView {
     };
     view! {
         <label>"Height in pixels"
-            <input type="number" min="200" max="2000" step="10" data-testid="share-height" placeholder="what suits the width" aria-invalid=move || is_invalid.get().to_string()
-                prop:value=move || options.with(|options| options.height.map_or_else(String::new, |height| height.to_string())) on:change=change />
+            <input type="number" min="200" max="2000" step="10" data-testid="share-height"
+                placeholder="what suits the width" aria-invalid=move || is_invalid.get().to_string()
+                prop:value=move || options.with(|options| options.height.map_or_else(String::new, |height| height.to_string()))
+                on:change=change />
         </label>
         <p class="error" role="alert">{move || is_invalid.get().then_some("Write a number from 200 to 2000.")}</p>
     }
@@ -432,7 +461,11 @@ fn SnippetNotes(
                 browser::download(&file(), &picture, "image/svg+xml");
             }
         };
-        view! { <button type="button" data-testid=if is_dark { "share-svg-dark" } else { "share-svg" } on:click=on_click>"Save "{file}</button> }
+        view! {
+            <button type="button" data-testid=if is_dark { "share-svg-dark" } else { "share-svg" } on:click=on_click>
+                "Save "{file}
+            </button>
+        }
     };
     match form {
         EmbedFormat::Picture => view! {
@@ -444,7 +477,11 @@ fn SnippetNotes(
                     EmbedTheme::Around => view! { {save_button(false)} {save_button(true)} }.into_any(),
                 }}
                 <button type="button" data-testid="share-png"
-                    on:click=move |_| image_export::save_png(session, &name.get_untracked(), is_dark(&effective_options.get_untracked()))>"Save as PNG"</button>
+                    on:click=move |_| {
+                        image_export::save_png(session, &name.get_untracked(), is_dark(&effective_options.get_untracked()))
+                    }>
+                    "Save as PNG"
+                </button>
             </div>
         }
         .into_any(),
@@ -489,7 +526,9 @@ fn SaveFile(
         });
     };
     view! {
-        <button type="button" class="primary" data-testid="share-html" disabled=is_busy on:click=save>"Save "{name}".html"</button>
+        <button type="button" class="primary" data-testid="share-html" disabled=is_busy on:click=save>
+            "Save "{name}".html"
+        </button>
         <p role="status" class:bad=move || status.with(|status| matches!(status, Some(Err(_))))>
             {move || status.get().map(|status| status.map_or_else(|error| error, str::to_owned))}
         </p>

@@ -11,8 +11,6 @@ pub(super) use panel::SharePanel;
 use wasm_bindgen_futures::JsFuture;
 
 use super::session::SimulatorSession;
-use crate::doctor::input::kind;
-use crate::doctor::input::unsupported::UnsupportedInput;
 use crate::sim::experiment::catalog;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::setup::from_ring::ScenarioAt;
@@ -36,14 +34,21 @@ enum RestoreStatus {
     Mismatch { expected: u64, actual: u64 },
 }
 
-/// The status of the last opened link or file.
+/// Says where else to open a text that isn't a saved run, if anything opens it.
+pub(super) type WrongFileHint = fn(&str) -> Option<String>;
+
+/// What opening a link or a file needs besides the session.
 #[derive(Clone, Copy)]
-pub(super) struct RestoreSignal(RwSignal<Option<RestoreStatus>>);
+pub(super) struct RestoreContext {
+    /// The status of the last opened link or file.
+    status: RwSignal<Option<RestoreStatus>>,
+    wrong_file_hint: WrongFileHint,
+}
 
 /// Opens the scenario in the URL, at once and whenever the hash changes. Without one, opens a healthy cluster
 /// that is already running.
-pub(super) fn open_from_url(session: SimulatorSession) {
-    let restore = RestoreSignal(RwSignal::new(None));
+pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFileHint) {
+    let restore = RestoreContext { status: RwSignal::new(None), wrong_file_hint };
     provide_context(restore);
     let pending = expect_context::<PendingScenario>().take();
     let opened_pending = pending.is_some_and(|ScenarioAt { scenario, at }| {
@@ -62,7 +67,7 @@ pub(super) fn open_from_url(session: SimulatorSession) {
         }
     });
     Effect::new(move || {
-        let Some(RestoreStatus::Seeking { permalink, autoplay }) = restore.0.get() else { return };
+        let Some(RestoreStatus::Seeking { permalink, autoplay }) = restore.status.get() else { return };
         let progress = session.read(|state| {
             let has_arrived = state.now() == permalink.at || autoplay && state.now() > permalink.at;
             let check = |fingerprint| FingerprintCheck::compare(state.simulator.current(), fingerprint);
@@ -71,11 +76,11 @@ pub(super) fn open_from_url(session: SimulatorSession) {
         match progress.flatten() {
             None => {}
             // The user has moved to another time in the meantime.
-            Some(None) => restore.0.set(None),
+            Some(None) => restore.status.set(None),
             Some(Some(fingerprint_check)) => {
                 restore_view(session, &permalink);
                 // Only a mismatch is reported.
-                restore.0.set(match fingerprint_check {
+                restore.status.set(match fingerprint_check {
                     Some(FingerprintCheck::Other { shared, here }) => {
                         Some(RestoreStatus::Mismatch { expected: shared, actual: here })
                     }
@@ -87,7 +92,7 @@ pub(super) fn open_from_url(session: SimulatorSession) {
 }
 
 /// Opens the link in the URL. Returns whether there was a valid one.
-fn open_link(session: SimulatorSession, restore: RestoreSignal) -> bool {
+fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
     let hash = browser::hash();
     let link = hash.split_once('?').map_or("", |(_, query)| query);
     match Permalink::from_link(link) {
@@ -109,7 +114,7 @@ fn open_link(session: SimulatorSession, restore: RestoreSignal) -> bool {
 
 fn open_permalink(
     session: SimulatorSession,
-    restore: RestoreSignal,
+    restore: RestoreContext,
     permalink: Permalink,
     autoplay: bool,
 ) -> bool {
@@ -126,7 +131,7 @@ fn open_permalink(
         session.labels.set(stream);
     }
     let at = permalink.at;
-    restore.0.set(Some(RestoreStatus::Seeking { permalink: Box::new(permalink), autoplay }));
+    restore.status.set(Some(RestoreStatus::Seeking { permalink: Box::new(permalink), autoplay }));
     session.begin_at(at, autoplay);
     true
 }
@@ -161,7 +166,7 @@ fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
 }
 
 /// Reads a chosen or dropped file.
-fn open_file(session: SimulatorSession, restore: RestoreSignal, file: web_sys::File) {
+fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::File) {
     wasm_bindgen_futures::spawn_local(async move {
         let name = file.name();
         if file.size() > MAX_FILE_BYTES as f64 {
@@ -170,7 +175,7 @@ fn open_file(session: SimulatorSession, restore: RestoreSignal, file: web_sys::F
         }
         let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
         // The reader may have left while the file was read.
-        if restore.0.is_disposed() {
+        if restore.status.is_disposed() {
             return;
         }
         let Some(text) = text else {
@@ -182,8 +187,7 @@ fn open_file(session: SimulatorSession, restore: RestoreSignal, file: web_sys::F
                 open_permalink(session, restore, permalink, false);
             }
             Err(error) => {
-                let reason = kind::wrong_input_hint(&text, Err(UnsupportedInput::Simulation))
-                    .unwrap_or_else(|| error.to_string());
+                let reason = (restore.wrong_file_hint)(&text).unwrap_or_else(|| error.to_string());
                 session.problem.set(Some(format!("Could not open {name}: {reason}")));
             }
         }
@@ -201,8 +205,8 @@ pub(super) fn ShareButton() -> impl IntoView {
 /// Warns that the restored run differs from the shared one.
 #[component]
 pub(super) fn MismatchWarning() -> impl IntoView {
-    let restore = expect_context::<RestoreSignal>();
-    let text = move || match restore.0.get()? {
+    let restore = expect_context::<RestoreContext>();
+    let text = move || match restore.status.get()? {
         RestoreStatus::Seeking { .. } => None,
         RestoreStatus::Mismatch { expected, actual } => Some(format!(
             "You may not see what was shared: the link was changed, or this version of Ringside runs it differently from the \
@@ -213,13 +217,13 @@ pub(super) fn MismatchWarning() -> impl IntoView {
         {move || text().map(|text| view! {
             <div class="lab-arrival" role="status" data-testid="arrival">
                 <p class="bad">{text}</p>
-                <button type="button" class="quiet" on:click=move |_| restore.0.set(None)>"Dismiss"</button>
+                <button type="button" class="quiet" on:click=move |_| restore.status.set(None)>"Dismiss"</button>
             </div>
         })}
     }
 }
 
-fn accept_drops(session: SimulatorSession, restore: RestoreSignal) {
+fn accept_drops(session: SimulatorSession, restore: RestoreContext) {
     listen(ev::dragover, |event| {
         if carries_files(&event) {
             event.prevent_default();

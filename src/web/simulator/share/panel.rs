@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 
 use super::copy_field::CopyField;
 use super::editor::{EmbedDraft, EmbedEditor};
-use super::{RestoreSignal, accept_drops, current_permalink, open_file};
+use super::{RestoreContext, accept_drops, current_permalink, open_file};
 use crate::base::query;
 use crate::base::text::plain_plural;
 use crate::simulator::share::Permalink;
@@ -42,7 +42,7 @@ impl ShareContent {
 #[component]
 pub(crate) fn SharePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    accept_drops(session, expect_context::<RestoreSignal>());
+    accept_drops(session, expect_context::<RestoreContext>());
     // Created outside the dialog, so that the input survives closing it.
     let draft = EmbedDraft::default();
     view! { <Show when=move || session.is_share_open.get()><ShareDialog draft /></Show> }
@@ -51,7 +51,6 @@ pub(crate) fn SharePanel() -> impl IntoView {
 #[component]
 fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let restore = expect_context::<RestoreSignal>();
     let anonymize = RwSignal::new(false);
     let dialog = NodeRef::<leptos::html::Dialog>::new();
     // Pause while the dialog is open, so that everything in it refers to the same instant.
@@ -102,6 +101,48 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
     let is_too_long = Memo::new(move |_| link.with(|link| matches!(link, Some(Err(_)))));
     let query = Signal::derive(move || link.get().and_then(Result::ok).unwrap_or_default());
     let url = Signal::derive(move || format!("{}#/simulate?{}", browser::site_url(), query.get()));
+    // The image is drawn from the run on screen, which still has the real names.
+    let has_picture = Signal::derive(move || !anonymize.get() || real_name.with(Option::is_none));
+    view! {
+        <dialog class="share" node_ref=dialog aria-labelledby="share-title" data-testid="share"
+            on:close=on_close on:mousedown=on_mouse_down on:keydown=|event| event.stop_propagation()>
+            <div class="share-sheet">
+                <header class="row">
+                    <div>
+                        <h2 id="share-title">"Share this moment"</h2>
+                        <p class="note" data-testid="share-about">{move || content_text(ShareContent::description)}</p>
+                    </div>
+                    <button type="button" data-testid="share-close" on:click=move |_| close_dialog()>"Close"</button>
+                </header>
+                {move || real_name.get().map(|name| view! {
+                    <label class="check warn" data-testid="share-rename">
+                        <input type="checkbox" prop:checked=move || anonymize.get()
+                            on:change=move |event| anonymize.set(event_target_checked(&event)) />
+                        {format!("This carries names of your cluster, such as {name}. Replace them")}
+                    </label>
+                })}
+                <Show when=move || !is_too_long.get() fallback=move || {
+                    let reason = move || link.get().and_then(Result::err).map(|reason| reason.to_string());
+                    view! { <p class="warn" role="alert" data-testid="share-too-long">{reason}</p> }
+                }>
+                    <CopyField label="Link" id="share-link" text=url rows=1 is_first=true />
+                </Show>
+                <EmbedEditor draft shared has_picture />
+                <ShareFooter shared query is_too_long />
+            </div>
+        </dialog>
+    }
+}
+
+/// Saves and opens files, and links to What if.
+#[component]
+fn ShareFooter(
+    shared: Memo<Option<Permalink>>,
+    query: Signal<String>,
+    is_too_long: Memo<bool>,
+) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let restore = expect_context::<RestoreContext>();
     let whatif_url = move || {
         format!("{}whatif/custom.html?{}", browser::site_url(), query::encode([("scenario", &*query.get())]))
     };
@@ -120,44 +161,18 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
         // Otherwise choosing the same file again would not be a change.
         input.set_value("");
     };
-    // The image is drawn from the run on screen, which still has the real names.
-    let has_picture = Signal::derive(move || !anonymize.get() || real_name.with(Option::is_none));
     view! {
-        <dialog class="share" node_ref=dialog aria-labelledby="share-title" data-testid="share"
-            on:close=on_close on:mousedown=on_mouse_down on:keydown=|event| event.stop_propagation()>
-            <div class="share-sheet">
-                <header class="row">
-                    <div>
-                        <h2 id="share-title">"Share this moment"</h2>
-                        <p class="note" data-testid="share-about">{move || content_text(ShareContent::description)}</p>
-                    </div>
-                    <button type="button" data-testid="share-close" on:click=move |_| close_dialog()>"Close"</button>
-                </header>
-                {move || real_name.get().map(|name| view! {
-                    <label class="check warn" data-testid="share-rename">
-                        <input type="checkbox" prop:checked=move || anonymize.get() on:change=move |event| anonymize.set(event_target_checked(&event)) />
-                        {format!("This carries names of your cluster, such as {name}. Replace them")}
-                    </label>
-                })}
-                <Show when=move || !is_too_long.get() fallback=move || {
-                    let reason = move || link.get().and_then(Result::err).map(|reason| reason.to_string());
-                    view! { <p class="warn" role="alert" data-testid="share-too-long">{reason}</p> }
-                }>
-                    <CopyField label="Link" id="share-link" text=url rows=1 is_first=true />
+        <footer>
+            <div class="row">
+                <button type="button" data-testid="share-save" on:click=save>"Save for the simulator"</button>
+                <label class="button" for="share-file">"Open a saved file…"</label>
+                <input id="share-file" class="unseen" type="file" accept=".json,application/json"
+                    data-testid="share-open" on:change=on_file_chosen />
+                <Show when=move || !is_too_long.get()>
+                    <a href=whatif_url data-testid="share-whatif">"What if one of its settings were different?"</a>
                 </Show>
-                <EmbedEditor draft shared has_picture />
-                <footer>
-                    <div class="row">
-                        <button type="button" data-testid="share-save" on:click=save>"Save for the simulator"</button>
-                        <label class="button" for="share-file">"Open a saved file…"</label>
-                        <input id="share-file" class="unseen" type="file" accept=".json,application/json" data-testid="share-open" on:change=on_file_chosen />
-                        <Show when=move || !is_too_long.get()>
-                            <a href=whatif_url data-testid="share-whatif">"What if one of its settings were different?"</a>
-                        </Show>
-                    </div>
-                    <p class="note">"Nothing is uploaded: a link holds everything. You can also drop a saved file on the page."</p>
-                </footer>
             </div>
-        </dialog>
+            <p class="note">"Nothing is uploaded: a link holds everything. You can also drop a saved file on the page."</p>
+        </footer>
     }
 }

@@ -67,7 +67,8 @@ pub(crate) fn CommandPalette() -> impl IntoView {
         <Show when=move || session.is_palette_open.get()>
             <div class="veil" on:click=move |_| session.is_palette_open.set(false)></div>
             <div class="lab-palette" role="dialog" aria-modal="true" aria-label="Find a command">
-                <input type="text" node_ref=input data-testid="palette" role="combobox" aria-expanded="true" aria-autocomplete="list"
+                <input type="text" node_ref=input data-testid="palette" role="combobox" aria-expanded="true"
+                    aria-autocomplete="list"
                     aria-controls="lab-palette-list" aria-label="Command"
                     aria-activedescendant=move || format!("lab-palette-{}", highlighted.get())
                     placeholder="Type what you want to do"
@@ -84,9 +85,11 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                             PaletteMatch::Time(at) => ("Time", format!("Go to {}", at.format_stopwatch(0)), ""),
                         };
                         view! {
-                            <li role="option" id=format!("lab-palette-{row}") aria-selected=move || (highlighted.get() == row).to_string()
+                            <li role="option" id=format!("lab-palette-{row}")
+                                aria-selected=move || (highlighted.get() == row).to_string()
                                 on:click=move |_| run(row)>
-                                <span class="soft">{group}" "</span>{description}{(!key.is_empty()).then(|| view! { <kbd>{key_name(key)}</kbd> })}
+                                <span class="soft">{group}" "</span>{description}
+                                {(!key.is_empty()).then(|| view! { <kbd>{key_name(key)}</kbd> })}
                             </li>
                         }
                     }).collect_view()}

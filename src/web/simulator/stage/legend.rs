@@ -82,7 +82,14 @@ pub(crate) fn Legend(kind: PaneKind) -> impl IntoView {
         .into_any(),
         PaneKind::Beliefs => {
             let state_row = |state: DisplayedState| {
-                view! { <li><span class=state_style::state_css_class(state) aria-hidden="true">{state_style::state_symbol(state)}</span>{state.name()}</li> }
+                view! {
+                    <li>
+                        <span class=state_style::state_css_class(state) aria-hidden="true">
+                            {state_style::state_symbol(state)}
+                        </span>
+                        {state.name()}
+                    </li>
+                }
             };
             view! {
                 <section>

@@ -9,7 +9,7 @@ use crate::simulator::narration::{idle_hint, narrate, remaining_damage};
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
-use crate::web::text::unbroken;
+use crate::web::text::prose_nowrap;
 
 #[component]
 pub(crate) fn Narration() -> impl IntoView {
@@ -39,18 +39,23 @@ pub(crate) fn Narration() -> impl IntoView {
             {move || match visible_conclusion.get() {
                 Some(end) => view! {
                     <p data-testid="ending">
-                        {unbroken(end.shown)}" "
+                        {prose_nowrap(end.shown)}" "
                         {end.lesson.map(|lesson| view! { <a href=format!("learn/{lesson}.html")>"The lesson about it"</a> })}
-                        <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| dismissed.set(Some(end))>"×"</button>
+                        <button type="button" class="quiet icon" aria-label="Close"
+                            on:click=move |_| dismissed.set(Some(end))>
+                            "×"
+                        </button>
                     </p>
                     // The scenario is over, but its faults may remain.
-                    <p class="soft" data-testid="damage">{move || unbroken(&damage_text.get())}</p>
+                    <p class="soft" data-testid="damage">{move || prose_nowrap(&damage_text.get())}</p>
                 }.into_any(),
                 // The first sentence says what happened and is bold; the consequences follow.
                 None => view! {
                     <p data-testid="caption">{move || caption.get().map(|text| match text.split_once(". ") {
-                        Some((first, rest)) => view! { <strong>{unbroken(&format!("{first}."))}</strong>" "{unbroken(rest)} }.into_any(),
-                        None => unbroken(&text).into_any(),
+                        Some((first, rest)) => view! {
+                            <strong>{prose_nowrap(&format!("{first}."))}</strong>" "{prose_nowrap(rest)}
+                        }.into_any(),
+                        None => prose_nowrap(&text).into_any(),
                     })}</p>
                 }.into_any(),
             }}

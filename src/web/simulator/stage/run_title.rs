@@ -29,7 +29,10 @@ pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
                 <h2>{move || title.get()}</h2>
                 <p class="lab-chips">
                     {move || outlook.get().into_iter().enumerate().map(|(index, (service, label))| view! {
-                        <span class=format!("lab-verdict {}", badge_class(index, service)) data-testid=format!("other-verdict-{index}")>{label}</span>
+                        <span class=format!("lab-verdict {}", badge_class(index, service))
+                            data-testid=format!("other-verdict-{index}")>
+                            {label}
+                        </span>
                     }).collect_view()}
                 </p>
             </header>

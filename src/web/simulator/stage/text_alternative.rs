@@ -163,14 +163,17 @@ pub(crate) fn NodeTable() -> impl IntoView {
                         <th scope="col">"ring, "{view_label}</th><th scope="col">"memberlist"</th><th scope="col">"ready"</th>
                     </tr></thead>
                     <tbody>
-                        {move || rows.get().into_iter().zip(0_u32..).map(|((name, process, ring, state, member, ready), index)| view! {
+                        {move || rows.get().into_iter().zip(0_u32..)
+                            .map(|((name, process, ring, state, member, ready), index)| view! {
                             <tr aria-selected=move || (session.selection.get() == MenuTarget::Node(index)).to_string()>
                                 <th scope="row">
                                     <button type="button" class="name" data-testid="node-row"
                                         on:click=move |_| session.select(MenuTarget::Node(index))>{name}</button>
                                 </th>
                                 <td class=if process == ProcessState::Up { "" } else { "bad" }>{process.name()}</td>
-                                <td class=state.map_or("soft", state_style::state_css_class)>{state.map_or("", state_style::state_symbol)}" "{ring}</td>
+                                <td class=state.map_or("soft", state_style::state_css_class)>
+                                    {state.map_or("", state_style::state_symbol)}" "{ring}
+                                </td>
                                 <td class=if member == "alive" { "" } else { "warn" }>{member}</td>
                                 <td>{if ready { "yes" } else { "no" }}</td>
                             </tr>

@@ -20,7 +20,7 @@ use crate::web::simulator::session::pane::{Pane, cluster_pane};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::simulator::shortcuts::UiAction;
 use crate::web::simulator::widgets::panel::is_focus_leaving;
-use crate::web::text::unbroken;
+use crate::web::text::prose_nowrap;
 
 /// A verdict, and the first pod that causes trouble.
 #[derive(Debug, Clone, PartialEq)]
@@ -61,53 +61,7 @@ pub(crate) fn VerdictBar() -> impl IntoView {
         session
             .read(|state| {
                 let labels = Labels::parse(&labels).map_err(|error| error.to_string())?;
-                let SimulatorState { simulator: lab, ring, observer_clock: wall, part_rings, panes, .. } =
-                    state;
-                let simulation = lab.simulation();
-                let observer = session.observer.get_untracked();
-                let labels = with_service_name(&labels);
-                let sides = match observer {
-                    Some(_) => vec![observer],
-                    None => find_islands(simulation).into_iter().map(|part| part.observer).collect(),
-                };
-                let refused = lab.current().record().refusals(lab.now());
-                let cut_off = cluster_pane(panes, false)
-                    .and_then(|pane| pane.picture().services().find_map(|side| side.cut_off.first()));
-                let cut_off = cut_off.map(|process| (process.fails(), process.describe(simulation)));
-                let no_entry_point = missing_entry_points(simulation);
-                part_rings.resize_with(sides.len(), Default::default);
-                let verdicts_for_side =
-                    |(side, (side_ring, cache)): (Option<u32>, &mut (Option<Ring>, PushOutcomeCache))| {
-                        let (ring, wall) = if side == observer {
-                            (ring.as_ref(), *wall)
-                        } else {
-                            let wall = observe_ring(simulation, side, side_ring);
-                            (side_ring.as_ref(), wall)
-                        };
-                        let responding =
-                            ring.map(|ring| responding_instances(simulation, side, ring)).unwrap_or_default();
-                        let responds = |instance: u32| responding[instance as usize];
-                        let Verdicts { mut write, mut read, ready, .. } =
-                            verdicts(ring, wall, &tenant, &labels, responds, cache);
-                        for (index, (verdict, requests)) in
-                            [(&mut write, "pushes"), (&mut read, "queries")].into_iter().enumerate()
-                        {
-                            match &cut_off {
-                                _ if no_entry_point[index] => verdict.mark_no_entry_point(requests),
-                                Some((fails, reason)) if fails[index] => {
-                                    verdict.mark_cut_off(requests, reason)
-                                }
-                                _ if refused[index] => verdict.mark_recent_failures(requests),
-                                _ => {}
-                            }
-                        }
-                        [write, read, ready].map(|verdict| BadgeVerdict::new(verdict, ring, simulation))
-                    };
-                // In a split cluster, show the side where requests fare worst.
-                let per_side = sides.into_iter().zip(part_rings).map(verdicts_for_side);
-                Ok::<_, String>(
-                    per_side.min_by_key(|[write, read, _]| (write.request.service, read.request.service)),
-                )
+                Ok::<_, String>(worst_verdicts(state, session.observer.get_untracked(), &tenant, &labels))
             })
             .and_then(Result::transpose)
     });
@@ -137,13 +91,64 @@ pub(crate) fn VerdictBar() -> impl IntoView {
     view! {
         <section class="lab-verdicts" aria-label="Verdicts">
             <div class="lab-chips">
-                <Show when=move || starting.get().is_none() fallback=move || view! { <span class="lab-verdict" data-testid="starting">{move || starting.get()}</span> }>
+                <Show when=move || starting.get().is_none()
+                    fallback=move || view! { <span class="lab-verdict" data-testid="starting">{move || starting.get()}</span> }>
                     {badge(0)} {badge(1)} {badge(2)}
                 </Show>
             </div>
             <p class="error" role="alert">{error_message}</p>
         </section>
     }
+}
+
+/// The verdicts on pushes, queries and readiness. In a split cluster, those of the side where requests fare
+/// worst.
+fn worst_verdicts(
+    state: &mut SimulatorState,
+    observer: Option<u32>,
+    tenant: &str,
+    labels: &Labels,
+) -> Option<[BadgeVerdict; 3]> {
+    let SimulatorState { simulator, ring, observer_clock: wall, part_rings, panes, .. } = state;
+    let simulation = simulator.simulation();
+    let labels = with_service_name(labels);
+    let sides = match observer {
+        Some(_) => vec![observer],
+        None => find_islands(simulation).into_iter().map(|part| part.observer).collect(),
+    };
+    let refused = simulator.current().record().refusals(simulator.now());
+    let cut_off = cluster_pane(panes, false)
+        .and_then(|pane| pane.picture().services().find_map(|side| side.cut_off.first()));
+    let cut_off = cut_off.map(|process| (process.fails(), process.describe(simulation)));
+    let no_entry_point = missing_entry_points(simulation);
+    part_rings.resize_with(sides.len(), Default::default);
+    let verdicts_for_side =
+        |(side, (side_ring, cache)): (Option<u32>, &mut (Option<Ring>, PushOutcomeCache))| {
+            let (ring, wall) = if side == observer {
+                (ring.as_ref(), *wall)
+            } else {
+                let wall = observe_ring(simulation, side, side_ring);
+                (side_ring.as_ref(), wall)
+            };
+            let responding =
+                ring.map(|ring| responding_instances(simulation, side, ring)).unwrap_or_default();
+            let responds = |instance: u32| responding[instance as usize];
+            let Verdicts { mut write, mut read, ready, .. } =
+                verdicts(ring, wall, tenant, &labels, responds, cache);
+            for (index, (verdict, requests)) in
+                [(&mut write, "pushes"), (&mut read, "queries")].into_iter().enumerate()
+            {
+                match &cut_off {
+                    _ if no_entry_point[index] => verdict.mark_no_entry_point(requests),
+                    Some((fails, reason)) if fails[index] => verdict.mark_cut_off(requests, reason),
+                    _ if refused[index] => verdict.mark_recent_failures(requests),
+                    _ => {}
+                }
+            }
+            [write, read, ready].map(|verdict| BadgeVerdict::new(verdict, ring, simulation))
+        };
+    let per_side = sides.into_iter().zip(part_rings).map(verdicts_for_side);
+    per_side.min_by_key(|[write, read, _]| (write.request.service, read.request.service))
 }
 
 /// A status badge; a click opens its explanation. `index` is 0 for pushes, 1 for queries and 2 for readiness.
@@ -229,11 +234,15 @@ fn VerdictExplanation(
     };
     view! {
         <div class="lab-explained" role="group" aria-label="Why" tabindex="-1" data-testid="explained">
-            <p>{move || sentence.get().map(|sentence| unbroken(&sentence))}</p>
+            <p>{move || sentence.get().map(|sentence| prose_nowrap(&sentence))}</p>
             {button}
             <details>
                 <summary>"How it is counted"</summary>
-                <ul>{move || arithmetic.get().into_iter().map(|line| view! { <li>{unbroken(&line)}</li> }).collect_view()}</ul>
+                <ul>
+                    {move || arithmetic.get().into_iter().map(|line| view! {
+                        <li>{prose_nowrap(&line)}</li>
+                    }).collect_view()}
+                </ul>
                 {(index == 0).then(|| view! { <StreamField /> })}
             </details>
         </div>

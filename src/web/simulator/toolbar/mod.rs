@@ -63,17 +63,29 @@ pub(super) fn Toolbar() -> impl IntoView {
     };
     let tool_button = move |action: UiAction, name: &'static str, key: &'static str| {
         view! {
-            <button type="button" class="quiet" title=format!("{name} ({key})") on:click=move |_| session.run(action)>{name}</button>
+            <button type="button" class="quiet" title=format!("{name} ({key})") on:click=move |_| session.run(action)>
+                {name}
+            </button>
         }
     };
     view! {
         <div class="lab-top">
-            {panel_button(SideTab::Scenario, "scenario", Signal::derive(move || summary.with(|summary| format!("Scenario: {}", summary.0))), Signal::default())}
+            {panel_button(
+                SideTab::Scenario,
+                "scenario",
+                Signal::derive(move || summary.with(|summary| format!("Scenario: {}", summary.0))),
+                Signal::default(),
+            )}
             {panel_button(
                 SideTab::Settings, "settings", size.into(),
                 Signal::derive(move || summary.with(|summary| summary.2.clone())),
             )}
-            {panel_button(SideTab::Commands, "commands", Signal::stored("Faults".to_owned()), Signal::stored(" and commands".to_owned()))}
+            {panel_button(
+                SideTab::Commands,
+                "commands",
+                Signal::stored("Faults".to_owned()),
+                Signal::stored(" and commands".to_owned()),
+            )}
             <BranchSelector />
             <div class="lab-tools">
                 {tool_button(UiAction::Undo, "Undo", "u")} {tool_button(UiAction::OpenPalette, "Find…", "Ctrl or ⌘ + K")}
@@ -97,7 +109,9 @@ fn ObserverMenu() -> impl IntoView {
                 prop:value=move || session.observer.get().map_or(String::new(), |pod| pod.to_string())>
                 <option value="">"as it really is"</option>
                 {move || names.get().into_iter().zip(0_u32..).map(|(name, pod)| view! {
-                    <option value=pod.to_string() selected=move || session.observer.get() == Some(pod)>"as "{name}" sees it"</option>
+                    <option value=pod.to_string() selected=move || session.observer.get() == Some(pod)>
+                        "as "{name}" sees it"
+                    </option>
                 }).collect_view()}
             </select>
         </label>

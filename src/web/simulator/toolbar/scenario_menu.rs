@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::text::unbroken;
+use crate::web::text::prose_nowrap;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct ScenarioInfo {
@@ -54,7 +54,10 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
                             {scenarios.into_iter().map(|scenario| {
                                 let name = scenario.name.clone();
                                 view! {
-                                    <option value=scenario.name selected=move || field(|info| info.name.clone()) == name>{scenario.title}</option>
+                                    <option value=scenario.name
+                                        selected=move || field(|info| info.name.clone()) == name>
+                                        {scenario.title}
+                                    </option>
                                 }
                             }).collect_view()}
                         </optgroup>
@@ -68,10 +71,10 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
             </label>
             <details open>
                 <summary>"What it shows"</summary>
-                <p data-testid="about">{move || unbroken(&field(|info| info.about.clone()))}</p>
+                <p data-testid="about">{move || prose_nowrap(&field(|info| info.about.clone()))}</p>
                 <ul class="lab-watch">
                     {move || info.with(|info| info.as_ref().map(|info| info.watch.clone()).unwrap_or_default())
-                        .into_iter().map(|line| view! { <li>{unbroken(&line)}</li> }).collect_view()}
+                        .into_iter().map(|line| view! { <li>{prose_nowrap(&line)}</li> }).collect_view()}
                 </ul>
             </details>
         </section>

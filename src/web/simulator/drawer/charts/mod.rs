@@ -58,7 +58,9 @@ pub(crate) fn Charts() -> impl IntoView {
                 <button type="button" data-testid="charts-json" on:click=move |_| export("json")>"Save JSON"</button>
             </div>
             <div class="lab-charts-grid">
-                {ChartSubject::ALL.into_iter().map(|subject| view! { <ChartView subject hovered_at compared_name /> }).collect_view()}
+                {ChartSubject::ALL.into_iter().map(|subject| view! {
+                    <ChartView subject hovered_at compared_name />
+                }).collect_view()}
             </div>
         </section>
     }
@@ -73,32 +75,7 @@ fn ChartView(
     let session = expect_context::<SimulatorSession>();
     let node = NodeRef::<Canvas>::new();
     let is_visible = RwSignal::new(false);
-    let resize_count = RwSignal::new(0_u32);
-    let painter = StoredValue::new_local(None::<ChartPainter>);
-    node.on_load(move |canvas| observe_canvas(&canvas, is_visible, resize_count));
-    Effect::new(move || {
-        session.dark.track();
-        painter.set_value(None);
-    });
-    Effect::new(move || {
-        session.dark.track();
-        resize_count.track();
-        compared_name.track();
-        if !is_visible.get() {
-            return;
-        }
-        let Some(canvas) = node.get() else { return };
-        session.read(|state| {
-            painter.update_value(|painter| {
-                let painter = painter.get_or_insert_with(|| ChartPainter::new(&surface::theme_colours()));
-                let ratio = browser::pixel_ratio();
-                if let Some(width) = resize_canvas(&canvas, ratio) {
-                    let frame = chart_frame(state, subject, width);
-                    painter.paint(canvas.clone(), &frame, (width, ratio), false);
-                }
-            });
-        });
-    });
+    paint_while_visible(session, subject, node, is_visible, compared_name);
     let end_time = move || session.with(|state| explored_until(state)).unwrap_or(Instant::START);
     let instant_at = move |event: &PointerEvent| {
         let width = node.get_untracked().map_or(0.0, |canvas| f64::from(canvas.client_width()));
@@ -135,29 +112,6 @@ fn ChartView(
         }
     };
     let save_png = move |_| save_chart_image(session, subject);
-    // The values under the pointer, or else at the playback cursor.
-    let values = Memo::new(move |_| {
-        is_visible
-            .get()
-            .then(|| session.read(|state| readout(state, subject, hovered_at.get())))
-            .flatten()
-            .unwrap_or_default()
-    });
-    let cell = move |is_compared: bool, line: usize| {
-        move || values.with(|values| values.lines[usize::from(is_compared)].get(line).cloned())
-    };
-    let rows = subject.line_styles().into_iter().enumerate().map(|(line, LineStyle { name, role, sign })| {
-        view! {
-            <tr>
-                <th scope="row">
-                    <span aria-hidden="true" class="lab-chart-sign" style:color=format!("var({})", role.css_property())>{sign.symbol()}</span>
-                    {name}
-                </th>
-                <td>{cell(false, line)}</td>
-                {move || compared_name.get().map(|_| view! { <td class="lab-chart-other">{cell(true, line)}</td> })}
-            </tr>
-        }
-    });
     let crosshair = move || {
         let canvas = node.get()?;
         let at = hovered_at.get().filter(|_| is_visible.get())?;
@@ -174,19 +128,102 @@ fn ChartView(
             </figcaption>
             <div class="lab-chart-box">
                 <canvas node_ref=node tabindex="0" role="img" class="lab-chart-canvas"
-                    aria-label=format!("{}. {} The table below has the values at the cursor.", subject.title(), subject.description())
+                    aria-label=format!(
+                        "{}. {} The table below has the values at the cursor.",
+                        subject.title(),
+                        subject.description(),
+                    )
                     on:pointerdown=on_pointer_down on:pointermove=on_pointer_move on:keydown=on_key_down
                     on:pointerleave=move |_| hovered_at.set(None)></canvas>
                 {crosshair}
             </div>
-            <table>
-                <caption>{move || values.with(|values| values.caption.clone())}</caption>
-                {move || compared_name.get().map(|name| view! {
-                    <thead><tr><td></td><th scope="col">{move || values.with(|values| values.run_name.clone())}</th><th scope="col">{name}</th></tr></thead>
-                })}
-                <tbody>{rows.collect_view()}</tbody>
-            </table>
+            <ReadoutTable subject is_visible hovered_at compared_name />
         </figure>
+    }
+}
+
+/// Repaints the chart when the run, the theme or its size changes, and keeps `is_visible` up to date.
+fn paint_while_visible(
+    session: SimulatorSession,
+    subject: ChartSubject,
+    node: NodeRef<Canvas>,
+    is_visible: RwSignal<bool>,
+    compared_name: Memo<Option<String>>,
+) {
+    let resize_count = RwSignal::new(0_u32);
+    let painter = StoredValue::new_local(None::<ChartPainter>);
+    node.on_load(move |canvas| observe_canvas(&canvas, is_visible, resize_count));
+    Effect::new(move || {
+        session.dark.track();
+        painter.set_value(None);
+    });
+    Effect::new(move || {
+        session.dark.track();
+        resize_count.track();
+        compared_name.track();
+        if !is_visible.get() {
+            return;
+        }
+        let Some(canvas) = node.get() else { return };
+        session.read(|state| {
+            painter.update_value(|painter| {
+                let painter = painter.get_or_insert_with(|| ChartPainter::new(&surface::theme_colours()));
+                let ratio = browser::pixel_ratio();
+                if let Some(width) = resize_canvas(&canvas, ratio) {
+                    let frame = chart_frame(state, subject, width);
+                    painter.paint(canvas.clone(), &frame, (width, ratio), false);
+                }
+            });
+        });
+    });
+}
+
+#[component]
+fn ReadoutTable(
+    subject: ChartSubject,
+    is_visible: RwSignal<bool>,
+    hovered_at: RwSignal<Option<Instant>>,
+    compared_name: Memo<Option<String>>,
+) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    // The values under the pointer, or else at the playback cursor.
+    let values = Memo::new(move |_| {
+        is_visible
+            .get()
+            .then(|| session.read(|state| readout(state, subject, hovered_at.get())))
+            .flatten()
+            .unwrap_or_default()
+    });
+    let cell = move |is_compared: bool, line: usize| {
+        move || values.with(|values| values.lines[usize::from(is_compared)].get(line).cloned())
+    };
+    let rows = subject.line_styles().into_iter().enumerate().map(|(line, LineStyle { name, role, sign })| {
+        view! {
+            <tr>
+                <th scope="row">
+                    <span aria-hidden="true" class="lab-chart-sign" style:color=format!("var({})", role.css_property())>
+                        {sign.symbol()}
+                    </span>
+                    {name}
+                </th>
+                <td>{cell(false, line)}</td>
+                {move || compared_name.get().map(|_| view! { <td class="lab-chart-other">{cell(true, line)}</td> })}
+            </tr>
+        }
+    });
+    view! {
+        <table>
+            <caption>{move || values.with(|values| values.caption.clone())}</caption>
+            {move || compared_name.get().map(|name| view! {
+                <thead>
+                    <tr>
+                        <td></td><th scope="col">{move || values.with(|values| values.run_name.clone())}</th>
+                        <th scope="col">{name}</th>
+                    </tr>
+                </thead>
+            })}
+            <tbody>{rows.collect_view()}</tbody>
+        </table>
     }
 }
 

@@ -30,7 +30,10 @@ pub(super) fn LogLineDetails(
                         class:bad=line.level() == crate::base::logfmt::Level::Error data-testid="log-about">
                         <div class="row spread">
                             <h3>{line.line.message.to_string()}</h3>
-                            <button type="button" class="quiet icon" aria-label="Close" on:click=move |_| selected_line.set(None)>"×"</button>
+                            <button type="button" class="quiet icon" aria-label="Close"
+                                on:click=move |_| selected_line.set(None)>
+                                "×"
+                            </button>
                         </div>
                         <dl class="lab-log-fields">
                             {fact("node".into(), name.clone())}

@@ -2,14 +2,15 @@
 
 mod details;
 mod row;
+mod scroller;
 
 use std::time::Duration;
 
 use details::LogLineDetails;
 use leptos::ev::KeyboardEvent;
-use leptos::html::Div;
 use leptos::prelude::*;
 use row::{LogRow, LogRowData};
+use scroller::{Scroller, TOUCH_LINE_HEIGHT};
 
 use crate::base::logfmt::Level;
 use crate::base::time::Instant;
@@ -18,9 +19,6 @@ use crate::simulator::run::log_store::{LogFilter, LogView, StoredLogLine};
 use crate::web::browser;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
-/// The height of a line in pixels, for mouse and touch. Must match the style sheet.
-const LINE_HEIGHT: f64 = 26.0;
-const TOUCH_LINE_HEIGHT: f64 = 40.0;
 /// Maximum number of lines for the clipboard.
 const MAX_COPIED_LINES: usize = 20_000;
 /// How long to wait after typing before searching.
@@ -81,6 +79,19 @@ fn filtered_log<'a>(state: &'a mut SimulatorState, filter: &LogFilter) -> LogVie
     state.simulator.current_mut().record_mut().log.view(filter)
 }
 
+fn log_extent(session: SimulatorSession, filter: &LogFilter) -> LogExtent {
+    let extent = session.read(|state| {
+        let now = state.now();
+        let log = &state.simulator.current().record().log;
+        let (total, dropped) = (log.len(), log.dropped());
+        let view = filtered_log(state, filter);
+        let next_row = view.index_at(now);
+        let current_line = next_row.checked_sub(1).and_then(|row| view.number(row));
+        LogExtent { matching: view.len(), total, dropped, next_row, current_line, now }
+    });
+    extent.unwrap_or_default()
+}
+
 #[component]
 pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -93,24 +104,10 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
         };
         LogFilter { level: level.get(), pod, text: text.get() }
     });
-    let extent = Memo::new(move |_| {
-        let filter = filter.get();
-        let extent = session.read(|state| {
-            let now = state.now();
-            let log = &state.simulator.current().record().log;
-            let (total, dropped) = (log.len(), log.dropped());
-            let view = filtered_log(state, &filter);
-            let next_row = view.index_at(now);
-            let current_line = next_row.checked_sub(1).and_then(|row| view.number(row));
-            LogExtent { matching: view.len(), total, dropped, next_row, current_line, now }
-        });
-        extent.unwrap_or_default()
-    });
+    let extent = Memo::new(move |_| log_extent(session, &filter.get()));
     let matching_count = Memo::new(move |_| extent.with(|extent| extent.matching));
-    let line_height =
-        if browser::matches_media("(pointer: coarse)") { TOUCH_LINE_HEIGHT } else { LINE_HEIGHT };
-    let list_ref = NodeRef::<Div>::new();
-    let viewport = RwSignal::new((0.0, 480.0));
+    let scroller = Scroller::new();
+    let Scroller { list_ref, viewport, line_height, .. } = scroller;
     let window = Memo::new(move |_| {
         let (top, viewport_height) = viewport.get();
         RowWindow::for_scroll(matching_count.get(), top, viewport_height, line_height)
@@ -129,93 +126,18 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
         rows.unwrap_or_default()
     });
     let names = session.node_names();
-    // Last scroll position and content height.
-    let last_scroll = StoredValue::new((0_i32, 0_i32));
-    let scroll_to_row = move |row: f64| {
-        request_animation_frame(move || {
-            let Some(element) = list_ref.try_get_untracked().flatten() else { return };
-            element.set_scroll_top((row * line_height) as i32);
-            last_scroll.set_value((element.scroll_top(), element.scroll_height()));
-            viewport.set((f64::from(element.scroll_top()), f64::from(element.client_height())));
-        });
-    };
-    let visible_rows = move || {
-        list_ref.get_untracked().map_or(1.0, |element| f64::from(element.client_height()) / line_height)
-    };
-    // The top row when the current line is centred. The list has padding below its last line to allow that.
-    let top_row = move |extent: LogExtent| (extent.next_row as f64 - (visible_rows() + 1.0) / 2.0).max(0.0);
     Effect::new(move || {
         let extent = extent.get();
         if list_ref.get().is_some() && auto_scroll.get() {
-            scroll_to_row(top_row(extent));
+            scroller.scroll_to_row(scroller.centred_top_row(extent));
         }
     });
-    let on_scroll = move |_| {
-        let Some(element) = list_ref.get_untracked() else { return };
-        let (top, content_height) = (element.scroll_top(), element.scroll_height());
-        let (last_top, last_height) = last_scroll.get_value();
-        last_scroll.set_value((top, content_height));
-        viewport.set((f64::from(top), f64::from(element.client_height())));
-        // If the content's height is unchanged, the user has scrolled.
-        if content_height == last_height && (top - last_top).abs() > 1 {
-            let middle = top_row(extent.get_untracked()) * line_height;
-            auto_scroll.set((f64::from(top) - middle).abs() < 2.0 * line_height);
-        }
-    };
-    let go_to_line = move |number: u64, line: StoredLogLine| {
-        let at = line.at;
-        auto_scroll.set(false);
-        selected_line.set(Some((number, line)));
-        session.go_to(at);
-    };
-    let move_selection = move |offset: i64| {
-        let selected_number =
-            selected_line.with_untracked(|selected_line| selected_line.as_ref().map(|(number, _)| *number));
-        let found = session.with(|state| {
-            let view = filtered_log(state, &filter.get_untracked());
-            let moved_row =
-                selected_number.and_then(|number| view.row_of(number)).map(|row| row as i64 + offset);
-            let current_row = extent.with_untracked(|extent| extent.next_row) as i64 - 1;
-            let row = moved_row.unwrap_or(current_row).clamp(0, (view.len() as i64 - 1).max(0)) as usize;
-            Some((row, view.number(row)?, view.line(row)?.clone()))
-        });
-        let Some(Some((row, number, line))) = found else { return };
-        auto_scroll.set(false);
-        selected_line.set(Some((number, line)));
-        let (top, viewport_height) = viewport.get_untracked();
-        let row = row as f64;
-        if row * line_height < top {
-            scroll_to_row(row);
-        } else if (row + 1.0) * line_height > top + viewport_height {
-            scroll_to_row((row + 1.0 - visible_rows()).ceil());
-        }
-    };
-    let on_key_down = move |event: KeyboardEvent| {
-        match event.key().as_str() {
-            "ArrowDown" => move_selection(1),
-            "ArrowUp" => move_selection(-1),
-            "Enter" => {
-                if let Some((number, line)) = selected_line.get_untracked() {
-                    go_to_line(number, line);
-                }
-            }
-            "End" => auto_scroll.set(true),
-            "Home" => {
-                auto_scroll.set(false);
-                scroll_to_row(0.0);
-            }
-            "PageUp" | "PageDown" => {
-                // Scrolls the list, not the time.
-                event.stop_propagation();
-                return;
-            }
-            _ => return,
-        }
-        event.prevent_default();
-        event.stop_propagation();
-    };
+    let on_scroll = move |_| scroller.on_scroll(extent, auto_scroll);
+    let list = LogList { session, state, filter, extent, scroller };
     let now = Memo::new(move |_| extent.with(|extent| extent.now));
     let present = Memo::new(move |_| extent.with(|extent| extent.current_line));
+    let selected_id =
+        move || selected_line.with(|line| line.as_ref().map(|(number, _)| format!("lab-line-{number}")));
     let is_single = Memo::new(move |_| filter.with(|filter| filter.pod.is_some()));
     view! {
         <div class="lab-log" data-testid="log">
@@ -223,12 +145,15 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
             <div class="lab-log-body">
                 <div class="lab-log-lines mono" class:fingers=line_height == TOUCH_LINE_HEIGHT node_ref=list_ref tabindex="0"
                     role="listbox" aria-label="Log lines; press Enter to go to the time of the selected one"
-                    aria-activedescendant=move || selected_line.with(|selected_line| selected_line.as_ref().map(|(number, _)| format!("lab-line-{number}")))
-                    on:scroll=on_scroll on:keydown=on_key_down data-testid="log-lines">
-                    <div class="lab-log-space" role="presentation" style:height=move || format!("{}px", matching_count.get() as f64 * line_height + viewport.get().1 / 2.0)>
-                        <div role="presentation" style:transform=move || format!("translateY({}px)", window.get().first as f64 * line_height)>
+                    aria-activedescendant=selected_id
+                    on:scroll=on_scroll on:keydown=move |event| list.on_key_down(&event) data-testid="log-lines">
+                    <div class="lab-log-space" role="presentation"
+                        style:height=move || format!("{}px", matching_count.get() as f64 * line_height + viewport.get().1 / 2.0)>
+                        <div role="presentation"
+                            style:transform=move || format!("translateY({}px)", window.get().first as f64 * line_height)>
                             <For each=move || rows.get() key=LogRowData::key children=move |row| view! {
-                                <LogRow row names now present is_single selected_line on_click=Callback::new(move |(number, line)| go_to_line(number, line)) />
+                                <LogRow row names now present is_single selected_line
+                                    on_click=Callback::new(move |(number, line)| list.go_to_line(number, line)) />
                             } />
                         </div>
                     </div>
@@ -243,6 +168,70 @@ pub(crate) fn LogPanel(state: LogState) -> impl IntoView {
                 <LogLineDetails selected_line names />
             </div>
         </div>
+    }
+}
+
+/// Handles clicks and keys in the list of lines.
+#[derive(Clone, Copy)]
+struct LogList {
+    session: SimulatorSession,
+    state: LogState,
+    filter: Memo<LogFilter>,
+    extent: Memo<LogExtent>,
+    scroller: Scroller,
+}
+
+impl LogList {
+    fn select(self, number: u64, line: StoredLogLine) {
+        self.state.auto_scroll.set(false);
+        self.state.selected_line.set(Some((number, line)));
+    }
+
+    fn go_to_line(self, number: u64, line: StoredLogLine) {
+        let at = line.at;
+        self.select(number, line);
+        self.session.go_to(at);
+    }
+
+    fn move_selection(self, offset: i64) {
+        let selected_number =
+            self.state.selected_line.with_untracked(|line| line.as_ref().map(|(number, _)| *number));
+        let found = self.session.with(|state| {
+            let view = filtered_log(state, &self.filter.get_untracked());
+            let moved_row =
+                selected_number.and_then(|number| view.row_of(number)).map(|row| row as i64 + offset);
+            let current_row = self.extent.with_untracked(|extent| extent.next_row) as i64 - 1;
+            let row = moved_row.unwrap_or(current_row).clamp(0, (view.len() as i64 - 1).max(0)) as usize;
+            Some((row, view.number(row)?, view.line(row)?.clone()))
+        });
+        let Some(Some((row, number, line))) = found else { return };
+        self.select(number, line);
+        self.scroller.reveal_row(row as f64);
+    }
+
+    fn on_key_down(self, event: &KeyboardEvent) {
+        match event.key().as_str() {
+            "ArrowDown" => self.move_selection(1),
+            "ArrowUp" => self.move_selection(-1),
+            "Enter" => {
+                if let Some((number, line)) = self.state.selected_line.get_untracked() {
+                    self.go_to_line(number, line);
+                }
+            }
+            "End" => self.state.auto_scroll.set(true),
+            "Home" => {
+                self.state.auto_scroll.set(false);
+                self.scroller.scroll_to_row(0.0);
+            }
+            "PageUp" | "PageDown" => {
+                // Scrolls the list, not the time.
+                event.stop_propagation();
+                return;
+            }
+            _ => return,
+        }
+        event.prevent_default();
+        event.stop_propagation();
     }
 }
 
@@ -275,23 +264,7 @@ fn LogToolbar(
     };
     let mut search = debounce(SEARCH_DEBOUNCE, move |query: String| text.set(query));
     let export_text = move |max_lines: usize| {
-        let filter = filter.get_untracked();
-        let names = names.get_untracked();
-        let lines = session.with(|state| {
-            let view = filtered_log(state, &filter);
-            let mut lines = String::new();
-            for row in view.len().saturating_sub(max_lines)..view.len() {
-                let Some(line) = view.line(row) else { continue };
-                if let (None, Some(name)) = (filter.pod, names.get(line.pod as usize)) {
-                    lines.push_str(name);
-                    lines.push(' ');
-                }
-                lines.push_str(&line.text());
-                lines.push('\n');
-            }
-            lines
-        });
-        lines.unwrap_or_default()
+        log_as_text(session, &filter.get_untracked(), &names.get_untracked(), max_lines)
     };
     let counts = move || {
         let LogExtent { matching, total, dropped, .. } = extent.get();
@@ -336,4 +309,23 @@ fn LogToolbar(
             <p class="note" role="status" data-testid="log-count">{counts}</p>
         </div>
     }
+}
+
+/// The last `max_lines` matching lines. Unless the filter selects one pod, each starts with its pod’s name.
+fn log_as_text(session: SimulatorSession, filter: &LogFilter, names: &[String], max_lines: usize) -> String {
+    let lines = session.with(|state| {
+        let view = filtered_log(state, filter);
+        let mut lines = String::new();
+        for row in view.len().saturating_sub(max_lines)..view.len() {
+            let Some(line) = view.line(row) else { continue };
+            if let (None, Some(name)) = (filter.pod, names.get(line.pod as usize)) {
+                lines.push_str(name);
+                lines.push(' ');
+            }
+            lines.push_str(&line.text());
+            lines.push('\n');
+        }
+        lines
+    });
+    lines.unwrap_or_default()
 }

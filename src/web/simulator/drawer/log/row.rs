@@ -54,7 +54,8 @@ pub(super) fn LogRow(
     let tone = level_class(line.level());
     let pieces = highlight(&line.message(), &text);
     view! {
-            <div class=format!("lab-log-row {tone}") class:to-come=move || is_future.get() class:present=move || is_current.get() role="option"
+            <div class=format!("lab-log-row {tone}") class:to-come=move || is_future.get()
+                class:present=move || is_current.get() role="option"
                 id=format!("lab-line-{number}") aria-selected=move || is_selected.get().to_string() data-testid="log-line"
                 on:click=move |_| on_click.run((number, line.clone()))>
                 <span class="lab-log-at">{at.format_stopwatch(3)}</span>

@@ -1,0 +1,295 @@
+//! Pointer, touch and keyboard handling for a diagram.
+
+use leptos::html::Canvas;
+use leptos::prelude::*;
+use web_sys::{KeyboardEvent, PointerEvent, TouchEvent, WheelEvent};
+
+use crate::base::time::Instant;
+use crate::draw::Hover;
+use crate::draw::geometry::Point;
+use crate::simulator::actions::menu::MenuTarget;
+use crate::simulator::view::cluster_picture::PartitionGesture;
+use crate::web::browser;
+use crate::web::page::PageContext;
+use crate::web::simulator::menu::OpenMenu;
+use crate::web::simulator::session::pane::{Pane, PaneKind};
+use crate::web::simulator::session::{SimulatorSession, SimulatorState};
+use crate::web::surface::{capture_pointer, pointer_position};
+
+/// A press that moves no more than this many pixels is a click.
+const CLICK_TOLERANCE: f64 = 5.0;
+/// The hit-test tolerance for touch, in pixels.
+const TOUCH_TOLERANCE: f64 = 12.0;
+
+#[derive(Clone, Copy, Default)]
+struct PointerPress {
+    pointer: i32,
+    from: Point,
+    last: Point,
+    distance: f64,
+    node: Option<u32>,
+}
+
+/// The event handlers of one pane's canvas.
+#[derive(Clone, Copy)]
+pub(super) struct PaneInput {
+    session: SimulatorSession,
+    id: u32,
+    kind: PaneKind,
+    is_compared: bool,
+    is_embedded: bool,
+    canvas_ref: NodeRef<Canvas>,
+    menu: RwSignal<Option<OpenMenu>>,
+    press: StoredValue<Option<PointerPress>, LocalStorage>,
+}
+
+impl PaneInput {
+    pub(super) fn new(
+        id: u32,
+        kind: PaneKind,
+        is_compared: bool,
+        canvas_ref: NodeRef<Canvas>,
+        menu: RwSignal<Option<OpenMenu>>,
+    ) -> Self {
+        let session = expect_context::<SimulatorSession>();
+        let is_embedded = expect_context::<PageContext>().embedded;
+        Self {
+            session,
+            id,
+            kind,
+            is_compared,
+            is_embedded,
+            canvas_ref,
+            menu,
+            press: StoredValue::new_local(None),
+        }
+    }
+
+    fn hit(self, at: Point, tolerance: f64) -> Option<Hover> {
+        self.session.with(|state| {
+            let pane = state.panes.iter().find(|pane| pane.id == self.id)?;
+            pane.hit(at, tolerance)
+        })?
+    }
+
+    fn instant_at(self, x: f64) -> Option<Instant> {
+        self.session
+            .with(|state| state.panes.iter().find(|pane| pane.id == self.id).map(|pane| pane.instant_at(x)))?
+    }
+
+    fn update_pane(self, change: impl FnOnce(&mut Pane, &SimulatorState)) {
+        self.session.with(|state| {
+            let mut panes = std::mem::take(&mut state.panes);
+            if let Some(pane) = panes.iter_mut().find(|pane| pane.id == self.id) {
+                change(pane, state);
+            }
+            state.panes = panes;
+        });
+        self.session.invalidate();
+    }
+
+    pub(super) fn set_hover(self, target: Option<Hover>) {
+        let previous = self
+            .session
+            .with(|state| state.panes.iter().find(|pane| pane.id == self.id).map(|pane| pane.hover));
+        if previous.flatten() != Some(target) {
+            self.update_pane(|pane, _| pane.hover = target);
+            self.session.hover_version.update(|count| *count += 1);
+        }
+    }
+
+    pub(super) fn on_pointer_down(self, event: &PointerEvent) {
+        if event.button() != 0 {
+            return;
+        }
+        capture_pointer(event);
+        self.menu.set(None);
+        let at = pointer_position(event);
+        let node = match self.hit(at, hit_tolerance(event)) {
+            Some(Hover::Node(node)) if self.kind == PaneKind::Cluster => Some(node),
+            _ => None,
+        };
+        if self.kind == PaneKind::Cluster && node.is_none() {
+            self.session.hint.set(None);
+        }
+        self.press.set_value(Some(PointerPress {
+            pointer: event.pointer_id(),
+            from: at,
+            last: at,
+            distance: 0.0,
+            node,
+        }));
+    }
+
+    pub(super) fn on_pointer_move(self, event: &PointerEvent) {
+        let at = pointer_position(event);
+        let Some(mut pressed) = self.press.get_value().filter(|press| press.pointer == event.pointer_id())
+        else {
+            return self.set_hover(self.hit(at, 0.0));
+        };
+        let delta = Point::new(at.x - pressed.last.x, at.y - pressed.last.y);
+        pressed.distance += delta.x.abs() + delta.y.abs();
+        pressed.last = at;
+        self.press.set_value(Some(pressed));
+        if pressed.distance <= CLICK_TOLERANCE {
+            return;
+        }
+        match (self.kind, pressed.node) {
+            (PaneKind::Cluster, Some(from)) => self.update_pane(|pane, _| pane.drag = Some((from, at))),
+            (PaneKind::Cluster, None) => {
+                let mut partition = None;
+                self.update_pane(|pane, _| {
+                    pane.cut = Some((pressed.from, at));
+                    partition = pane.pending_partition();
+                });
+                self.session.hint.set(Some(partition.map_or_else(
+                    || "Draw a line between ingesters to cut the network.".to_owned(),
+                    |partition| format!("Let go to {}.", partition.words),
+                )));
+            }
+            (PaneKind::Timeline, _) if !event.shift_key() => {
+                if let Some(to) = self.instant_at(at.x) {
+                    self.session.go_to(to);
+                }
+            }
+            _ => self.update_pane(|pane, state| pane.pan(state.content(self.is_compared), delta)),
+        }
+    }
+
+    fn select_element(self, element: Hover, at: Point, opens_menu: bool) {
+        let target = match element {
+            Hover::Node(node) | Hover::Lane { node, .. } => MenuTarget::Node(node),
+            Hover::Message(message) => MenuTarget::Message(message),
+            Hover::Link { from, to } => MenuTarget::Link { from, to },
+            Hover::Zone(zone) => MenuTarget::Zone(zone),
+            Hover::Cell(cell) => {
+                self.session.observer.set(cell.observer);
+                MenuTarget::Node(cell.subject)
+            }
+            Hover::Milestone(index) => {
+                let at = self.session.with(|state| {
+                    state
+                        .simulator
+                        .current()
+                        .record()
+                        .history
+                        .milestones
+                        .get(index)
+                        .map(|milestone| milestone.at)
+                });
+                if let Some(Some(at)) = at {
+                    self.session.change(|simulator| simulator.seek(at));
+                }
+                return;
+            }
+        };
+        self.session.select(target);
+        if opens_menu && !self.has_inspector() {
+            self.menu.set(Some(OpenMenu { target, position: at }));
+        }
+    }
+
+    fn end_drag(self) -> Option<PartitionGesture> {
+        let mut partition = None;
+        self.update_pane(|pane, _| {
+            partition = pane.pending_partition();
+            (pane.drag, pane.cut) = (None, None);
+        });
+        self.session.hint.set(None);
+        partition
+    }
+
+    pub(super) fn on_pointer_up(self, event: &PointerEvent) {
+        let Some(pressed) = self.press.try_update_value(Option::take).flatten() else { return };
+        let at = pointer_position(event);
+        let partition = self.end_drag();
+        if pressed.distance > CLICK_TOLERANCE {
+            if let Some(partition) = partition {
+                self.session.isolate(&partition.pods);
+            }
+            // Dragging from one node to another selects their link.
+            if let (Some(from), Some(Hover::Node(to))) = (pressed.node, self.hit(at, TOUCH_TOLERANCE))
+                && from != to
+            {
+                self.select_element(Hover::Link { from, to }, at, true);
+            }
+            return;
+        }
+        match self.hit(pressed.from, hit_tolerance(event)) {
+            Some(element) => self.select_element(element, at, self.kind == PaneKind::Cluster),
+            None if self.kind == PaneKind::Timeline => {
+                if let Some(instant) = self.instant_at(pressed.from.x) {
+                    self.session.change(|simulator| simulator.seek(instant));
+                }
+            }
+            None => self.session.select(MenuTarget::default()),
+        }
+    }
+
+    pub(super) fn on_wheel(self, event: &WheelEvent) {
+        if self.kind == PaneKind::Timeline {
+            event.prevent_default();
+            let factor = (-event.delta_y() / 240.0).exp2().clamp(0.25, 4.0);
+            self.update_pane(|pane, state| {
+                pane.zoom(state.content(self.is_compared), pointer_position(event), factor)
+            });
+        }
+    }
+
+    pub(super) fn on_key_down(self, event: &KeyboardEvent) {
+        match event.key().as_str() {
+            _ if self.kind == PaneKind::Timeline && self.session.seek_with_arrow_key(event) => {}
+            "ArrowDown" | "ArrowRight" => self.session.select_adjacent_node(1),
+            "ArrowUp" | "ArrowLeft" => self.session.select_adjacent_node(-1),
+            "+" | "=" => self.update_pane(|pane, state| {
+                pane.zoom(state.content(self.is_compared), canvas_centre(&self.canvas_ref), 2.0)
+            }),
+            "-" => self.update_pane(|pane, state| {
+                pane.zoom(state.content(self.is_compared), canvas_centre(&self.canvas_ref), 0.5)
+            }),
+            "0" => self.reset_zoom(),
+            "Enter" => {
+                self.menu.set(Some(OpenMenu {
+                    target: self.session.selection.get_untracked(),
+                    position: canvas_centre(&self.canvas_ref),
+                }));
+            }
+            _ => return,
+        }
+        event.prevent_default();
+        event.stop_propagation();
+    }
+
+    pub(super) fn cancel_press(self) {
+        self.press.set_value(None);
+        self.end_drag();
+    }
+
+    /// A touch on an ingester drags a line from it; elsewhere it may scroll the page.
+    pub(super) fn on_touch_start(self, event: &TouchEvent) {
+        let on_node = self.press.with_value(|press| press.is_some_and(|press| press.node.is_some()));
+        if on_node && event.cancelable() {
+            event.prevent_default();
+        }
+    }
+
+    pub(super) fn reset_zoom(self) {
+        self.update_pane(|pane, _| pane.reset_zoom());
+    }
+
+    /// On wide screens, the inspector shows the actions, so no context menu is needed.
+    fn has_inspector(self) -> bool {
+        !self.is_embedded && browser::matches_media("(min-width: 1181px)")
+    }
+}
+
+fn hit_tolerance(event: &PointerEvent) -> f64 {
+    if event.pointer_type() == "touch" { TOUCH_TOLERANCE } else { 2.0 }
+}
+
+fn canvas_centre(canvas: &NodeRef<Canvas>) -> Point {
+    let size = canvas.get_untracked().map(|canvas| (canvas.client_width(), canvas.client_height()));
+    size.map_or(Point::default(), |(width, height)| {
+        Point::new(f64::from(width) / 2.0, f64::from(height) / 2.0)
+    })
+}
