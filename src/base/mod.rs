@@ -15,3 +15,4 @@ pub(crate) mod snapshots;
 pub(crate) mod sort;
 pub mod text;
 pub mod time;
+pub(crate) mod version;

@@ -13,6 +13,19 @@ pub fn format_count(number: u64) -> String {
     grouped
 }
 
+/// Formats a number with at most two decimals; larger numbers get fewer.
+pub(crate) fn format_short_number(value: f64) -> String {
+    let digits = match value {
+        9.95.. => 0,
+        0.095.. => 1,
+        0.0095.. => 2,
+        _ if value == 0.0 => 0,
+        _ => return "under 0.01".into(),
+    };
+    let text = format!("{value:.digits$}");
+    text.strip_suffix(".0").map_or_else(|| text.clone(), str::to_owned)
+}
+
 /// A number with its noun: `1 node`, `512,000 nodes`.
 pub fn plural(number: u64, noun: &str) -> String {
     format!("{} {noun}{}", format_count(number), plural_suffix(number))
@@ -132,7 +145,8 @@ fn join_with_commas(names: &[impl AsRef<str>]) -> String {
     names.iter().map(AsRef::as_ref).collect::<Vec<_>>().join(", ")
 }
 
-/// A percentage with a sensible number of digits: `33.4 %`, `0.098 %`.
+/// A percentage with a sensible number of digits: `33.4 %`, `0.098 %`. Like every formatter of percentages
+/// here, it takes 0 to 100.
 pub fn format_percent(value: f64) -> String {
     let digits = match value {
         10.0.. => 1,
@@ -150,6 +164,11 @@ pub fn format_short_percent(value: f64) -> String {
     let number = text.strip_suffix("\u{202f}%").unwrap_or(&text);
     let number = if number.contains('.') { number.trim_end_matches('0') } else { number };
     format!("{}\u{202f}%", number.trim_end_matches('.'))
+}
+
+/// A percentage without decimals: `33 %`.
+pub(crate) fn format_whole_percent(value: f64) -> String {
+    format!("{value:.0}\u{202f}%")
 }
 
 /// A percentage with two decimals, for table columns: `33.37 %`.

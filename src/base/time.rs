@@ -7,6 +7,7 @@ use time::OffsetDateTime;
 use time::format_description::well_known::{Rfc2822, Rfc3339};
 
 use crate::base::go::duration;
+use crate::base::text::{format_short_number, plain_plural};
 
 /// A wall-clock time in nanoseconds since 1970-01-01T00:00:00Z; may be negative.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -110,6 +111,98 @@ pub(crate) const fn saturating_nanos(duration: Duration) -> u64 {
         return u64::MAX;
     }
     (duration.as_secs() * NANOS_PER_SECOND).saturating_add(duration.subsec_nanos() as u64)
+}
+
+/// The ways to write a duration for a reader. What Loki itself would print is in [`duration`] and
+/// [`format_age`], and a position in a run is [`Instant::format_stopwatch`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum DurationStyle {
+    /// Rounded, for a sentence: `76 seconds`, `5 minutes`, `3 hours`.
+    Words,
+    /// Rounded like `Words`, for a table cell: `76 s`, `5 min`, `3 h`.
+    Short,
+    /// For a mean of runs: `76 seconds`, `about 4 minutes`.
+    Approximate,
+    /// With a decimal, for results that are compared: `58 seconds`, `2.8 minutes`, `36 hours`.
+    Decimal,
+    /// Never rounded, for the value of a setting: `a minute`, `40 seconds`, `2m30s`.
+    Exact,
+    /// Counts only full minutes, hours or days, as a running clock does: `47 s`, `3 min`, `2 days`.
+    Elapsed,
+    /// As `kubectl` prints an age: `45s`, `4m10s`, `12m`, `3h`, `9d`.
+    Kubernetes,
+}
+
+impl DurationStyle {
+    // Inlined, so that a figure’s WASM module contains only the styles that it uses.
+    #[inline(always)]
+    pub fn format(self, time: Duration) -> String {
+        match self {
+            Self::Words => {
+                let (number, unit, _) = round_to_unit(time);
+                plain_plural(number as usize, unit)
+            }
+            Self::Short => {
+                let (number, _, symbol) = round_to_unit(time);
+                format!("{number}\u{202f}{symbol}")
+            }
+            Self::Approximate if time.as_secs() < 100 => plain_plural(time.as_secs() as usize, "second"),
+            Self::Approximate => format!("about {:.0} minutes", time.as_secs_f64() / 60.0),
+            Self::Decimal => format_decimal(time),
+            Self::Exact => format_exact(time),
+            Self::Elapsed => format_elapsed(time),
+            Self::Kubernetes => format_kubernetes(time),
+        }
+    }
+}
+
+/// Returns the number, and the name and the symbol of its unit.
+const fn round_to_unit(time: Duration) -> (u64, &'static str, &'static str) {
+    match time.as_secs() {
+        seconds @ 0..=120 => (seconds, "second", "s"),
+        seconds @ 121..5_400 => ((seconds + 30) / 60, "minute", "min"),
+        seconds => (seconds.saturating_add(1_800) / 3_600, "hour", "h"),
+    }
+}
+
+fn format_decimal(time: Duration) -> String {
+    let seconds = time.as_secs_f64();
+    let (number, unit) = match seconds {
+        ..100.0 => (format!("{seconds:.0}"), "second"),
+        ..6000.0 => (format_short_number(seconds / 60.0), "minute"),
+        ..259_200.0 => (format_short_number(seconds / 3600.0), "hour"),
+        _ => (format_short_number(seconds / 86_400.0), "day"),
+    };
+    format!("{number} {unit}{}", if number == "1" { "" } else { "s" })
+}
+
+fn format_exact(time: Duration) -> String {
+    match (time.as_secs(), time.subsec_nanos()) {
+        (60, 0) => "a minute".into(),
+        (seconds, 0) if seconds > 0 && seconds % 60 == 0 => format!("{} minutes", seconds / 60),
+        (seconds, 0) if seconds > 1 && seconds < 120 => format!("{seconds} seconds"),
+        _ => duration::format(time),
+    }
+}
+
+fn format_elapsed(time: Duration) -> String {
+    match (time + Duration::from_millis(500)).as_secs() {
+        seconds @ 0..120 => format!("{seconds} s"),
+        seconds @ 120..7_200 => format!("{} min", seconds / 60),
+        seconds @ 7_200..172_800 => format!("{} h", seconds / 3_600),
+        seconds => format!("{} days", seconds / 86_400),
+    }
+}
+
+fn format_kubernetes(age: Duration) -> String {
+    match age.as_secs() {
+        seconds @ ..120 => format!("{seconds}s"),
+        seconds @ 120..600 if seconds % 60 > 0 => format!("{}m{}s", seconds / 60, seconds % 60),
+        seconds @ ..10_800 => format!("{}m", seconds / 60),
+        seconds @ ..172_800 => format!("{}h", seconds / 3_600),
+        seconds => format!("{}d", seconds / 86_400),
+    }
 }
 
 /// Formats an age, rounded up to tenths of a second, so that an age just over a limit doesn't look equal to
@@ -226,6 +319,25 @@ mod tests {
         assert_eq!(format_age(Duration::from_nanos(60_000_000_001)), "1m0.1s");
         assert_eq!(format_age(Duration::from_secs(60)), "1m0s");
         assert_eq!(format_age(Duration::from_millis(14_577)), "14.6s");
+    }
+
+    #[test]
+    fn each_style_picks_its_own_unit_and_rounding() {
+        use DurationStyle::{Approximate, Decimal, Elapsed, Exact, Kubernetes, Short, Words};
+        for (style, texts) in [
+            (Words, ["1 second", "60 seconds", "90 seconds", "3 minutes", "2 hours"]),
+            (Short, ["1\u{202f}s", "60\u{202f}s", "90\u{202f}s", "3\u{202f}min", "2\u{202f}h"]),
+            (Approximate, ["1 second", "60 seconds", "90 seconds", "about 3 minutes", "about 120 minutes"]),
+            (Decimal, ["1 second", "60 seconds", "90 seconds", "2.8 minutes", "2 hours"]),
+            (Exact, ["1s", "a minute", "90 seconds", "2m46s", "120 minutes"]),
+            (Elapsed, ["1 s", "60 s", "90 s", "2 min", "2 h"]),
+            (Kubernetes, ["1s", "60s", "90s", "2m46s", "120m"]),
+        ] {
+            assert_eq!(
+                [1, 60, 90, 166, 7_200].map(|seconds| style.format(Duration::from_secs(seconds))),
+                texts
+            );
+        }
     }
 
     #[test]

@@ -354,7 +354,7 @@ pub mod lab {
         }
 
         pub mod seen {
-            pub use crate::drill::evidence::short_age;
+            pub use crate::compat::removed::short_age;
 
             #[deprecated = "use `drill::evidence::Alert`"]
             pub type Alert = crate::drill::evidence::Alert;
@@ -741,7 +741,8 @@ pub(crate) mod in_cluster {
     }
 
     pub mod origin {
-        pub use crate::cluster::access::origin::{OriginError, strip_credentials as without_user};
+        pub use crate::cluster::access::origin::OriginError;
+        pub use crate::compat::removed::without_user;
 
         #[deprecated = "use `cluster::access::origin::Origin`"]
         pub type Origin = crate::cluster::access::origin::Origin;

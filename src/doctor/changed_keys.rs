@@ -6,6 +6,8 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
+use crate::base::version::Version;
+
 const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
 
 #[derive(Default, Deserialize)]
@@ -35,9 +37,8 @@ pub(super) struct KeyChange {
 }
 
 impl KeyChange {
-    /// The release as numbers, so that 3.10 sorts after 3.9.
-    pub(super) fn release_order(&self) -> Vec<Option<u32>> {
-        self.release.split('.').map(|number| number.parse().ok()).collect()
+    pub(super) fn version(&self) -> Option<Version> {
+        Version::from_tag(&self.release)
     }
 
     /// The key's full paths, such as `ingester.max_transfer_retries`.
@@ -84,7 +85,7 @@ mod tests {
             if key.trim().is_empty() {
                 errors.push(format!("an entry of {release} has no key"));
             }
-            if !matches!(change.release_order()[..], [Some(_), Some(_)]) {
+            if !matches!(change.version()[..], [Some(_), Some(_)]) {
                 errors.push(format!("{key}: the release {release:?} is not one such as 3.0"));
             }
             if find_change(table, key, type_name).is_some_and(|first| !std::ptr::eq(first, change)) {
@@ -107,7 +108,7 @@ mod tests {
             {"key": " ", "release": "3.1"}, {"key": "common", "release": "v2.4"}
         ]"#;
         let table = serde_json::from_str::<Vec<KeyChange>>(json).unwrap();
-        assert!(table[0].release_order() > table[1].release_order(), "3.10 comes after 3.5");
+        assert!(table[0].version() > table[1].version(), "3.10 comes after 3.5");
         let expected = [
             "ui: never reached, as an entry before has the same key",
             "an entry of 3.1 has no key",

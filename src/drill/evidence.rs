@@ -282,17 +282,6 @@ impl Drill {
     }
 }
 
-/// An age as Kubernetes prints it: `45s`, `4m10s`, `12m`, `3h`, `9d`.
-pub fn short_age(age: Duration) -> String {
-    match age.as_secs() {
-        seconds @ ..120 => format!("{seconds}s"),
-        seconds @ 120..600 if seconds % 60 > 0 => format!("{}m{}s", seconds / 60, seconds % 60),
-        seconds @ ..10_800 => format!("{}m", seconds / 60),
-        seconds @ ..172_800 => format!("{}h", seconds / 3_600),
-        seconds => format!("{}d", seconds / 86_400),
-    }
-}
-
 fn lowercase_all(text: &str) -> String {
     text.replacen("All", "all", 1)
 }

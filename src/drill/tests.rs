@@ -6,6 +6,7 @@ use xxhash_rust::xxh64::xxh64;
 
 use super::evidence::{LogGroup, PodRow, RingRow};
 use super::*;
+use crate::base::time::DurationStyle;
 
 /// A drill on a three-pod cluster that runs `steps` and alerts after `alert` seconds.
 fn drill_with(alert: u64, steps: &str) -> Drill {
@@ -23,9 +24,11 @@ fn drill_with(alert: u64, steps: &str) -> Drill {
 
 /// For example, `1/1 Running 0 9d`.
 fn format_row(pod: &PodRow) -> String {
-    let restarted =
-        pod.restarted.map(|ago| format!(" ({} ago)", evidence::short_age(ago))).unwrap_or_default();
-    let (ready, age) = (u8::from(pod.is_ready), evidence::short_age(pod.age));
+    let restarted = pod
+        .restarted
+        .map(|ago| format!(" ({} ago)", DurationStyle::Kubernetes.format(ago)))
+        .unwrap_or_default();
+    let (ready, age) = (u8::from(pod.is_ready), DurationStyle::Kubernetes.format(pod.age));
     format!("{ready}/1 {} {}{restarted} {age}", pod.status, pod.restarts)
 }
 

@@ -1,11 +1,13 @@
 //! Finds the reasons against a change, most important first. Each concern is based on the files, on an exact
 //! calculation, or on a simulation.
 
+use std::time::Duration;
+
 use super::comparison::ClusterComparison;
 use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
 };
-use super::report::format::{describe_failing_requests, describe_share, format_duration};
+use super::report::format::{describe_failing_requests, describe_share};
 use super::report::table;
 use super::report::table::{LOAD_WARNING_FACTOR, describe_loss};
 use super::restarts::RestartEffect;
@@ -13,6 +15,8 @@ use super::rollout::RolloutStrategy;
 use super::tolerance::LossImpact;
 use super::{PlanVerdict, restarts};
 use crate::base::text::{capitalize, format_short_list, is_or_are, join_sentences, plain_plural};
+use crate::base::time::DurationStyle;
+use crate::base::version::Version;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::platform::name_or;
 use crate::doctor::config::{Change, ConfigFinding, ConfigValue, Severity, ZoneMigration, compare};
@@ -56,7 +60,7 @@ impl Concern {
 }
 
 /// From this chart version on, each zone has its own headless service.
-const HEADLESS_SERVICES_SINCE: (u32, u32, u32) = (6, 34, 0);
+const HEADLESS_SERVICES_SINCE: Version = Version::new(6, 34, 0);
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     // If the upgrade is rejected, nothing else happens to the cluster.
@@ -107,10 +111,7 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     let is_persistent = [old, new].iter().any(|cluster| cluster.is_persistent());
     let is_refused = |key: &str| restarts::for_key(key) == RestartEffect::Rejected(kind);
     let change = comparison.changes.iter().find(|change| is_persistent && is_refused(&change.key));
-    let chart_version = |cluster: &DeployedCluster| {
-        let mut numbers = cluster.updates()?.release.split('.').map(|number| number.parse().ok());
-        Some((numbers.next()??, numbers.next()??, numbers.next()??))
-    };
+    let chart_version = |cluster: &DeployedCluster| Version::parse(&cluster.updates()?.release);
     let adds_headless_services = new.has_set_per_zone()
         && chart_version(old)
             .zip(chart_version(new))
@@ -353,7 +354,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     }
     let duration_phrase = |seconds: u64| match seconds {
         0 => " while it runs".to_owned(),
-        seconds => format!(" for {}", format_duration(seconds)),
+        seconds => format!(" for {}", DurationStyle::Words.format(Duration::from_secs(seconds))),
     };
     let upgrade = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let is_everything = queries.0 >= 0.99 && streams.0 >= 0.99 && queries.1.abs_diff(streams.1) <= 5;
@@ -436,7 +437,7 @@ fn describe_push_impact(comparison: &ClusterComparison, streams: f64) -> Option<
 /// A simulated rollout that doesn't finish.
 fn rollout_stuck(comparison: &ClusterComparison) -> Option<Concern> {
     let run = comparison.simulation.as_ref().filter(|run| !run.outcome.finished)?;
-    let duration = format_duration(run.outcome.lasts.as_secs());
+    let duration = DurationStyle::Words.format(run.outcome.lasts);
     Some(regression(
         format!("this upgrade is not done after {duration}"),
         "An ingester becomes Ready only when all others in the ring are healthy, and here one stays away.",
@@ -490,7 +491,7 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
     Some(regression(
         format!(
             "an ingester that hangs for more than {} can count as dead",
-            format_duration(pause.as_secs())
+            DurationStyle::Words.format(pause)
         ),
         format!(
             "{} is {}, and a heartbeat comes every {}. Two ingesters that are late at the same time stop all queries.",

@@ -24,12 +24,14 @@ use comparison::ClusterComparison;
 use deployment::{DeployedCluster, examine_for_chart};
 pub use patch::PatchError;
 pub use remedy::Remedy;
+pub use report::html::PlanHtml;
 pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary};
 pub use report::table::PlanRow;
 pub use request::respond;
 use serde::{Deserialize, Serialize};
 use settings::PlanSettings;
 
+use crate::base::version::Version;
 use crate::cluster::endpoints::ring;
 use crate::cluster::endpoints::ring::PageError;
 use crate::doctor::config::{ConfigError, ConfigFlavour, ConfigReport};
@@ -171,13 +173,11 @@ fn align_chart_versions(
     let (Some(old_updates), Some(new_updates)) = (updates_of(&before), updates_of(&after)) else {
         return (before, after);
     };
-    let parse_version =
-        |version: &str| version.split('.').map(|part| part.parse::<u32>().unwrap_or(0)).collect::<Vec<_>>();
     let common_version = match (old_updates.is_named, new_updates.is_named) {
         (true, true) => return (before, after),
         (true, false) => old_updates.release,
         (false, true) => new_updates.release,
-        (false, false) if parse_version(&old_updates.release) > parse_version(&new_updates.release) => {
+        (false, false) if Version::parse(&old_updates.release) > Version::parse(&new_updates.release) => {
             old_updates.release
         }
         (false, false) => new_updates.release,

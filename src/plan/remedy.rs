@@ -5,11 +5,11 @@ use serde::Serialize;
 
 use super::comparison::ClusterComparison;
 use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY};
-use super::report::format::format_duration;
 use super::report::table;
 use super::report::verdict::evaluate;
 use super::rollout::RolloutStrategy;
 use super::{PlanVerdict, concerns};
+use crate::base::time::DurationStyle;
 use crate::doctor::config;
 use crate::doctor::config::{ConfigFinding, Fix, Severity, ValueOrigin, changes};
 
@@ -97,14 +97,14 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
     let pause = table::tolerated_pause(&with_fix.new).filter(|_| is_timeout_short && !fails);
     let headline = match (&with_fix.simulation, pause) {
         (_, Some(pause)) => {
-            let pause = format_duration(pause.as_secs());
+            let pause = DurationStyle::Words.format(pause);
             format!("With {subject}, an ingester may hang for {pause} before it counts as dead.")
         }
         (Some(run), None) => {
             let result = if fails { "nothing fails" } else { "nothing gets worse" };
             format!(
                 "With {subject} {result}, and the upgrade takes {}.",
-                format_duration(run.outcome.lasts.as_secs())
+                DurationStyle::Words.format(run.outcome.lasts)
             )
         }
         (None, None) => format!("With {subject} nothing gets worse."),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::PlanError;
+use crate::base::version::Version;
 
 /// The numeric settings, each with its maximum.
 const NUMERIC_SETTINGS: [(&str, u32); 5] = [
@@ -41,9 +42,7 @@ impl PlanSettings {
                 );
             } else if let Some(name) = VERSION_SETTINGS.into_iter().find(|name| name == key) {
                 let version = value.trim_start_matches('v');
-                let is_valid = version.split('.').count() == 3
-                    && version.split('.').all(|part| part.parse::<u32>().is_ok());
-                if !is_valid {
+                if Version::parse(version).is_none() {
                     return Err(invalid_value(name, "a release of the chart, such as 18.11.0".into()));
                 }
                 settings.chart_versions.insert(name, version.to_owned());

@@ -1,6 +1,9 @@
 //! The units of the numbers in an answer.
 
-use crate::base::text::format_short_percent;
+use std::time::Duration;
+
+use crate::base::text::{format_short_number, format_short_percent};
+use crate::base::time::DurationStyle;
 
 /// A month has 30 days here.
 pub(super) const MINUTES_PER_MONTH: f64 = 43_200.0;
@@ -32,19 +35,21 @@ impl ChartUnit {
                 }
                 percent => format_short_percent(percent),
             },
-            Self::Seconds => format!("{}\u{202f}s", format_short(value)),
+            Self::Seconds => format!("{}\u{202f}s", format_short_number(value)),
             Self::Minutes if value >= MINUTES_PER_MONTH => "always".into(),
             // Because of rounding, a sixtieth of a minute may be slightly less than a second.
             Self::Minutes if value < 0.999 => Self::Seconds.format(value * 60.0),
             Self::Minutes => match value {
-                ..100.0 => format!("{}\u{202f}min", format_short(value)),
-                ..4320.0 => format!("{}\u{202f}h", format_short(value / 60.0)),
-                _ => format!("{}\u{202f}days", format_short(value / 1440.0)),
+                ..100.0 => format!("{}\u{202f}min", format_short_number(value)),
+                ..4320.0 => format!("{}\u{202f}h", format_short_number(value / 60.0)),
+                _ => format!("{}\u{202f}days", format_short_number(value / 1440.0)),
             },
-            Self::Times => format!("{}×", format_short(value)),
-            Self::PerSecond => format!("{}/s", format_short(value)),
-            Self::BytesPerSecond if value >= 1e6 => format!("{}\u{202f}MB/s", format_short(value / 1e6)),
-            Self::BytesPerSecond => format!("{}\u{202f}kB/s", format_short(value / 1000.0)),
+            Self::Times => format!("{}×", format_short_number(value)),
+            Self::PerSecond => format!("{}/s", format_short_number(value)),
+            Self::BytesPerSecond if value >= 1e6 => {
+                format!("{}\u{202f}MB/s", format_short_number(value / 1e6))
+            }
+            Self::BytesPerSecond => format!("{}\u{202f}kB/s", format_short_number(value / 1000.0)),
         }
     }
 
@@ -74,28 +79,9 @@ pub(super) fn describe_share(share: f64, singular: &str, plural: &str) -> String
     }
 }
 
-/// Formats a duration for use in a sentence: `58 seconds`, `2.8 minutes`, `36 hours`.
+/// Formats a measured or computed number of seconds for use in a sentence.
 pub(super) fn duration_in_words(seconds: f64) -> String {
-    let (number, unit) = match seconds {
-        ..100.0 => (format!("{seconds:.0}"), "second"),
-        ..6000.0 => (format_short(seconds / 60.0), "minute"),
-        ..259_200.0 => (format_short(seconds / 3600.0), "hour"),
-        _ => (format_short(seconds / 86_400.0), "day"),
-    };
-    format!("{number} {unit}{}", if number == "1" { "" } else { "s" })
-}
-
-/// Formats a number with at most two decimals; larger numbers get fewer.
-fn format_short(value: f64) -> String {
-    let digits = match value {
-        9.95.. => 0,
-        0.095.. => 1,
-        0.0095.. => 2,
-        _ if value == 0.0 => 0,
-        _ => return "under 0.01".into(),
-    };
-    let text = format!("{value:.digits$}");
-    text.strip_suffix(".0").map_or_else(|| text.clone(), str::to_owned)
+    DurationStyle::Decimal.format(Duration::try_from_secs_f64(seconds).unwrap_or_default())
 }
 
 #[cfg(test)]

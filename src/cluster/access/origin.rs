@@ -3,11 +3,8 @@
 //! Parsing is strict on purpose, because origins are written into server configurations. The result only has letters,
 //! digits, dots, hyphens, underscores, colons, slashes and the brackets of an IPv6 address.
 
-use std::borrow::Cow;
 use std::fmt;
 use std::net::{Ipv4Addr, Ipv6Addr};
-
-use crate::base::redact::redact;
 
 /// The limit that DNS sets for a host name.
 const MAX_HOST_BYTES: usize = 253;
@@ -107,11 +104,6 @@ impl std::str::FromStr for Origin {
     }
 }
 
-/// Removes user names and passwords from the addresses in a text: `http://bob:secret@host/` becomes `http://host/`.
-pub fn strip_credentials(text: &str) -> Cow<'_, str> {
-    redact(text)
-}
-
 fn parse_host(host: &str) -> Option<String> {
     if let Some(address) = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
         return address.parse::<Ipv6Addr>().ok().map(|address| format!("[{address}]"));
@@ -197,19 +189,6 @@ mod tests {
             ("https://a:+80", Port(text("+80"))),
         ] {
             assert_eq!(Origin::parse(input), Err(error), "{input}");
-        }
-    }
-
-    #[test]
-    fn only_credentials_are_stripped_from_addresses() {
-        for (text, clean) in [
-            ("http://bob:s3cret@host:3100/ring", "http://host:3100/ring"),
-            ("a 'redis://:p@ss@r' and https://x@y", "a 'redis://r' and https://y"),
-            ("http://host/a@b?c=d@e", "http://host/a@b?c=d@e"),
-            ("mail bob@host", "mail bob@host"),
-            ("://@", "://"),
-        ] {
-            assert_eq!(strip_credentials(text), clean);
         }
     }
 

@@ -10,10 +10,10 @@ use super::facts::overview::ClusterEvidence;
 use super::facts::view::instance_of;
 use super::membership::read_only;
 use super::pods::next_step::describe_pod_command;
-use super::wording::{all_of, format_names, format_span, staleness_caveat};
+use super::wording::{all_of, format_names, staleness_caveat};
 use super::{Finding, NextStep, ProcessEvidence, Verdict};
 use crate::base::text::{format_short_percent, is_or_are, join_sentences, plain_plural};
-use crate::base::time::{WallTime, format_age};
+use crate::base::time::{DurationStyle, WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::ring_kind::OtherRing;
 use crate::doctor::finding::Headline;
@@ -202,6 +202,12 @@ impl<'w> AuxiliaryRingView<'w> {
             }
             None => {}
         }
+        self.diagnose_all_active(processes, &healthy, loss)
+    }
+
+    /// A ring that shows no problem is only known to be healthy if each of its instances has responded.
+    fn diagnose_all_active(&self, processes: &[ProcessEvidence], healthy: &[&str], loss: String) -> Finding {
+        let RingPurpose { one, many, .. } = self.purpose;
         let total = self.tally.instances.len();
         let subject = all_of(total, one, many);
         let responds = |id: &&str| {
@@ -212,10 +218,12 @@ impl<'w> AuxiliaryRingView<'w> {
             processes.iter().any(|process| process.pages().is_some() && is_same_instance(process))
         };
         if healthy.iter().all(responds) {
-            return new_finding(
+            return Finding::new(
+                self.key(),
                 Verdict::Healthy,
-                format!("{subject} {} ACTIVE.", is_or_are(total)).into(),
+                format!("{subject} {} ACTIVE.", is_or_are(total)),
                 loss,
+                NextStep::default(),
             );
         }
         let ages = self.tally.instances.iter().filter_map(|share| share.heartbeat_age);
@@ -226,7 +234,7 @@ impl<'w> AuxiliaryRingView<'w> {
             Verdict::CantTell,
             format!("{subject} {was} alive {ago} ago, according to {}.", self.process_name),
             format!("{} {loss}", staleness_caveat(total, one)),
-            next_step.clone(),
+            NextStep::default(),
         )
     }
 
@@ -319,7 +327,10 @@ impl<'w> AuxiliaryRingView<'w> {
                     Some(RingKind::Distributor) => "",
                     _ => " Then another instance takes over.",
                 };
-                format!("An entry is removed {} after its last heartbeat.{takeover}", format_span(after))
+                format!(
+                    "An entry is removed {} after its last heartbeat.{takeover}",
+                    DurationStyle::Exact.format(after)
+                )
             }
             LifecyclerKind::Ingester => {
                 "An entry stays until its pod is back or the entry is forgotten.".to_owned()

@@ -12,12 +12,12 @@ use super::membership::transient::LEAVING_EXPLANATION;
 use super::pods::next_step::step_for_lost_instance;
 use super::requests::service::{FORGET_WARNING, are_all_stopping};
 use super::wording::{
-    all_of, describe_requests, fetch_all_rings_step, fetch_page_command, format_names, format_span,
-    not_responding_text, staleness_caveat,
+    all_of, describe_requests, fetch_all_rings_step, fetch_page_command, format_names, not_responding_text,
+    staleness_caveat,
 };
 use super::{Finding, NextStep, ProcessEvidence, Verdict};
 use crate::base::text::{format_short_percent, join_sentences};
-use crate::base::time::format_age;
+use crate::base::time::{DurationStyle, format_age};
 use crate::doctor::finding::Headline;
 use crate::dskit::ring::RingConfig;
 use crate::loki::service::Availability;
@@ -142,24 +142,11 @@ impl ClusterEvidence<'_> {
         if worst_case >= service {
             return None;
         }
-        let attribution = match self.views.as_slice() {
-            [view] => format!("according to {}", view.name),
-            views => format!("according to {} ring pages", views.len()),
-        };
         let (missing, others) = self
             .instance
             .iter()
             .partition::<Vec<_>, _>(|instance| instance.is_down() || instance.connection_failure().is_some());
-        let oldest = others.iter().filter_map(|instance| self.heartbeat_age(instance)).max()?;
-        let oldest = format_age(Duration::from_secs(oldest.max(0) as u64));
-        let count = others.len();
-        let subject = match (missing.is_empty(), count) {
-            (true, _) => all_of(count, "ingester", "ingesters"),
-            (false, 1) => "The other".to_owned(),
-            (false, _) => "The others".to_owned(),
-        };
-        let was = if count == 1 { "was" } else { "were" };
-        let alive_text = format!("{subject} {was} alive {oldest} ago, {attribution}.");
+        let alive_text = self.describe_last_seen(&others, missing.is_empty())?;
         let ids = format_names(&unverified);
         let they_are = if unverified.len() == 1 { "it is" } else { "they are" };
         let no_page = match ids.rsplit_once(" and ") {
@@ -183,7 +170,7 @@ impl ClusterEvidence<'_> {
                 // If most ingesters returned a page, name those that didn't.
                 let are_few_unverified = unverified.len() * 2 < self.instance.len();
                 let missing_pages = are_few_unverified.then(|| format!("{no_page}, which may be down."));
-                let rest = [alive_text, staleness_caveat(count, "ingester")];
+                let rest = [alive_text, staleness_caveat(others.len(), "ingester")];
                 (
                     Verdict::CantTell,
                     Headline::from_sentences(missing_pages.into_iter().chain(rest)),
@@ -217,12 +204,30 @@ impl ClusterEvidence<'_> {
                 leaving_note,
                 &*format!(
                     "A ring takes {} to notice that an ingester is down. Pushes and queries may fail before that.{paste_hint}",
-                    format_span(self.assumptions.ring.heartbeat_timeout)
+                    DurationStyle::Exact.format(self.assumptions.ring.heartbeat_timeout)
                 ),
             ]),
             next_step,
         );
         Some(finding.with_instances(down.iter().chain(&unresponsive)))
+    }
+
+    /// Says how long ago the ingesters in `alive` were last known to run. `are_all` means that there are no others.
+    fn describe_last_seen(&self, alive: &[&InstanceEvidence], are_all: bool) -> Option<String> {
+        let attribution = match self.views.as_slice() {
+            [view] => format!("according to {}", view.name),
+            views => format!("according to {} ring pages", views.len()),
+        };
+        let oldest = alive.iter().filter_map(|instance| self.heartbeat_age(instance)).max()?;
+        let oldest = format_age(Duration::from_secs(oldest.max(0) as u64));
+        let count = alive.len();
+        let subject = match (are_all, count) {
+            (true, _) => all_of(count, "ingester", "ingesters"),
+            (false, 1) => "The other".to_owned(),
+            (false, _) => "The others".to_owned(),
+        };
+        let was = if count == 1 { "was" } else { "were" };
+        Some(format!("{subject} {was} alive {oldest} ago, {attribution}."))
     }
 }
 

@@ -1,27 +1,14 @@
 //! Text that several findings share: whether requests work, lists of names, and shell commands.
 
-use std::time::Duration;
-
 use super::facts::process_outcome::RequestOutcome;
 use super::facts::role;
 use super::{NextStep, ProcessEvidence};
-use crate::base::go::duration;
 use crate::base::text::{format_short_list, format_short_percent};
 use crate::cluster::platform::{address_or, name_or};
 use crate::loki::service::Availability;
 
 /// The maximum number of names in one sentence.
 pub(super) const MAX_NAMES: usize = 4;
-
-/// Formats the duration of a setting: `a minute`, `40 seconds`.
-pub(super) fn format_span(time: Duration) -> String {
-    match (time.as_secs(), time.subsec_nanos()) {
-        (60, 0) => "a minute".into(),
-        (seconds, 0) if seconds > 0 && seconds % 60 == 0 => format!("{} minutes", seconds / 60),
-        (seconds, 0) if seconds > 1 && seconds < 120 => format!("{seconds} seconds"),
-        _ => duration::format(time),
-    }
-}
 
 /// `fail`, or `fail for 12 % of the streams`. `None` if pushes work.
 pub(super) fn push_failure_text(outcome: &RequestOutcome) -> Option<String> {
@@ -178,11 +165,5 @@ mod tests {
             [shell_safe_host("10.0.0.1:9095"), shell_safe_host("[::1]"), shell_safe_host("a`b`")],
             ["10.0.0.1:9095", "[::1]", "LOKI"]
         );
-    }
-
-    #[test]
-    fn durations_are_formatted_as_people_say_them() {
-        let spans = [1, 40, 60, 90, 600].map(|seconds| format_span(Duration::from_secs(seconds)));
-        assert_eq!(spans, ["1s", "40 seconds", "a minute", "90 seconds", "10 minutes"]);
     }
 }

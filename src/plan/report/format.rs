@@ -1,25 +1,6 @@
-//! Formats durations and shares for use in sentences.
+//! Formats shares and failing requests for use in sentences.
 
-use crate::base::text::plain_plural;
 use crate::plan::tolerance::LossImpact;
-
-/// For example, `76 seconds`, `5 minutes` or `3 hours`.
-pub(crate) fn format_duration(seconds: u64) -> String {
-    match seconds {
-        0..=120 => plain_plural(seconds as usize, "second"),
-        121..5_400 => plain_plural((seconds as usize + 30) / 60, "minute"),
-        _ => plain_plural((seconds as usize + 1_800) / 3_600, "hour"),
-    }
-}
-
-/// Formats a duration for a table cell: `76 s`, `5 min`.
-pub(crate) fn format_short_duration(seconds: u64) -> String {
-    match seconds {
-        0..=120 => format!("{seconds}\u{202f}s"),
-        121..5_400 => format!("{}\u{202f}min", (seconds + 30) / 60),
-        _ => format!("{}\u{202f}h", (seconds + 1_800) / 3_600),
-    }
-}
 
 /// For example, `all streams`, `half of the streams` or `26 % of the streams`.
 pub(crate) fn describe_share(share: f64, noun: &str) -> String {
@@ -56,21 +37,12 @@ pub(crate) fn describe_failing_requests(
     }
 }
 
-/// Formats a share from 0 to 1 as a whole percentage.
-pub(crate) fn format_percent(share: f64) -> String {
-    format!("{:.0}\u{202f}%", share * 100.0)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn times_and_shares_read_well() {
-        assert_eq!(
-            [1, 76, 128, 7_000].map(format_duration),
-            ["1 second", "76 seconds", "2 minutes", "2 hours"]
-        );
+    fn shares_read_well() {
         let shares = [1.0, 0.52, 0.26, 0.16, 0.001]
             .map(|share| describe_share(share, "streams").replace('\u{202f}', " "));
         assert_eq!(

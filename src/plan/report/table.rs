@@ -5,8 +5,10 @@ use std::time::Duration;
 
 use serde::Serialize;
 
-use super::format::{describe_share, format_percent, format_short_duration};
-use crate::doctor::config::{ConfigValue, EffectiveValue};
+use super::format::describe_share;
+use crate::base::text::format_whole_percent;
+use crate::base::time::DurationStyle;
+use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY,
@@ -29,6 +31,9 @@ pub struct PlanRow {
     pub line: Option<usize>,
     /// The setting on that line, or the default that applies.
     pub because: String,
+    /// Whether `because` names a default.
+    #[serde(skip)]
+    pub(crate) is_default: bool,
     /// The query string of a link to a simulation that demonstrates the row.
     pub watch: Option<String>,
 }
@@ -95,7 +100,9 @@ fn new_row(
     cause: Option<&EffectiveValue>,
 ) -> PlanRow {
     let (line, because) = cause.map(describe_origin).unwrap_or_default();
-    PlanRow { key, what, now: values.0, after: values.1, is_worse: false, line, because, watch: None }
+    let is_default = cause.is_some_and(|cause| cause.origin == ValueOrigin::Default);
+    let (now, after) = values;
+    PlanRow { key, what, now, after, is_worse: false, line, because, is_default, watch: None }
 }
 
 /// Appended to failures that the entries of removed ingesters cause.
@@ -176,7 +183,7 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let duration = match comparison.upgrade.strategy {
         RolloutStrategy::Manual => Some("until you delete the pods".to_owned()),
         _ => simulated.map(|run| {
-            let time = format_short_duration(run.outcome.lasts.as_secs());
+            let time = DurationStyle::Short.format(run.outcome.lasts);
             if run.outcome.finished { time } else { format!("not done after {time}") }
         }),
     };
@@ -184,7 +191,13 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         let describe = |kind, noun| {
             let (time, share) =
                 (run.outcome.failure_duration(kind).as_secs(), peak_failure_share(comparison, kind));
-            (share > 0.0).then(|| format!("{}: {}", format_short_duration(time), describe_share(share, noun)))
+            (share > 0.0).then(|| {
+                format!(
+                    "{}: {}",
+                    DurationStyle::Short.format(Duration::from_secs(time)),
+                    describe_share(share, noun)
+                )
+            })
         };
         let parts = [describe(RequestKind::Queries, "queries"), describe(RequestKind::Pushes, "streams")];
         let parts: Vec<_> = parts.into_iter().flatten().collect();
@@ -260,12 +273,12 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let (before, after) = (comparison.before.busiest_share(), comparison.after.busiest_share());
     let text = |share: f64| match comparison.settings.number("megabytes") {
         Some(megabytes) => format!("{:.1}\u{202f}MB/s", megabytes * share),
-        None => format!("{} of all logs", format_percent(share)),
+        None => format!("{} of all logs", format_whole_percent(share * 100.0)),
     };
     let moved = comparison.after.moved_share(&comparison.before);
     let cause = comparison.deciding_value(&[comparison.replicas_key(), REPLICATION_FACTOR_KEY]);
     let nothing_moves = comparison.old.is_none() || moved < 0.005;
-    let moved = if nothing_moves { "none".to_owned() } else { format_percent(moved) };
+    let moved = if nothing_moves { "none".to_owned() } else { format_whole_percent(moved * 100.0) };
     let now = comparison.old.as_ref().map(|_| text(before));
     let mut moved_row = new_row("moved", "New logs that go to other ingesters", (None, Some(moved)), cause);
     if !nothing_moves
@@ -273,6 +286,7 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         && comparison.upgrade.ingester_counts.0 == comparison.upgrade.ingester_counts.1
     {
         (moved_row.line, moved_row.because) = (None, "new tokens after the restart".to_owned());
+        moved_row.is_default = false;
     }
     vec![
         moved_row,
@@ -305,7 +319,7 @@ pub(crate) fn tolerated_pause(cluster: &DeployedCluster) -> Option<Duration> {
 fn detection_time_row(comparison: &ClusterComparison) -> PlanRow {
     let text = |cluster: &DeployedCluster| {
         let timeout = cluster.options.lifecycler.heartbeat_timeout.0.as_secs();
-        format_short_duration(timeout)
+        DurationStyle::Short.format(Duration::from_secs(timeout))
     };
     let (current, new) = (comparison.current(), &comparison.new);
     let is_worse = too_short_pause(new).is_some() && too_short_pause(current).is_none();

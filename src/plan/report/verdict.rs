@@ -1,8 +1,8 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
-use super::format::{format_duration, format_percent};
 use super::table;
-use crate::base::text::{capitalize, join_sentences, plain_plural};
+use crate::base::text::{capitalize, format_whole_percent, join_sentences, plain_plural};
+use crate::base::time::DurationStyle;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
 use crate::plan::deployment::DeployedCluster;
@@ -50,12 +50,12 @@ fn join_headline(prefix: &str, summary: &str) -> String {
 
 fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
     let (from, to) = comparison.upgrade.ingester_counts;
-    let duration = comparison.simulation.as_ref().map(|run| format_duration(run.outcome.lasts.as_secs()));
+    let duration = comparison.simulation.as_ref().map(|run| DurationStyle::Words.format(run.outcome.lasts));
     let unchanged_note = || "The ring and its ingesters stay as they are.".to_owned();
     let tolerance_note = describe_improvement(comparison);
     match comparison.upgrade.strategy {
         RolloutStrategy::NoRestart if to > from => {
-            let moved = format_percent(comparison.after.moved_share(&comparison.before));
+            let moved = format_whole_percent(comparison.after.moved_share(&comparison.before) * 100.0);
             let (new_ingesters, gets) =
                 (plain_plural(to - from, "new ingester"), if to - from == 1 { "gets" } else { "get" });
             (

@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use crate::base::text::format_list;
-use crate::sim::{Command, Span};
+use crate::sim::{Command, Span, WorkloadChange};
 
 impl Command {
     /// Whether the command can harm the cluster. Repairs, requests and workload changes don't.
@@ -56,9 +56,11 @@ impl Command {
             Self::BlockPort { pod, blocked: false } => {
                 format!("the memberlist port of {pod} can be reached again")
             }
-            Self::Loss { millionths } => format!("{} of segments get lost", format_percent(*millionths)),
+            Self::Loss { millionths } => {
+                format!("{} of segments get lost", millionths_as_percent(*millionths))
+            }
             Self::LinkLoss { from, to, millionths } => {
-                format!("{} of segments from {from} to {to} get lost", format_percent(*millionths))
+                format!("{} of segments from {from} to {to} get lost", millionths_as_percent(*millionths))
             }
             Self::Mend { from, to } => format!("the link from {from} to {to} is fine again"),
             Self::Drop { message } => format!("message {message} gets lost"),
@@ -68,23 +70,13 @@ impl Command {
                     latency_min.map(|span| format!("{span} one way at least")),
                     latency_max.map(|span| format!("{span} one way at most")),
                     latency_between_zones.map(|span| format!("{span} more between zones")),
-                    duplication
-                        .map(|millionths| format!("{} of packets arrive twice", format_percent(millionths))),
+                    duplication.map(|millionths| {
+                        format!("{} of packets arrive twice", millionths_as_percent(millionths))
+                    }),
                 ];
                 format!("the network changes: {}", join_changes(changes))
             }
-            Self::Workload(change) => {
-                let changes = [
-                    change.pushes_per_second.map(|count| format!("{count} pushes a second")),
-                    change.queries_per_second.map(|count| format!("{count} queries a second")),
-                    change.streams.map(|count| format!("{count} streams")),
-                    change.streams_per_push.map(|count| format!("{count} streams in a push")),
-                    change.lines_per_stream.map(|count| format!("{count} lines of each")),
-                    change.skew.map(|skew| format!("skew {skew}")),
-                    change.shards.map(|count| format!("{count} shards")),
-                ];
-                format!("the workload changes: {}", join_changes(changes))
-            }
+            Self::Workload(change) => describe_workload_change(change),
             Self::Heal {} => "the network is healthy now".into(),
             Self::Dns { down: true } => "the name server is down".into(),
             Self::Dns { down: false } => "the name server is back".into(),
@@ -114,8 +106,21 @@ impl Command {
     }
 }
 
-fn format_percent(millionths: u32) -> String {
+fn millionths_as_percent(millionths: u32) -> String {
     format!("{}.{:04} %", millionths / 10_000, millionths % 10_000)
+}
+
+fn describe_workload_change(change: &WorkloadChange) -> String {
+    let changes = [
+        change.pushes_per_second.map(|count| format!("{count} pushes a second")),
+        change.queries_per_second.map(|count| format!("{count} queries a second")),
+        change.streams.map(|count| format!("{count} streams")),
+        change.streams_per_push.map(|count| format!("{count} streams in a push")),
+        change.lines_per_stream.map(|count| format!("{count} lines of each")),
+        change.skew.map(|skew| format!("skew {skew}")),
+        change.shards.map(|count| format!("{count} shards")),
+    ];
+    format!("the workload changes: {}", join_changes(changes))
 }
 
 fn join_changes<const N: usize>(changes: [Option<String>; N]) -> String {

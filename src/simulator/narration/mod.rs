@@ -14,12 +14,12 @@ use super::health::reachability::missing_entry_points;
 use super::health::verdicts::AffectedStreams;
 use super::run::branch::Branch;
 use super::story::ingester_names::{count_ingesters, sentence_case};
-use super::story::phrases::{command_clause, describe_command, format_span, store_name};
+use super::story::phrases::{command_clause, describe_command, store_name};
 use super::story::{events, ingester_names};
 use super::view::cluster_picture::ClusterDiagram;
 use super::view::ring_view::ServiceStatus;
 use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
-use crate::base::time::Instant;
+use crate::base::time::{DurationStyle, Instant};
 use crate::draw::ring::{FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, RingEntry, RingView};
 use crate::draw::snapshot::{Phase, ProcessState};
 use crate::dskit::ring::InstanceState;
@@ -188,9 +188,11 @@ impl<'r> Narrator<'r> {
     }
 
     fn ago(&self, at: Instant) -> String {
-        match &*format_span(self.now().since(at)) {
-            "0 s" => "just now".into(),
-            elapsed => format!("{elapsed} ago"),
+        let elapsed = self.now().since(at);
+        if elapsed.as_millis() < 500 {
+            "just now".into()
+        } else {
+            format!("{} ago", DurationStyle::Elapsed.format(elapsed))
         }
     }
 
@@ -254,7 +256,9 @@ impl<'r> Narrator<'r> {
             Some((at, fix)) if recovery.at.since(at) < Duration::from_secs(1) => {
                 format!(", right after {fix}")
             }
-            Some((at, fix)) => format!(", {} after {fix}", format_span(recovery.at.since(at))),
+            Some((at, fix)) => {
+                format!(", {} after {fix}", DurationStyle::Elapsed.format(recovery.at.since(at)))
+            }
             None => String::new(),
         };
         let consequence =
@@ -386,8 +390,9 @@ impl<'r> Narrator<'r> {
                 .pod(loss.ingester)
                 .is_some_and(|pod| pod.clock_offset > SIMULTANEOUS_WINDOW.as_nanos() as i64);
         let remaining = if is_ahead { None } else { self.time_until_unhealthy(entry) };
-        let remaining =
-            remaining.map_or(String::new(), |remaining| format!(" for another {}", format_span(remaining)));
+        let remaining = remaining.map_or(String::new(), |remaining| {
+            format!(" for another {}", DurationStyle::Elapsed.format(remaining))
+        });
         if entries.iter().all(|(_, other)| other.state == entry.state) {
             format!("The ring still shows {object} as {}{remaining}.", entry.state)
         } else {
@@ -420,7 +425,10 @@ impl<'r> Narrator<'r> {
             _ => fresh.filter_map(|entry| self.time_until_unhealthy(entry)).max().map_or(
                 String::new(),
                 |remaining| {
-                    format!("In {} the ring marks all ingesters as UNHEALTHY.", format_span(remaining))
+                    format!(
+                        "In {} the ring marks all ingesters as UNHEALTHY.",
+                        DurationStyle::Elapsed.format(remaining)
+                    )
                 },
             ),
         };

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::base::text::plain_plural;
+use crate::base::time::DurationStyle;
 use crate::sim::{Command, Simulation, Span, StoreKind};
 
 /// The display name of the store that holds the rings.
@@ -56,7 +57,11 @@ pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> O
         Command::Clock { pod, step_ms } => {
             let direction = if *step_ms < 0 { "back" } else { "ahead" };
             let step = Duration::from_millis(step_ms.unsigned_abs());
-            let step = if step < Duration::from_secs(1) { Span(step).to_string() } else { format_span(step) };
+            let step = if step < Duration::from_secs(1) {
+                Span(step).to_string()
+            } else {
+                DurationStyle::Elapsed.format(step)
+            };
             format!("the clock of {pod} {} {direction} by {step}", verb("jumps", "jumped"))
         }
         Command::Partition { .. } => format!("the network {is} cut"),
@@ -95,16 +100,6 @@ pub(crate) fn command_clause(command: &Command, is_past: bool, store: &str) -> O
         Command::Forget { id, .. } => format!("the entry of {id} {is} forgotten"),
         _ => return None,
     })
-}
-
-/// Formats a duration in a single unit: `47 s`, `3 min`.
-pub(crate) fn format_span(time: Duration) -> String {
-    match (time + Duration::from_millis(500)).as_secs() {
-        seconds @ 0..120 => format!("{seconds} s"),
-        seconds @ 120..7_200 => format!("{} min", seconds / 60),
-        seconds @ 7_200..172_800 => format!("{} h", seconds / 3_600),
-        seconds => format!("{} days", seconds / 86_400),
-    }
 }
 
 /// Describes a command's target: one pod, or all pods of a zone or group.

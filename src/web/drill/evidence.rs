@@ -4,7 +4,8 @@ use leptos::prelude::*;
 
 use super::session::DrillSession;
 use crate::base::text::format_short_list;
-use crate::drill::evidence::{LogGroup, PodRow, PortCheck, RingRow, short_age};
+use crate::base::time::DurationStyle;
+use crate::drill::evidence::{LogGroup, PodRow, PortCheck, RingRow};
 
 #[component]
 pub(super) fn EvidencePanel() -> impl IntoView {
@@ -35,7 +36,9 @@ fn log_lines(log_lines: Vec<LogGroup>) -> AnyView {
         let repeats = (render_line.times > 1).then(|| format!(" · the last of {}", render_line.times));
         view! {
             <li>
-                <p class="soft"><time>{time}</time>" "{level}" · "<bdi>{format_short_list(&render_line.pods, 3)}</bdi>{repeats}</p>
+                <p class="soft">
+                    <time>{time}</time>" "{level}" · "<bdi>{format_short_list(&render_line.pods, 3)}</bdi>{repeats}
+                </p>
                 <p><bdi>{render_line.text}</bdi></p>
             </li>
         }
@@ -46,11 +49,16 @@ fn log_lines(log_lines: Vec<LogGroup>) -> AnyView {
 fn pod_table(pods: Vec<PodRow>) -> impl IntoView {
     let row = |pod: PodRow| {
         let restarts = match pod.restarted {
-            Some(ago) => format!("{} ({} ago)", pod.restarts, short_age(ago)),
+            Some(ago) => format!("{} ({} ago)", pod.restarts, DurationStyle::Kubernetes.format(ago)),
             None => pod.restarts.to_string(),
         };
         let ready = if pod.is_ready { "1/1" } else { "0/1" };
-        view! { <tr><th scope="row">{pod.name}</th><td>{ready}</td><td>{pod.status}</td><td>{restarts}</td><td>{short_age(pod.age)}</td></tr> }
+        view! {
+            <tr>
+                <th scope="row">{pod.name}</th><td>{ready}</td><td>{pod.status}</td><td>{restarts}</td>
+                <td>{DurationStyle::Kubernetes.format(pod.age)}</td>
+            </tr>
+        }
     };
     view! {
         <div class="drill-table"><table id="drill-pods">
@@ -74,11 +82,15 @@ fn PodDetails() -> impl IntoView {
     let pod_button = move |(pod, name): (u32, String)| {
         let is_selected = move || session.inspected_pod.get() == Some(pod);
         let toggle = move |_| session.inspected_pod.set((!is_selected()).then_some(pod));
-        view! { <button type="button" class="chip" aria-pressed=move || is_selected().to_string() on:click=toggle>{name}</button> }
+        view! {
+            <button type="button" class="chip" aria-pressed=move || is_selected().to_string() on:click=toggle>{name}</button>
+        }
     };
     view! {
         <h2 id="drill-closer">"Look closer: ring page, connections and log of a pod"</h2>
-        <div class="chips" role="group" aria-labelledby="drill-closer">{move || names.get().into_iter().map(pod_button).collect_view()}</div>
+        <div class="chips" role="group" aria-labelledby="drill-closer">
+            {move || names.get().into_iter().map(pod_button).collect_view()}
+        </div>
         {move || session.inspected_pod.get().and_then(|pod| session.inspect_pod(pod)).map(|(ring, reach, log)| view! {
             <div class="drill-closer" aria-live="polite">
                 <h3><code>"/ring"</code></h3>
@@ -104,7 +116,12 @@ fn PodDetails() -> impl IntoView {
 fn ring_table(entries: Vec<RingRow>) -> impl IntoView {
     let row = |entry: RingRow| {
         let (last_heartbeat, is_unhealthy) = (entry.format_last_heartbeat(), entry.state == "UNHEALTHY");
-        view! { <tr><th scope="row"><bdi>{entry.id}</bdi></th><td class:bad=is_unhealthy>{entry.state}</td><td>{last_heartbeat}</td></tr> }
+        view! {
+            <tr>
+                <th scope="row"><bdi>{entry.id}</bdi></th><td class:bad=is_unhealthy>{entry.state}</td>
+                <td>{last_heartbeat}</td>
+            </tr>
+        }
     };
     view! {
         <div class="drill-table"><table id="drill-ring">

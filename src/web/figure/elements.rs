@@ -175,7 +175,7 @@ impl FigureElements {
 
     pub(super) fn update_clock(&self, runner: &Running) {
         let [now, end] = [runner.now(), runner.end()].map(super::seconds_since_start);
-        let text = format!("{}:{:02}", now as u64 / 60, now as u64 % 60);
+        let text = runner.now().format_stopwatch(0);
         if self.clock.text_content().as_deref() != Some(&text) {
             self.clock.set_text_content(Some(&text));
             let _ = self.buttons.time.set_attribute("aria-valuetext", &text);

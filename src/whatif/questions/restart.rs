@@ -1,9 +1,12 @@
 //! The `restart` question: what fails, and for how long, during a rolling restart of all ingesters.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
+use crate::base::time::DurationStyle;
 use crate::sim::Scenario;
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutRun};
 use crate::whatif::counting::replica_sets::share_without_copies;
@@ -285,13 +288,11 @@ impl<'a> RestartPlan<'a> {
 }
 
 /// For example, `76 seconds` or `about 4 minutes`.
-fn format_duration(seconds: f64) -> String {
-    match seconds.round() {
-        1.0 => "1 second".into(),
-        rounded if rounded < 100.0 => format!("{rounded:.0} seconds"),
+fn describe_measured_time(seconds: f64) -> String {
+    match seconds.round() as u64 {
         // Runs stop after an hour.
-        3600.0.. => "more than an hour".into(),
-        rounded => format!("about {:.0} minutes", rounded / 60.0),
+        3_600.. => "more than an hour".into(),
+        seconds => DurationStyle::Approximate.format(Duration::from_secs(seconds)),
     }
 }
 
@@ -312,14 +313,14 @@ fn describe_failures(point: &DataPoint) -> String {
             )
         }
         (false, false) => "nothing fails".into(),
-        (true, false) => format!("queries fail for {}", format_duration(queries)),
-        (false, true) => format!("{} fail for {}", affected_pushes(), format_duration(pushes)),
+        (true, false) => format!("queries fail for {}", describe_measured_time(queries)),
+        (false, true) => format!("{} fail for {}", affected_pushes(), describe_measured_time(pushes)),
         (true, true) => {
             format!(
                 "queries fail for {}, and {} fail for {}",
-                format_duration(queries),
+                describe_measured_time(queries),
                 affected_pushes(),
-                format_duration(pushes)
+                describe_measured_time(pushes)
             )
         }
     }
@@ -327,7 +328,7 @@ fn describe_failures(point: &DataPoint) -> String {
 
 /// For example, `nothing fails; it takes about 4 minutes`.
 fn describe_rollout(point: &DataPoint) -> String {
-    format!("{}; it takes {}", describe_failures(point), format_duration(point.value("lasts")))
+    format!("{}; it takes {}", describe_failures(point), describe_measured_time(point.value("lasts")))
 }
 
 fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
@@ -349,7 +350,7 @@ fn conclude(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         "{}, and {}{missing}. It takes {}.",
         restart.describe(),
         describe_failures(marked_point),
-        format_duration(marked_point.value("lasts"))
+        describe_measured_time(marked_point.value("lasts"))
     );
     let mut detail = match (restart.pace, restart.zones, restart.strategy) {
         (Some(_), ..) => format!(

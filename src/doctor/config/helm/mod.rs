@@ -10,10 +10,11 @@ pub(super) mod versions;
 use std::collections::BTreeSet;
 
 use updates::RolloutSettings;
-use versions::{ChartVersion, ComponentSpec};
+use versions::ComponentSpec;
 
 use super::syntax::yaml::{Node, Subtree};
 use super::value::parse_bool;
+use crate::base::version::Version;
 use crate::sim::Target;
 
 /// The chart's `deploymentMode`.
@@ -67,10 +68,10 @@ pub struct Topology {
 const MAX_REPLICAS: usize = 1_000_000;
 
 /// From this chart version on, `enabled: false` removes the pods of any component.
-const ENABLED_FLAG_SINCE: ChartVersion = (18, 5, 0);
+const ENABLED_FLAG_SINCE: Version = Version::new(18, 5, 0);
 
 /// Works out what the values deploy with the given chart version.
-pub(super) fn topology(values: Subtree<'_>, release: ChartVersion) -> Topology {
+pub(super) fn topology(values: Subtree<'_>, release: Version) -> Topology {
     let name = mode_name(values, release);
     let mode_spec = name.and_then(|name| versions::find_mode(release, name));
     let kinds = mode_spec.map_or(&[][..], |mode| mode.pods.as_slice());
@@ -121,7 +122,7 @@ pub(super) fn topology(values: Subtree<'_>, release: ChartVersion) -> Topology {
 }
 
 /// Returns the chart version that the values were most likely written for.
-pub(super) fn guess_chart_version(values: Subtree<'_>) -> ChartVersion {
+pub(super) fn guess_chart_version(values: Subtree<'_>) -> Version {
     let mode = scalar(values, "deploymentMode").and_then(Node::text).unwrap_or_default();
     versions::guess(|value| values.at(value).is_some(), mode, image_version(values))
 }
@@ -132,7 +133,7 @@ fn image_version(values: Subtree<'_>) -> Option<(u32, u32)> {
 }
 
 /// Returns the name of the deployment mode: empty for `null`, `None` if a template decides.
-pub(super) fn mode_name<'a>(values: Subtree<'a>, release: ChartVersion) -> Option<&'a str> {
+pub(super) fn mode_name<'a>(values: Subtree<'a>, release: Version) -> Option<&'a str> {
     let node = values.at("deploymentMode").map(|entry| values.tree.node(entry.value.node));
     match (node, versions::default_value(release, "deploymentMode")) {
         (Some(node), Some(_)) if node.is_template => None,
@@ -167,7 +168,7 @@ pub(super) fn configured_replicas(values: Subtree<'_>, name: &str) -> Option<usi
     }
 }
 
-fn replicas(values: Subtree<'_>, kind: &'static ComponentSpec, release: ChartVersion) -> Replicas {
+fn replicas(values: Subtree<'_>, kind: &'static ComponentSpec, release: Version) -> Replicas {
     let ComponentSpec { name, target, .. } = kind;
     let flag = |path: &str, default| boolean(values, &format!("{name}.{path}"), default);
     let is_dynamic = flag("autoscaling.enabled", false) != Some(false)

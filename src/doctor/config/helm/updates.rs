@@ -1,7 +1,7 @@
 //! The Helm values that decide how an upgrade restarts ingesters, and whether their data survives it.
 
 use super::versions;
-use super::versions::ChartVersion;
+use crate::base::version::Version;
 use crate::doctor::config::syntax::yaml::Subtree;
 use crate::doctor::config::value::parse_bool;
 use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};
@@ -43,13 +43,13 @@ pub struct ZoneMigration {
 }
 
 /// From this chart version on, every component has a `strategy` value.
-const STRATEGY_KEY_SINCE: ChartVersion = (18, 5, 0);
+const STRATEGY_KEY_SINCE: Version = Version::new(18, 5, 0);
 
 impl RolloutSettings {
     /// Reads the settings for a component, such as `write`.
     pub(crate) fn from_values(
         values: Subtree<'_>,
-        release: ChartVersion,
+        release: Version,
         component: &str,
         is_zoned: bool,
     ) -> Self {
@@ -80,7 +80,7 @@ impl RolloutSettings {
             queries: migration_flag("readPath"),
         });
         Self {
-            release: versions::format_chart_version(release),
+            release: release.to_string(),
             is_named: false,
             prefix: full_name(values),
             strategy: read(&key, ConfigValue::Text(default.to_owned())),

@@ -8,18 +8,16 @@ use std::sync::LazyLock;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
+use crate::base::version::Version;
 use crate::sim::Target;
 
 const RELEASES_JSON: &str = include_str!("releases.json");
-
-/// (major, minor, patch).
-pub(crate) type ChartVersion = (u32, u32, u32);
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ChartTables {
     #[serde(deserialize_with = "numbers")]
-    newest: ChartVersion,
+    newest: Version,
     loki: Vec<BundledLoki>,
     values: Vec<VersionedValue>,
     marks: Vec<VersionedValue>,
@@ -38,7 +36,7 @@ struct ChartTables {
 #[serde(deny_unknown_fields)]
 struct BundledLoki {
     #[serde(deserialize_with = "numbers")]
-    from: ChartVersion,
+    from: Version,
     runs: String,
 }
 
@@ -48,10 +46,10 @@ struct BundledLoki {
 pub(crate) struct VersionedValue {
     pub(crate) value: String,
     #[serde(default, deserialize_with = "numbers")]
-    pub(crate) from: ChartVersion,
+    pub(crate) from: Version,
     /// The last chart version that reads the value.
     #[serde(default = "no_end", deserialize_with = "numbers")]
-    until: ChartVersion,
+    until: Version,
 }
 
 /// A value of `deploymentMode`.
@@ -60,7 +58,7 @@ pub(crate) struct VersionedValue {
 pub(crate) struct ModeSpec {
     pub(crate) name: String,
     #[serde(deserialize_with = "numbers")]
-    from: ChartVersion,
+    from: Version,
     /// The components that the mode deploys, ingesters first.
     pub(crate) pods: Vec<String>,
 }
@@ -88,7 +86,7 @@ pub(crate) struct ComponentSpec {
 pub(crate) struct ChartDefault {
     pub(crate) value: String,
     #[serde(deserialize_with = "numbers")]
-    from: ChartVersion,
+    from: Version,
     pub(crate) is: String,
 }
 
@@ -98,51 +96,43 @@ pub(crate) struct ChartDefault {
 struct ChartValidation {
     what: String,
     #[serde(deserialize_with = "numbers")]
-    from: ChartVersion,
+    from: Version,
     #[serde(default = "no_end", deserialize_with = "numbers")]
-    until: ChartVersion,
+    until: Version,
 }
 
 static TABLES: LazyLock<ChartTables> =
     LazyLock::new(|| serde_json::from_str(RELEASES_JSON).unwrap_or_default());
 
-fn numbers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ChartVersion, D::Error> {
+fn numbers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Version, D::Error> {
     let text = String::deserialize(deserializer)?;
-    parse_chart_version(&text)
-        .ok_or_else(|| D::Error::custom(format!("{text:?} is not a release such as 6.0.0")))
+    Version::parse(&text).ok_or_else(|| D::Error::custom(format!("{text:?} is not a release such as 6.0.0")))
 }
 
-const fn no_end() -> ChartVersion {
-    (u32::MAX, 0, 0)
-}
-
-/// Parses an exact chart version. `None` for a range such as `6.x`.
-pub(crate) fn parse_chart_version(text: &str) -> Option<ChartVersion> {
-    let mut numbers = text.trim_start_matches('v').splitn(3, '.').map(|part| part.parse().ok());
-    Some((numbers.next()??, numbers.next()??, numbers.next()??))
+const fn no_end() -> Version {
+    Version::new(u32::MAX, 0, 0)
 }
 
 /// Parses Loki's major and minor version from the start of an image tag.
 pub(crate) fn parse_loki_version(tag: &str) -> Option<(u32, u32)> {
-    let mut parts = tag.trim_start_matches('v').split(['.', '-']);
-    Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
+    Version::from_tag(tag).map(Version::major_minor)
 }
 
 /// Returns the newest chart version in the tables.
-pub(crate) fn newest() -> ChartVersion {
+pub(crate) fn newest() -> Version {
     TABLES.newest
 }
 
 /// Returns the first value that is set but that this chart version ignores.
 pub(crate) fn first_ignored_value(
-    chart_version: ChartVersion,
+    chart_version: Version,
     is_set: impl Fn(&str) -> bool,
 ) -> Option<&'static VersionedValue> {
     TABLES.values.iter().find(|entry| chart_version < entry.from && is_set(&entry.value))
 }
 
 /// Returns the Loki version that a chart version deploys by default.
-pub(crate) fn bundled_loki_version(chart_version: ChartVersion) -> Option<(u32, u32)> {
+pub(crate) fn bundled_loki_version(chart_version: Version) -> Option<(u32, u32)> {
     // A chart that is newer than the tables may deploy a newer Loki.
     let is_known = chart_version <= TABLES.newest;
     parse_loki_version(&TABLES.loki.iter().rfind(|entry| is_known && entry.from <= chart_version)?.runs)
@@ -150,7 +140,7 @@ pub(crate) fn bundled_loki_version(chart_version: ChartVersion) -> Option<(u32, 
 
 /// Guesses the chart version that values were written for, from the keys that are set, the mode and Loki's
 /// version.
-pub(crate) fn guess(is_set: impl Fn(&str) -> bool, mode: &str, loki: Option<(u32, u32)>) -> ChartVersion {
+pub(crate) fn guess(is_set: impl Fn(&str) -> bool, mode: &str, loki: Option<(u32, u32)>) -> Version {
     let marks = || TABLES.marks.iter().filter(|mark| is_set(&mark.value));
     let modes = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
     let lower_bound = marks().map(|mark| mark.from).chain(modes).max().unwrap_or_default();
@@ -162,7 +152,7 @@ pub(crate) fn guess(is_set: impl Fn(&str) -> bool, mode: &str, loki: Option<(u32
 
 /// Returns the chart versions that changed a default, a mode or a validation, newest first. Versions from
 /// before `deploymentMode` are left out.
-pub(crate) fn versions_with_changes() -> impl Iterator<Item = ChartVersion> {
+pub(crate) fn versions_with_changes() -> impl Iterator<Item = Version> {
     let ChartTables { modes, defaults, configuration, refusals, .. } = &*TABLES;
     let changed = defaults.iter().chain(configuration).map(|entry| entry.from);
     let all = changed
@@ -172,12 +162,12 @@ pub(crate) fn versions_with_changes() -> impl Iterator<Item = ChartVersion> {
     all.filter(|release| Some(*release) >= first).collect::<BTreeSet<_>>().into_iter().rev()
 }
 
-pub(crate) fn find_mode(chart_version: ChartVersion, name: &str) -> Option<&'static ModeSpec> {
+pub(crate) fn find_mode(chart_version: Version, name: &str) -> Option<&'static ModeSpec> {
     TABLES.modes.iter().find(|mode| mode.name == name && mode.from <= chart_version)
 }
 
 /// Returns the modes that a chart version offers, without the migration modes.
-pub(crate) fn mode_names(chart_version: ChartVersion) -> Vec<&'static str> {
+pub(crate) fn mode_names(chart_version: Version) -> Vec<&'static str> {
     // If a mode has several names, the last one is the name that the chart recommends.
     let is_preferred_name = |mode: &&ModeSpec| {
         TABLES
@@ -206,33 +196,29 @@ pub(crate) fn known_component(name: &str) -> Option<&'static str> {
     component_names().chain(TABLES.other_pods.iter().map(String::as_str)).find(|component| *component == name)
 }
 
-fn lookup_default<'t>(
-    table: &'t [ChartDefault],
-    chart_version: ChartVersion,
-    value: &str,
-) -> Option<&'t str> {
+fn lookup_default<'t>(table: &'t [ChartDefault], chart_version: Version, value: &str) -> Option<&'t str> {
     let entry = table.iter().rfind(|entry| entry.value == value && entry.from <= chart_version);
     entry.map(|entry| entry.is.as_str())
 }
 
 /// Returns the default of one of the chart's own values.
-pub(crate) fn default_value(chart_version: ChartVersion, value: &str) -> Option<&'static str> {
+pub(crate) fn default_value(chart_version: Version, value: &str) -> Option<&'static str> {
     lookup_default(&TABLES.defaults, chart_version, value)
 }
 
 /// Returns the value that the chart writes into Loki's configuration for a key that is not set.
-pub(crate) fn config_default(chart_version: ChartVersion, key: &str) -> Option<&'static str> {
+pub(crate) fn config_default(chart_version: Version, key: &str) -> Option<&'static str> {
     lookup_default(&TABLES.configuration, chart_version, key)
 }
 
 /// Returns the Helm value that decides how an upgrade restarts zoned ingesters, with its default. Its name is
 /// empty in chart versions where it can't be set.
-pub(crate) fn zone_update(chart_version: ChartVersion) -> Option<&'static ChartDefault> {
+pub(crate) fn zone_update(chart_version: Version) -> Option<&'static ChartDefault> {
     TABLES.zone_updates.iter().rfind(|entry| entry.from <= chart_version)
 }
 
 /// Whether a chart version rejects values for the given reason.
-pub(crate) fn rejects(chart_version: ChartVersion, reason: &str) -> bool {
+pub(crate) fn rejects(chart_version: Version, reason: &str) -> bool {
     TABLES
         .refusals
         .iter()
@@ -243,10 +229,6 @@ pub(crate) fn rejects(chart_version: ChartVersion, reason: &str) -> bool {
 #[cfg(test)]
 pub(crate) fn rejection_reasons() -> impl Iterator<Item = &'static str> {
     TABLES.refusals.iter().map(|refusal| refusal.what.as_str())
-}
-
-pub(crate) fn format_chart_version((major, minor, patch): ChartVersion) -> String {
-    format!("{major}.{minor}.{patch}")
 }
 
 #[cfg(test)]
@@ -279,12 +261,16 @@ mod tests {
 
     #[test]
     fn each_chart_version_maps_to_its_bundled_loki() {
-        assert_eq!(bundled_loki_version((5, 47, 2)), Some((2, 9)));
-        assert_eq!(bundled_loki_version((6, 6, 2)), Some((3, 0)));
-        assert_eq!(bundled_loki_version((7, 3, 0)), Some((3, 6)));
-        assert_eq!(bundled_loki_version((18, 11, 0)), Some((3, 7)));
-        assert_eq!(bundled_loki_version((2, 16, 0)), None);
-        assert_eq!(bundled_loki_version((99, 0, 0)), None, "a later release may run a later Loki");
+        assert_eq!(bundled_loki_version(Version::new(5, 47, 2)), Some((2, 9)));
+        assert_eq!(bundled_loki_version(Version::new(6, 6, 2)), Some((3, 0)));
+        assert_eq!(bundled_loki_version(Version::new(7, 3, 0)), Some((3, 6)));
+        assert_eq!(bundled_loki_version(Version::new(18, 11, 0)), Some((3, 7)));
+        assert_eq!(bundled_loki_version(Version::new(2, 16, 0)), None);
+        assert_eq!(
+            bundled_loki_version(Version::new(99, 0, 0)),
+            None,
+            "a later release may run a later Loki"
+        );
     }
 
     #[test]
@@ -292,20 +278,21 @@ mod tests {
         let guess_with = |key: &'static str, mode, loki| guess(move |value| value == key, mode, loki);
         assert_eq!(guess_with("", "", None), newest());
         assert_eq!(guess_with("", "", Some((3, 7))), newest());
-        assert_eq!(guess_with("", "", Some((3, 4))), (6, 26, 0));
-        assert_eq!(guess_with("", "Monolithic", Some((3, 4))), (12, 0, 0));
-        assert_eq!(guess_with("monitoring.selfMonitoring", "", None), (8, 1, 3));
-        assert_eq!(guess_with("deploymentMode", "", Some((2, 9))), (6, 0, 0));
+        assert_eq!(guess_with("", "", Some((3, 4))), Version::new(6, 26, 0));
+        assert_eq!(guess_with("", "Monolithic", Some((3, 4))), Version::new(12, 0, 0));
+        assert_eq!(guess_with("monitoring.selfMonitoring", "", None), Version::new(8, 1, 3));
+        assert_eq!(guess_with("deploymentMode", "", Some((2, 9))), Version::new(6, 0, 0));
     }
 
     #[test]
     fn mode_names_depend_on_the_chart_version() {
-        assert_eq!(mode_names((6, 55, 0)), ["SingleBinary", "SimpleScalable", "Distributed"]);
-        assert_eq!(mode_names((12, 0, 0)), ["Monolithic", "SimpleScalable", "Distributed"]);
+        assert_eq!(mode_names(Version::new(6, 55, 0)), ["SingleBinary", "SimpleScalable", "Distributed"]);
+        assert_eq!(mode_names(Version::new(12, 0, 0)), ["Monolithic", "SimpleScalable", "Distributed"]);
         assert!(
-            find_mode((6, 55, 0), "Monolithic").is_none() && find_mode((18, 0, 0), "SingleBinary").is_some()
+            find_mode(Version::new(6, 55, 0), "Monolithic").is_none()
+                && find_mode(Version::new(18, 0, 0), "SingleBinary").is_some()
         );
-        assert_eq!(default_value((11, 7, 0), "deploymentMode"), Some("SimpleScalable"));
-        assert_eq!(default_value((12, 0, 0), "deploymentMode"), Some("Monolithic"));
+        assert_eq!(default_value(Version::new(11, 7, 0), "deploymentMode"), Some("SimpleScalable"));
+        assert_eq!(default_value(Version::new(12, 0, 0), "deploymentMode"), Some("Monolithic"));
     }
 }

@@ -3,7 +3,7 @@
 use super::{RuleContext, text};
 use crate::base::text::plain_plural;
 use crate::doctor::config::helm::versions;
-use crate::doctor::config::helm::versions::{VersionedValue, first_ignored_value, format_chart_version};
+use crate::doctor::config::helm::versions::{VersionedValue, first_ignored_value};
 use crate::doctor::config::{ConfigFinding, Mode, helm};
 
 pub(super) fn check(config: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -41,11 +41,7 @@ fn value_too_new(config: &RuleContext<'_>) -> Option<ConfigFinding> {
     let version = config.file.chart.version?;
     let VersionedValue { value, from, .. } =
         first_ignored_value(version, |value| config.file.at(value).is_some())?;
-    Some(config.finding_for(
-        "CHART-TOO-OLD",
-        value,
-        &[("release", &format_chart_version(version)), ("since", &format_chart_version(*from))],
-    ))
+    Some(config.finding_for("CHART-TOO-OLD", value, &[("release", &version), ("since", from)]))
 }
 
 fn no_pattern_ingesters(config: &RuleContext<'_>) -> Option<ConfigFinding> {

@@ -52,8 +52,7 @@ fn deploys_nothing(config: &RuleContext<'_>) -> Option<ConfigFinding> {
         }
         Some(_) => ("CHART-EMPTY/disk", Some(single_binary_mode)),
     };
-    let (release, mode, modes) =
-        (versions::format_chart_version(release), display_value(name), modes.join(", "));
+    let (release, mode, modes) = (release.to_string(), display_value(name), modes.join(", "));
     let args: &TemplateArgs<'_> =
         &[("release", &release), ("mode", &mode), ("modes", &modes), ("single", &single_binary_mode)];
     let fix = suggestion.and_then(|mode| config.fix_value("deploymentMode", mode));

@@ -2,8 +2,8 @@
 
 use super::{RuleContext, finding};
 use crate::base::text::plain_plural;
+use crate::base::version::Version;
 use crate::doctor::config::Severity::{Act, Look};
-use crate::doctor::config::helm::versions::{ChartVersion, format_chart_version};
 use crate::doctor::config::syntax::indent::IndentError;
 use crate::doctor::config::syntax::paste;
 use crate::doctor::config::{ConfigFinding, ConfigFlavour, value};
@@ -58,14 +58,14 @@ pub(crate) fn first_line_indent(error: &IndentError) -> ConfigFinding {
 /// from `other` up to, but not including, `next_change` give `findings` instead. `assumed_rules` lists the
 /// rules that need action with `assumed`.
 pub(crate) fn chart_version_matters(
-    assumed: ChartVersion,
-    (other, next_change): (ChartVersion, Option<ChartVersion>),
+    assumed: Version,
+    (other, next_change): (Version, Option<Version>),
     findings: &[ConfigFinding],
     assumed_rules: &[&str],
 ) -> ConfigFinding {
     let when = match next_change.filter(|next_change| *next_change <= assumed) {
-        Some(next_change) => format!("Before chart {}", format_chart_version(next_change)),
-        None => format!("From chart {} on", format_chart_version(other)),
+        Some(next_change) => format!("Before chart {next_change}"),
+        None => format!("From chart {other} on"),
     };
     let actionable = || findings.iter().filter(|finding| finding.severity == Act);
     let outcome = match actionable().find(|finding| !assumed_rules.contains(&finding.rule)) {
@@ -73,11 +73,7 @@ pub(crate) fn chart_version_matters(
         None if actionable().next().is_none() => "these values work.",
         None => "there are fewer problems.",
     };
-    let base = finding(
-        "CHART-RELEASE",
-        None,
-        &[("release", &format_chart_version(assumed)), ("when", &when), ("there", &outcome)],
-    );
+    let base = finding("CHART-RELEASE", None, &[("release", &assumed), ("when", &when), ("there", &outcome)]);
     // The values work with the assumed version, but an upgrade would break them.
     let severity = if assumed_rules.is_empty() && assumed < other { Look } else { base.severity };
     ConfigFinding { severity, ..base }

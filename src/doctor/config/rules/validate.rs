@@ -237,12 +237,14 @@ fn missing_max_unavailable(config: &RuleContext<'_>) -> Option<ConfigFinding> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::version::Version;
 
     #[test]
     fn every_built_in_validation_has_a_check() {
         for (reason, _) in CHECKS {
             assert!(
-                versions::rejects(versions::newest(), reason) || versions::rejects((6, 55, 0), reason),
+                versions::rejects(versions::newest(), reason)
+                    || versions::rejects(Version::new(6, 55, 0), reason),
                 "{reason}"
             );
         }

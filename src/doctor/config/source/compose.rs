@@ -1,11 +1,12 @@
 //! Finds health checks in a compose file that keep Loki from starting.
 
+use crate::base::version::Version;
 use crate::doctor::config::ConfigFinding;
 use crate::doctor::config::rules::finding;
 use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
 
 /// The first Loki version whose image has no shell and no tools for a health check.
-const FIRST_DISTROLESS_VERSION: (u32, u32) = (3, 6);
+const FIRST_DISTROLESS_VERSION: Version = Version::new(3, 6, 0);
 
 /// Finds problems with the health checks of the Loki services in a compose file.
 pub(crate) fn health_check_findings(text: &str) -> Vec<ConfigFinding> {
@@ -44,8 +45,7 @@ fn find_readiness_deadlock(tree: &YamlTree, service: NodeId, name: &str) -> Opti
 fn find_missing_tool(tree: &YamlTree, service: NodeId) -> Option<ConfigFinding> {
     let (command, line) = health_check(tree, service)?;
     let (_, tag) = text_at(tree, service, &["image"])?.rsplit_once(':')?;
-    let mut numbers = tag.split(['.', '-']).map(str::parse::<u32>);
-    let version = (numbers.next()?.ok()?, numbers.next()?.ok()?);
+    let version = Version::from_tag(tag)?;
     let tool = ["wget", "curl"].into_iter().find(|tool| command.contains(tool))?;
     (version >= FIRST_DISTROLESS_VERSION).then(|| finding("HEALTH-TOOLS", Some(line), &[("tool", &tool)]))
 }

@@ -8,7 +8,7 @@ use super::wrapper::{ChartRef, ConfigLocation};
 use super::{product, recognise, wrapper};
 use crate::base::redact::redact;
 use crate::base::text::format_list;
-use crate::doctor::config::helm::versions::ChartVersion;
+use crate::base::version::Version;
 use crate::doctor::config::helm::{Topology, versions};
 use crate::doctor::config::syntax::error::MAX_BYTES;
 use crate::doctor::config::syntax::paste;
@@ -40,7 +40,7 @@ pub(crate) struct ConfigFile<'a> {
     /// The chart and its version, if the text names them.
     pub(crate) chart: ChartRef,
     /// The chart version that the values are read for, named or guessed.
-    pub(crate) release: ChartVersion,
+    pub(crate) release: Version,
     /// Loki's version, from an image or a label next to the configuration.
     version: Option<(u32, u32)>,
     /// The legacy chart that the values are for, if any. Only Loki's configuration in such values is
@@ -172,7 +172,7 @@ impl<'a> ConfigFile<'a> {
     }
 
     /// Reinterprets the values for the given chart version.
-    pub(crate) fn set_chart_version(&mut self, release: ChartVersion) {
+    pub(crate) fn set_chart_version(&mut self, release: Version) {
         let mut topology = helm::topology(self.values(), release);
         topology.version = topology.version.or_else(|| versions::bundled_loki_version(self.chart.version?));
         topology.updates.is_named = self.chart.version.is_some();

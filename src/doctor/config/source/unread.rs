@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use super::file::ConfigFile;
 use super::wrapper::ChartRef;
+use crate::base::version::Version;
 use crate::doctor::config::ConfigFlavour;
 use crate::doctor::config::edit::changes::{Change, Differ, may_be_secret};
-use crate::doctor::config::helm::versions::{ChartVersion, parse_chart_version};
 use crate::doctor::config::syntax::yaml::{MapEntry, NodeId};
 
 /// The first part that differs but wasn’t read, such as `spec.replicas in document 2` or `line 7`. `changes` are the
@@ -45,7 +45,7 @@ fn documents(file: &ConfigFile<'_>) -> Vec<NodeId> {
 fn outside_root(
     old: &ConfigFile<'_>,
     new: &ConfigFile<'_>,
-    versions: Option<(ChartVersion, ChartVersion)>,
+    versions: Option<(Version, Version)>,
 ) -> Option<String> {
     let (mut before, mut after) = (documents(old), documents(new));
     let has_several = before.len().max(after.len()) > 1;
@@ -78,10 +78,10 @@ fn outside_root(
 }
 
 /// The values from which the chart’s version was read.
-fn version_nodes(file: &ConfigFile<'_>, version: ChartVersion) -> impl Iterator<Item = NodeId> {
+fn version_nodes(file: &ConfigFile<'_>, version: Version) -> impl Iterator<Item = NodeId> {
     let named = entries(file).filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision"));
     let nodes = named.map(|entry| entry.value.node);
-    nodes.filter(move |node| file.tree.node(*node).text().and_then(parse_chart_version) == Some(version))
+    nodes.filter(move |node| file.tree.node(*node).text().and_then(Version::parse) == Some(version))
 }
 
 fn in_templates(old: &ConfigFile<'_>, new: &ConfigFile<'_>) -> Option<String> {
@@ -115,15 +115,14 @@ fn in_words(
     old: &[(usize, &str)],
     new: &[(usize, &str)],
     changes: &[Change],
-    versions: Option<(ChartVersion, ChartVersion)>,
+    versions: Option<(Version, Version)>,
 ) -> Option<String> {
     let mut read: BTreeSet<_> = changes
         .iter()
         .filter_map(|change| Some((change.line?, change.was.as_deref()?, change.is.as_deref()?)))
         .collect();
     let differing = old.iter().zip(new).find(|&(&(_, was), &(line, is))| {
-        let is_version =
-            || versions.is_some() && parse_chart_version(was).zip(parse_chart_version(is)) == versions;
+        let is_version = || versions.is_some() && Version::parse(was).zip(Version::parse(is)) == versions;
         was != is && !is_version() && !read.remove(&(line, was, is))
     });
     match differing.map(|(_, word)| word).or(new.get(old.len())) {

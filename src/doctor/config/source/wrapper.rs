@@ -6,7 +6,8 @@
 
 use super::product::{self, LEGACY_CHARTS};
 use super::recognise;
-use crate::doctor::config::helm::versions::{ChartVersion, parse_chart_version, parse_loki_version};
+use crate::base::version::Version;
+use crate::doctor::config::helm::versions::parse_loki_version;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
 use crate::doctor::config::{ConfigError, ConfigFlavour};
 
@@ -30,7 +31,7 @@ pub(crate) struct ConfigLocation {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct ChartRef {
     pub(crate) name: Option<String>,
-    pub(crate) version: Option<ChartVersion>,
+    pub(crate) version: Option<Version>,
 }
 
 /// Parses the block scalars that look like a configuration, and grafts them into the tree. Returns the first
@@ -150,7 +151,7 @@ fn chart_in_mapping(tree: &YamlTree, map: NodeId) -> Option<ChartRef> {
         .or_else(|| text(&["version"]));
     let name = name.rsplit('/').next().unwrap_or(name);
     // A parent chart has its own version numbers.
-    let version = version.filter(|_| name == "loki").and_then(parse_chart_version);
+    let version = version.filter(|_| name == "loki").and_then(Version::parse);
     Some(ChartRef { name: Some(name.chars().take(60).collect()), version })
 }
 
@@ -170,7 +171,7 @@ impl ChartRef {
         let is_loki = name.as_deref() == Some("loki");
         let version = attribute("version")
             .filter(|_| is_loki)
-            .and_then(parse_chart_version)
+            .and_then(Version::parse)
             .or_else(|| version_from_helm_command(text));
         Self { name, version }
     }
@@ -188,25 +189,25 @@ fn is_name_char(c: char) -> bool {
 }
 
 /// Finds the chart in a label such as `helm.sh/chart: loki-6.55.0`, even inside a comment.
-fn chart_from_label(text: &str) -> Option<(&str, ChartVersion)> {
+fn chart_from_label(text: &str) -> Option<(&str, Version)> {
     let labels = text.lines().filter_map(|line| {
         let (_, label) = line.split_once("helm.sh/chart")?;
         label.split(|c| !is_name_char(c)).find(|word| !word.is_empty())
     });
     let mut charts = labels.filter_map(|label| {
         let (name, version) = label.rsplit_once('-')?;
-        Some((name, parse_chart_version(version)?))
+        Some((name, Version::parse(version)?))
     });
     // Other charts in the same text also have labels.
     charts.find(|(name, _)| *name == "loki" || LEGACY_CHARTS.contains(name))
 }
 
 /// Finds the chart version in a command such as `helm upgrade loki … --version 6.55.0`.
-fn version_from_helm_command(text: &str) -> Option<ChartVersion> {
+fn version_from_helm_command(text: &str) -> Option<Version> {
     let mut lines = text.lines().filter(|line| line.contains("helm") && line.contains("loki"));
     lines.find_map(|line| {
         let (_, version) = line.split_once("--version")?;
-        parse_chart_version(version.split(['=', ' ', '"']).find(|word| !word.is_empty())?)
+        Version::parse(version.split(['=', ' ', '"']).find(|word| !word.is_empty())?)
     })
 }
 

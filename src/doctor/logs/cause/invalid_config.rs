@@ -118,7 +118,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
             ),
         });
     }
-    let (_, changed) = added_keys.iter().max_by_key(|(_, changed)| changed.release_order())?;
+    let (_, changed) = added_keys.iter().max_by_key(|(_, changed)| changed.version())?;
     Some(ErrorAdvice {
         explanation: Some(format!(
             "this Loki is older than {}, which added {}",

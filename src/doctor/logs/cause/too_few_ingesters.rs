@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
 use super::user_impact::UserImpact;
 use crate::base::text::{capitalize, format_short_list};
+use crate::base::version::Version;
 use crate::cluster::platform::address_or;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
@@ -61,10 +62,7 @@ fn too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<
 fn describe_missing(analysis: &LogAnalysis<'_>, zones: bool) -> String {
     let others_are =
         if zones { "in the other zones, the ingesters for this push are" } else { "the others are" };
-    let is_old = |version: &String| {
-        let mut numbers = version.split('.').map(str::parse::<u32>);
-        matches!((numbers.next(), numbers.next()), (Some(Ok(major)), Some(Ok(minor))) if (major, minor) < (2, 4))
-    };
+    let is_old = |tag: &String| Version::from_tag(tag).is_some_and(|version| version < Version::new(2, 4, 0));
     let versions = &analysis.totals.versions;
     if versions.is_empty() || versions.iter().any(is_old) {
         format!("{} UNHEALTHY or missing from the ring.", capitalize(others_are))

@@ -1,7 +1,7 @@
 //! Builds the service finding: whether pushes and queries work, and which lost ingesters explain it.
 
 use crate::base::text::{capitalize, format_list, is_or_are, join_sentences};
-use crate::base::time::{WallTime, format_age};
+use crate::base::time::{DurationStyle, WallTime, format_age};
 use crate::doctor::finding::Headline;
 use crate::doctor::rings::facts::instances::{ConnectionFailure, DownSign, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
@@ -17,7 +17,7 @@ use crate::doctor::rings::membership::transient::{
 use crate::doctor::rings::pods::down_reason;
 use crate::doctor::rings::pods::next_step::{check_progress, step_for_lost_instance};
 use crate::doctor::rings::wording::{
-    MAX_NAMES, all_of, describe_requests, fetch_all_rings_step, format_names, format_span, format_until,
+    MAX_NAMES, all_of, describe_requests, fetch_all_rings_step, format_names, format_until,
     not_responding_text, requests_at_risk,
 };
 use crate::doctor::rings::{Finding, NextStep, Verdict};
@@ -32,6 +32,37 @@ pub(crate) const FORGET_WARNING: &str =
 const RESTART_WARNING: &str = "Don’t restart other ingesters until this is fixed.";
 /// Replaces `RESTART_WARNING` if nothing needs fixing, as during an orderly shutdown.
 const WAIT_WARNING: &str = "Don’t restart other ingesters meanwhile.";
+
+/// Whether requests work, and which ingesters may be the reason.
+struct ServiceState<'a> {
+    service: Availability,
+    /// Whether `service` assumes that the ingesters in `maybe_down` are down.
+    is_uncertain: bool,
+    /// Failures that a log shows and the rings don’t explain.
+    logged_failure: Option<&'static str>,
+    down: Vec<&'a InstanceEvidence>,
+    maybe_down: Vec<&'a InstanceEvidence>,
+    request_text: String,
+}
+
+impl ServiceState<'_> {
+    /// Describes the ingesters that may be down and aren’t named yet.
+    fn describe_others(&self, named: &[String]) -> String {
+        let unnamed = self
+            .maybe_down
+            .iter()
+            .copied()
+            .filter(|instance| named.iter().all(|name| **name != *instance.id));
+        let (unresponsive, suspected) = unnamed
+            .partition::<Vec<&InstanceEvidence>, _>(|instance| instance.connection_failure().is_some());
+        let also = if self.down.is_empty() { "" } else { "also " };
+        let unresponsive_text = (!unresponsive.is_empty())
+            .then(|| format!("{} {}.", format_names(&unresponsive), not_responding_text(unresponsive.len())));
+        let suspected_text =
+            (!suspected.is_empty()).then(|| format!("{} may {also}be down.", format_names(&suspected)));
+        join_sentences([unresponsive_text, suspected_text].iter().flatten().map(String::as_str))
+    }
+}
 
 impl ClusterEvidence<'_> {
     /// Reports whether pushes and queries work. `cause` is the most urgent finding so far. If no ingester is
@@ -66,92 +97,99 @@ impl ClusterEvidence<'_> {
         let down = self.instances_where(InstanceEvidence::is_down);
         let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
         let request_text = logged_failure.map_or_else(|| worst.describe(), str::to_owned);
-        // Describes the ingesters that may be down and aren't named yet.
-        let describe_others = |named: &[String]| {
-            let unnamed =
-                maybe_down.iter().copied().filter(|instance| named.iter().all(|name| **name != *instance.id));
-            let (unresponsive, suspected) = unnamed
-                .partition::<Vec<&InstanceEvidence>, _>(|instance| instance.connection_failure().is_some());
-            let also = if down.is_empty() { "" } else { "also " };
-            let unresponsive_text = (!unresponsive.is_empty()).then(|| {
-                format!("{} {}.", format_names(&unresponsive), not_responding_text(unresponsive.len()))
-            });
-            let suspected_text =
-                (!suspected.is_empty()).then(|| format!("{} may {also}be down.", format_names(&suspected)));
-            join_sentences([unresponsive_text, suspected_text].iter().flatten().map(String::as_str))
-        };
-        let headline = match (is_uncertain, down.is_empty()) {
-            (true, _) => self.uncertain_headline(&down, &maybe_down, &request_text),
-            (false, false) => {
-                let starting: Vec<_> = down.iter().filter(|instance| instance.is_starting()).collect();
-                let ids = format_names(&starting);
-                // The outcome that remains once the starting ingesters are ready.
-                let lasting_outcome = || {
-                    self.worst_if_down(|instance| instance.is_down() && !instance.is_starting())
-                        .map(|worst| worst.describe())
-                };
-                let request_text = match (starting.len(), down.len()) {
-                    (1, 1) => format_until(&format!("{ids} is ready"), &request_text),
-                    (starting_count, down_count) if starting_count == down_count => {
-                        format_until("they are ready", &request_text)
-                    }
-                    (1.., _)
-                        if let Some(lasting) =
-                            lasting_outcome().filter(|lasting| *lasting != request_text) =>
-                    {
-                        format!(
-                            "{}. Until {ids} {} ready, {request_text}",
-                            capitalize(&lasting),
-                            is_or_are(starting.len())
-                        )
-                    }
-                    _ => capitalize(&request_text),
-                };
-                let obstacles =
-                    if service == Availability::Fails { self.other_obstacles() } else { String::new() };
-                Headline::new(
-                    self.describe_lost(&down),
-                    &join_sentences([&*obstacles, &describe_others(&[]), &format!("{request_text}.")]),
-                )
-            }
+        let state = ServiceState { service, is_uncertain, logged_failure, down, maybe_down, request_text };
+        let headline = match (is_uncertain, state.down.is_empty()) {
+            (true, _) => self.uncertain_headline(&state.down, &state.maybe_down, &state.request_text),
+            (false, false) => self.headline_with_losses(&state),
             (false, true) => match cause {
                 Some(cause) if service != Availability::Works => {
-                    // Each ring answers queries, but only with the logs that were pushed to it.
-                    let misses_logs = cause.key == "split" && service != Availability::Fails;
-                    cause.append_consequence(&match cause.verdict {
-                        Verdict::Wait if misses_logs => {
-                            "Pushes work, but until the rings merge, each query misses the logs of the other rings.".to_owned()
-                        }
-                        _ if misses_logs => "Pushes work, but each query misses the logs of the other rings.".to_owned(),
-                        Verdict::Wait => format!("{}.", format_until("the rings merge", &request_text)),
-                        // An isolated process shows nothing about requests through the others.
-                        _ if service == Availability::Fails
-                            && self.skews.iter().any(|skew| skew.isolation != Isolation::Connected) =>
-                        {
-                            "Pushes and queries through it fail.".to_owned()
-                        }
-                        // With a short timeout, ingesters alternate between ACTIVE and UNHEALTHY with each
-                        // heartbeat.
-                        _ if service == Availability::Fails && cause.key == SHORT_TIMEOUT_KEY => {
-                            join_sentences([&*describe_others(&cause.about), &format!("While it does, {request_text}.")])
-                        }
-                        // A process whose clock is far ahead refuses pushes, so this sentence is about the
-                        // others.
-                        _ if service != Availability::Fails && self.is_any_clock_far_ahead() => {
-                            let request_text = request_text.replacen(" work", " through other pods work", 1);
-                            join_sentences([&*describe_others(&cause.about), &format!("{}.", self.with_shortage_note(service, &request_text))])
-                        }
-                        _ => join_sentences([&*describe_others(&cause.about), &format!("{}.", self.with_shortage_note(service, &request_text))]),
-                    });
+                    let consequence = self.consequence_of(cause, &state);
+                    cause.append_consequence(&consequence);
                     cause.avoid.extend(self.warnings(service, false));
                     return None;
                 }
                 _ if let Some(failure) = logged_failure => {
                     format!("{}, although the ring shows no ingester as down.", capitalize(failure)).into()
                 }
-                _ => self.headline_without_losses(&worst, &request_text),
+                _ => self.headline_without_losses(&worst, &state.request_text),
             },
         };
+        Some(self.finding_with_advice(state, &worst.outcome, headline))
+    }
+
+    fn headline_with_losses(&self, state: &ServiceState<'_>) -> Headline {
+        let ServiceState { service, ref down, ref request_text, .. } = *state;
+        let starting: Vec<_> = down.iter().filter(|instance| instance.is_starting()).collect();
+        let ids = format_names(&starting);
+        // The outcome that remains once the starting ingesters are ready.
+        let lasting_outcome = || {
+            self.worst_if_down(|instance| instance.is_down() && !instance.is_starting())
+                .map(|worst| worst.describe())
+        };
+        let request_text = match (starting.len(), down.len()) {
+            (1, 1) => format_until(&format!("{ids} is ready"), request_text),
+            (starting_count, down_count) if starting_count == down_count => {
+                format_until("they are ready", request_text)
+            }
+            (1.., _) if let Some(lasting) = lasting_outcome().filter(|lasting| lasting != request_text) => {
+                format!(
+                    "{}. Until {ids} {} ready, {request_text}",
+                    capitalize(&lasting),
+                    is_or_are(starting.len())
+                )
+            }
+            _ => capitalize(request_text),
+        };
+        let obstacles = if service == Availability::Fails { self.other_obstacles() } else { String::new() };
+        Headline::new(
+            self.describe_lost(down),
+            &join_sentences([&*obstacles, &state.describe_others(&[]), &format!("{request_text}.")]),
+        )
+    }
+
+    /// Describes what `cause` does to requests while no ingester is lost.
+    fn consequence_of(&self, cause: &Finding, state: &ServiceState<'_>) -> String {
+        let ServiceState { service, ref request_text, .. } = *state;
+        let with_others =
+            |text: &str| join_sentences([&*state.describe_others(&cause.about), &format!("{text}.")]);
+        // Each ring answers queries, but only with the logs that were pushed to it.
+        let misses_logs = cause.key == "split" && service != Availability::Fails;
+        match cause.verdict {
+            Verdict::Wait if misses_logs => {
+                "Pushes work, but until the rings merge, each query misses the logs of the other rings."
+                    .to_owned()
+            }
+            _ if misses_logs => "Pushes work, but each query misses the logs of the other rings.".to_owned(),
+            Verdict::Wait => format!("{}.", format_until("the rings merge", request_text)),
+            // An isolated process shows nothing about requests through the others.
+            _ if service == Availability::Fails
+                && self.skews.iter().any(|skew| skew.isolation != Isolation::Connected) =>
+            {
+                "Pushes and queries through it fail.".to_owned()
+            }
+            // With a short timeout, ingesters alternate between ACTIVE and UNHEALTHY with each
+            // heartbeat.
+            _ if service == Availability::Fails && cause.key == SHORT_TIMEOUT_KEY => {
+                with_others(&format!("While it does, {request_text}"))
+            }
+            // A process whose clock is far ahead refuses pushes, so this sentence is about the
+            // others.
+            _ if service != Availability::Fails && self.is_any_clock_far_ahead() => {
+                let request_text = request_text.replacen(" work", " through other pods work", 1);
+                with_others(&self.with_shortage_note(service, &request_text))
+            }
+            _ => with_others(&self.with_shortage_note(service, request_text)),
+        }
+    }
+
+    /// Completes a headline with the verdict, the explanation, the warnings and the next step.
+    fn finding_with_advice(
+        &self,
+        state: ServiceState<'_>,
+        outcome: &RequestOutcome,
+        headline: Headline,
+    ) -> Finding {
+        let ServiceState { service, is_uncertain, logged_failure, down, maybe_down, .. } = state;
         // Requests survive a process that is down, but time out on one that is hung.
         let may_hang =
             is_uncertain && maybe_down.iter().any(|instance| instance.connection_failure().is_none());
@@ -203,13 +241,13 @@ impl ClusterEvidence<'_> {
             if lost.iter().all(|instance| instance.is_starting()) {
                 Some("wal-replay-blackout")
             } else {
-                (worst.outcome.failing_share >= 1.0).then_some("two-of-three-killed")
+                (outcome.failing_share >= 1.0).then_some("two-of-three-killed")
             }
         } else {
             is_single_replica.then_some("single-replica-rf3")
         };
         let scenario = scenario.map(str::to_owned);
-        Some(Finding { since, avoid: warnings, scenario, ..finding.with_instances(&lost) })
+        Finding { since, avoid: warnings, scenario, ..finding.with_instances(&lost) }
     }
 
     /// The next step if requests fail and no ring shows why.
@@ -261,7 +299,7 @@ impl ClusterEvidence<'_> {
         format!(
             "The log shows failing requests. The ring only sees heartbeats. An ingester that died still shows as ACTIVE for {}; one \
              whose port 9095 is closed shows as ACTIVE all the time.{unhealthy_note}",
-            format_span(self.assumptions.ring.heartbeat_timeout)
+            DurationStyle::Exact.format(self.assumptions.ring.heartbeat_timeout)
         )
     }
 

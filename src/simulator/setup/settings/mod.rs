@@ -15,7 +15,7 @@ pub use draft::{ChangeEffect, SettingEdit, SettingsDraft, effective_scenario};
 pub(crate) use groups::group_index;
 pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_ingesters, with_zones};
 use serde_json::Value;
-pub(crate) use text::{format_percent, parse_percent};
+pub(crate) use text::{millionths_as_percent, parse_percent};
 
 use crate::sim::{Command, Options, OptionsError, Scenario, ScenarioError, Span, WorkloadChange};
 

@@ -9,7 +9,7 @@ use crate::sim::Span;
 pub(super) fn format_value(kind: SettingKind, value: &Value) -> String {
     match (kind, value) {
         (SettingKind::Percent, Value::Number(millionths)) => {
-            format!("{}%", format_percent(millionths.as_u64().unwrap_or_default() as u32))
+            format!("{}%", millionths_as_percent(millionths.as_u64().unwrap_or_default() as u32))
         }
         (_, Value::String(text)) => text.clone(),
         (_, Value::Null) => String::new(),
@@ -71,7 +71,7 @@ fn describe_allowed(kind: SettingKind) -> String {
 }
 
 /// Formats millionths as a percentage without the sign: `2`, `0.25`.
-pub(crate) fn format_percent(millionths: u32) -> String {
+pub(crate) fn millionths_as_percent(millionths: u32) -> String {
     let number = format!("{}.{:04}", millionths / 10_000, millionths % 10_000);
     number.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
@@ -100,7 +100,7 @@ mod tests {
             [("0%", 0), ("2%", 20_000), ("0.25%", 2_500), ("0.0001%", 1), ("100%", 1_000_000)]
         {
             assert_eq!(parse_percent(text), Some(count));
-            assert_eq!(format!("{}%", format_percent(count)), text);
+            assert_eq!(format!("{}%", millionths_as_percent(count)), text);
         }
         assert_eq!(parse_percent("2.50 %"), Some(25_000));
         assert_eq!(parse_percent("7"), Some(70_000));

@@ -8,7 +8,7 @@ use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::{Pod, Simulation, Span};
 use crate::simulator::Sample;
-use crate::simulator::setup::settings::format_percent;
+use crate::simulator::setup::settings::millionths_as_percent;
 use crate::simulator::view::snapshot::process_state;
 
 const MAX_ROWS: usize = 10;
@@ -117,7 +117,11 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
     };
     rows.extend(network.link_delays().map(describe_delay));
     rows.extend(network.link_losses().map(|(from, to, loss)| {
-        format!("{}\u{202f}% of the packets {} are lost.", format_percent(loss.millionths()), link(from, to))
+        format!(
+            "{}\u{202f}% of the packets {} are lost.",
+            millionths_as_percent(loss.millionths()),
+            link(from, to)
+        )
     }));
     rows.extend(
         network
@@ -127,7 +131,7 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
     if network.loss().millionths() > 0 {
         rows.push(format!(
             "{}\u{202f}% of all packets are lost.",
-            format_percent(network.loss().millionths())
+            millionths_as_percent(network.loss().millionths())
         ));
     }
     if world.dns.is_down() {

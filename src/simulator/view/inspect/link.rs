@@ -2,7 +2,7 @@ use super::{InspectorSection, RowTone, messages_between, pod_name};
 use crate::base::text::plain_plural;
 use crate::base::time::format_age;
 use crate::sim::{Simulation, Span};
-use crate::simulator::setup::settings::format_percent;
+use crate::simulator::setup::settings::millionths_as_percent;
 
 const MAX_MESSAGES: usize = 6;
 
@@ -43,7 +43,7 @@ fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSe
         parts.push(format!("{} slower", Span(delay)));
     }
     if let Some((_, _, loss)) = loss {
-        parts.push(format!("{}\u{202f}% of all packets are lost", format_percent(loss.millionths())));
+        parts.push(format!("{}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths())));
     }
     section.add_row("State", parts.join("; ")).tone(tone);
     let in_flight = messages_between(simulation, from, to);

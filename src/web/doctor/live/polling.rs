@@ -7,7 +7,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 use web_sys::AbortController;
 
-use crate::base::time::{Instant, format_age};
+use crate::base::time::{DurationStyle, Instant, format_age};
 use crate::cluster::access::address;
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
@@ -337,6 +337,6 @@ fn now() -> Instant {
 pub(crate) fn format_coarse_age(age: Duration) -> String {
     match age.as_secs() / 86_400 {
         0 | 1 => format_age(Duration::from_secs(age.as_secs())),
-        days => format!("{days} days"),
+        _ => DurationStyle::Elapsed.format(age),
     }
 }
