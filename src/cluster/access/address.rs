@@ -1,6 +1,5 @@
 //! Completes and splits the ring page addresses that users type, and builds the command that fetches one.
 
-use crate::base::redact::redact;
 use crate::cluster::endpoints::paths::RING_PATHS;
 
 /// Why a text is not a usable address.
@@ -11,7 +10,7 @@ pub enum EndpointError {
     /// A user name and password precede the host. The error doesn't repeat the input, so that the password
     /// can't leak.
     #[error(
-        "remove the credentials (a user and password before the @, or a token after the ?): they would end up in \
+        "remove the user and password before the @: browsers refuse such an address, and they would end up in \
          links and recordings. In My cluster, enter them under “Options”"
     )]
     User,
@@ -37,7 +36,7 @@ pub fn complete(input: &str) -> Result<String, EndpointError> {
         return Err(EndpointError::Empty);
     }
     // No ring page has an @ in its path, but a password may contain a slash, so the whole text is searched.
-    if input.contains('@') || redact(input) != input {
+    if input.contains('@') {
         return Err(EndpointError::User);
     }
     if input.chars().any(|c| c.is_whitespace() || c.is_control() || matches!(c, '"' | '\'' | '<' | '>' | '`'))
@@ -171,6 +170,7 @@ mod tests {
             (" http://loki:3100/ ", "http://loki:3100/ring"),
             ("HTTPS://loki/compactor/ring", "https://loki/compactor/ring"),
             ("/ring", "/ring"),
+            ("gateway/ring?token=s3cret", "http://gateway/ring?token=s3cret"),
             ("10.0.0.1:3100/ring?tokens=true", "http://10.0.0.1:3100/ring?tokens=true"),
         ] {
             assert_eq!(complete(input).unwrap(), address);
@@ -192,7 +192,6 @@ mod tests {
             "http://bob:s3cret@host/ring",
             "bob:s3cret@host",
             "//bob:s3cret@host",
-            "http://host/ring?token=s3cret",
             "ftp://bob:s3cret@host",
             "http://bob:s3cret /'@host",
             "/x:s3cret@host",

@@ -4,6 +4,7 @@
 //! but you may not read it". Two probe requests tell the cases apart: one that does not read the response
 //! (`no-cors`), and one without the headers that need a preflight.
 
+use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use super::address::without_scheme;
@@ -255,7 +256,9 @@ fn to_sentence(text: &str) -> String {
 
 fn is_mixed_content(request: &FailedRequest) -> bool {
     let host = host_of(&request.address);
-    let is_loopback = host == "localhost" || host.starts_with("127.") || host == "[::1]";
+    let is_loopback = host == "localhost"
+        || host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback())
+        || host == "[::1]";
     request.page_origin.starts_with("https:") && request.address.starts_with("http:") && !is_loopback
 }
 
@@ -336,6 +339,12 @@ mod tests {
             failure_key(&failed_request("http://loki:3100/ring", "http://docs", false), Some(false), None),
             "unreachable"
         );
+    }
+
+    #[test]
+    fn a_host_name_that_starts_with_127_is_not_loopback() {
+        let request = failed_request("http://127.example.com/ring", "https://docs", false);
+        assert_eq!(failure_key(&request, Some(false), None), "mixed-content");
     }
 
     #[test]

@@ -164,7 +164,7 @@ fn unpack_zip(bytes: &[u8], files: &mut FileCollector) -> Result<(), UnpackError
         match entry.compression_method() {
             CompressionMethod::STORE => files.add(&name, content.data())?,
             CompressionMethod::DEFLATE => files.add(&name, DeflateDecoder::new(content.data()))?,
-            _ => return Err(damaged(format!("{name} is compressed in a way that I can’t read"))),
+            _ => return Err(damaged(format!("{name} uses an unsupported compression method"))),
         }
     }
     Ok(())

@@ -91,9 +91,10 @@ pub fn detect(text: &[u8], is_whole: bool) -> Option<UnsupportedInput> {
         Some(UnsupportedInput::Listed)
     } else if text.starts_with('{') {
         detect_json_object(text)
-    } else if text.starts_with("[{\"agreeing\":") || first_line.starts_with("seconds,agreeing,") {
-        Some(UnsupportedInput::Numbers)
-    } else if first_line.ends_with(",metric,value,low,high,runs") {
+    } else if text.starts_with("[{\"agreeing\":")
+        || first_line.starts_with("seconds,agreeing,")
+        || first_line.ends_with(",metric,value,low,high,runs")
+    {
         Some(UnsupportedInput::Numbers)
     } else if is_report_heading(first_line) {
         Some(UnsupportedInput::Report)
