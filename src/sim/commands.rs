@@ -71,17 +71,7 @@ impl Simulation {
             | Command::Query { via: pod } => self.check_pod_name(pod),
             Command::Start { pod, rename: None, address: None } => self.check_selector(pod),
             Command::Start { pod, rename, address } => {
-                if is_multi_pod_selector(pod) {
-                    let field = if rename.is_some() { "rename" } else { "address" };
-                    let value = rename.as_ref().or(address.as_ref()).cloned().unwrap_or_default();
-                    return Err(CommandError::Value {
-                        what: field,
-                        value,
-                        allowed: "with the name of one pod".into(),
-                    });
-                }
-                self.check_pod_name(pod)?;
-                address.as_deref().map_or(Ok(()), |address| parse_address(address).map(drop))
+                self.check_start(pod, rename.as_deref(), address.as_deref())
             }
             Command::Partition { parts } => {
                 parts.iter().flatten().try_for_each(|name| self.check_selector(name))
@@ -116,17 +106,7 @@ impl Simulation {
             }
             Command::Rollout { group } => self.find_group(group).map(drop),
             Command::OperatorRollout { groups, max_unavailable } => {
-                groups.iter().try_for_each(|group| self.find_group(group).map(drop))?;
-                let invalid = |field, value, allowed: &str| {
-                    Err(CommandError::Value { what: field, value, allowed: allowed.into() })
-                };
-                let duplicate = (1..groups.len()).find(|index| groups[..*index].contains(&groups[*index]));
-                match (duplicate, max_unavailable) {
-                    _ if groups.is_empty() => invalid("groups", "[]".into(), "at least one group"),
-                    (Some(index), _) => invalid("groups", groups[index].clone(), "once"),
-                    (None, Some(0)) => invalid("max_unavailable", "0".into(), "at least 1"),
-                    (None, _) => Ok(()),
-                }
+                self.check_operator_rollout(groups, *max_unavailable)
             }
             Command::Scale { group, count } => {
                 self.find_group(group)?;
@@ -139,6 +119,43 @@ impl Simulation {
                     }),
                 }
             }
+        }
+    }
+
+    fn check_start(
+        &self,
+        pod: &str,
+        rename: Option<&str>,
+        address: Option<&str>,
+    ) -> Result<(), CommandError> {
+        if is_multi_pod_selector(pod) {
+            let field = if rename.is_some() { "rename" } else { "address" };
+            let value = rename.or(address).unwrap_or_default().to_owned();
+            return Err(CommandError::Value {
+                what: field,
+                value,
+                allowed: "with the name of one pod".into(),
+            });
+        }
+        self.check_pod_name(pod)?;
+        address.map_or(Ok(()), |address| parse_address(address).map(drop))
+    }
+
+    fn check_operator_rollout(
+        &self,
+        groups: &[String],
+        max_unavailable: Option<usize>,
+    ) -> Result<(), CommandError> {
+        groups.iter().try_for_each(|group| self.find_group(group).map(drop))?;
+        let invalid = |field, value, allowed: &str| {
+            Err(CommandError::Value { what: field, value, allowed: allowed.into() })
+        };
+        let duplicate = (1..groups.len()).find(|index| groups[..*index].contains(&groups[*index]));
+        match (duplicate, max_unavailable) {
+            _ if groups.is_empty() => invalid("groups", "[]".into(), "at least one group"),
+            (Some(index), _) => invalid("groups", groups[index].clone(), "once"),
+            (None, Some(0)) => invalid("max_unavailable", "0".into(), "at least 1"),
+            (None, _) => Ok(()),
         }
     }
 
@@ -160,6 +177,69 @@ impl Simulation {
         self.world
             .record(None, JournalEvent::Fault { text: command.describe(), hurts: command.is_harmful() });
         self.world.add_to_fingerprint(command.describe().len() as u64);
+        match command {
+            Command::Kill { .. }
+            | Command::Terminate { .. }
+            | Command::Start { .. }
+            | Command::Pause { .. }
+            | Command::Resume { .. }
+            | Command::Clock { .. }
+            | Command::Disk { .. }
+            | Command::WalReplay { .. }
+            | Command::Init { .. }
+            | Command::FinalSleep { .. }
+            | Command::Bind { .. } => self.apply_to_pods(command)?,
+            Command::Partition { .. }
+            | Command::Cut { .. }
+            | Command::Clog { .. }
+            | Command::LinkLoss { .. }
+            | Command::Mend { .. }
+            | Command::BlockPort { .. }
+            | Command::Loss { .. }
+            | Command::Heal {}
+            | Command::Drop { .. }
+            | Command::Delay { .. }
+            | Command::Network { .. } => self.apply_to_network(command)?,
+            Command::Workload(_) => {
+                command.update_options(Arc::make_mut(&mut self.world.options));
+                self.start_clients();
+            }
+            Command::Dns { down } => self.world.dns.set_down(*down),
+            Command::Store { down } => self.world.central.set_down(*down),
+            Command::Forget { via, ring, id } => {
+                let ring = self.find_ring(ring)?;
+                self.with_process(via, |process, pod, world| {
+                    process.forget(ring, id, pod, world);
+                })?;
+            }
+            Command::Push { via, labels, lines } => {
+                let lines = u32::try_from(*lines).unwrap_or(u32::MAX);
+                let streams = [PushStream { labels: parse_labels(labels)?, lines }];
+                self.with_process(via, |process, _, world| process.push(&streams, world))?;
+            }
+            Command::Query { via } => self.with_process(via, |process, _, world| process.query(world))?,
+            Command::Ready { pod } => self.with_process(pod, |process, pod, world| {
+                let (status, body) = process.ready(world);
+                world.record(Some(pod.index), JournalEvent::Readiness { ready: status == 200, body });
+            })?,
+            Command::Rollout { group } => {
+                let group = self.find_group(group)?;
+                self.begin_rollout(group);
+            }
+            Command::OperatorRollout { groups, max_unavailable } => {
+                let groups = groups.iter().map(|group| self.find_group(group));
+                let groups = groups.collect::<Result<Vec<_>, _>>()?;
+                self.begin_operator_rollout(&groups, *max_unavailable);
+            }
+            Command::Scale { group, count } => {
+                let group = self.find_group(group)?;
+                self.scale(group, *count);
+            }
+        }
+        Ok(())
+    }
+
+    fn apply_to_pods(&mut self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Kill { pod, dark } => {
                 for pod in self.select_pods(pod)? {
@@ -190,6 +270,41 @@ impl Simulation {
                     }
                 }
             }
+            Command::Disk { pod, full } => {
+                for pod in self.select_pods(pod)? {
+                    self.pods[pod as usize].disk_full = *full;
+                }
+            }
+            Command::WalReplay { pod, takes } => {
+                let pod = self.find_pod(pod)?;
+                self.pods[pod as usize].wal_replay = Some(*takes);
+            }
+            Command::Init { pod, takes, modules } => {
+                let pod = self.find_pod(pod)?;
+                self.pods[pod as usize].next_init = super::kubernetes::pod::InitOverride {
+                    memberlist_delay: Some(*takes),
+                    modules_delay: Some(*modules),
+                };
+            }
+            Command::FinalSleep { pod, takes } => {
+                let pod = self.find_pod(pod)?;
+                self.pods[pod as usize].final_sleep = Some(*takes);
+            }
+            Command::Bind { pod, bind, advertise, taken } => {
+                let pod = self.find_pod(pod)?;
+                self.pods[pod as usize].bind = super::kubernetes::pod::BindConfig {
+                    bind_addr: bind.clone(),
+                    advertise_addr: advertise.clone(),
+                    is_port_taken: *taken,
+                };
+            }
+            _ => unreachable!("`apply_now` passes only commands for pods"),
+        }
+        Ok(())
+    }
+
+    fn apply_to_network(&mut self, command: &Command) -> Result<(), CommandError> {
+        match command {
             Command::Partition { parts } => {
                 let mut part_of_pod = vec![0; self.pods.len()];
                 for (part_index, names) in parts.iter().enumerate() {
@@ -239,69 +354,7 @@ impl Simulation {
                 command.update_options(Arc::make_mut(&mut self.world.options));
                 self.world.network.set_options(&self.world.options.network);
             }
-            Command::Workload(_) => {
-                command.update_options(Arc::make_mut(&mut self.world.options));
-                self.start_clients();
-            }
-            Command::Dns { down } => self.world.dns.set_down(*down),
-            Command::Store { down } => self.world.central.set_down(*down),
-            Command::Disk { pod, full } => {
-                for pod in self.select_pods(pod)? {
-                    self.pods[pod as usize].disk_full = *full;
-                }
-            }
-            Command::WalReplay { pod, takes } => {
-                let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].wal_replay = Some(*takes);
-            }
-            Command::Init { pod, takes, modules } => {
-                let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].next_init = super::kubernetes::pod::InitOverride {
-                    memberlist_delay: Some(*takes),
-                    modules_delay: Some(*modules),
-                };
-            }
-            Command::FinalSleep { pod, takes } => {
-                let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].final_sleep = Some(*takes);
-            }
-            Command::Bind { pod, bind, advertise, taken } => {
-                let pod = self.find_pod(pod)?;
-                self.pods[pod as usize].bind = super::kubernetes::pod::BindConfig {
-                    bind_addr: bind.clone(),
-                    advertise_addr: advertise.clone(),
-                    is_port_taken: *taken,
-                };
-            }
-            Command::Forget { via, ring, id } => {
-                let ring = self.find_ring(ring)?;
-                self.with_process(via, |process, pod, world| {
-                    process.forget(ring, id, pod, world);
-                })?;
-            }
-            Command::Push { via, labels, lines } => {
-                let lines = u32::try_from(*lines).unwrap_or(u32::MAX);
-                let streams = [PushStream { labels: parse_labels(labels)?, lines }];
-                self.with_process(via, |process, _, world| process.push(&streams, world))?;
-            }
-            Command::Query { via } => self.with_process(via, |process, _, world| process.query(world))?,
-            Command::Ready { pod } => self.with_process(pod, |process, pod, world| {
-                let (status, body) = process.ready(world);
-                world.record(Some(pod.index), JournalEvent::Readiness { ready: status == 200, body });
-            })?,
-            Command::Rollout { group } => {
-                let group = self.find_group(group)?;
-                self.begin_rollout(group);
-            }
-            Command::OperatorRollout { groups, max_unavailable } => {
-                let groups = groups.iter().map(|group| self.find_group(group));
-                let groups = groups.collect::<Result<Vec<_>, _>>()?;
-                self.begin_operator_rollout(&groups, *max_unavailable);
-            }
-            Command::Scale { group, count } => {
-                let group = self.find_group(group)?;
-                self.scale(group, *count);
-            }
+            _ => unreachable!("`apply_now` passes only commands for the network"),
         }
         Ok(())
     }

@@ -31,8 +31,6 @@ pub(super) fn add_log_finding(
     overview: &ClusterEvidence<'_>,
     findings: &mut Vec<Finding>,
 ) {
-    let is_healthy =
-        findings.iter().any(|finding| finding.key == "service" && finding.verdict == Verdict::Healthy);
     let has_urgent_finding = findings.iter().any(|finding| finding.verdict == Verdict::Act);
     if report.verdict <= Urgency::NothingFound && !overview.processes.is_empty() {
         return;
@@ -51,16 +49,6 @@ pub(super) fn add_log_finding(
     if needs_rings.is_some() && awaiting_rings.is_none() && has_urgent_finding {
         return;
     }
-    let last = worst.and_then(|worst| worst.last).map(unix_secs);
-    let is_over = overview
-        .log_failures
-        .newest_page_at
-        .zip(last)
-        .is_some_and(|(page_time, last)| page_time - last > MAX_LOG_AGE_SECS);
-    let has_role = |role| worst.is_some_and(|worst| Catalogue::embedded().has_role(&worst.id, role));
-    // Problems with joining are over once all ingesters are in one ring, and so are problems that only last
-    // until then.
-    let is_about_joining = needs_rings.is_some() || has_role(EntryRole::UntilJoined);
     // Refusals are over once the ingesters that refused have shown a sign of life.
     let is_reachable = |peer: &PeerCount| {
         find_instance(overview, peer).is_some_and(|instance| !instance.may_be_unreachable())
@@ -68,19 +56,11 @@ pub(super) fn add_log_finding(
     let have_recovered = worst.is_some_and(|incident| {
         is_request_failure(incident) && !incident.peers.is_empty() && incident.peers.iter().all(is_reachable)
     });
-    let is_past = is_healthy
-        && (is_about_joining || have_recovered)
-        && matches!(verdict, Verdict::CantTell | Verdict::Wait);
-    let past_verdict = match (is_past, is_over) {
-        _ if overview.log_failures.do_requests_fail() => None,
-        (true, _) => Some(Verdict::Healthy),
-        (false, true) => Some(Verdict::Harmless),
-        (false, false) => None,
-    };
-    let is_deferrable = has_role(EntryRole::Later) && !overview.log_failures.do_requests_fail();
+    let past_verdict = verdict_if_past(worst, verdict, have_recovered, overview, findings);
+    let is_deferrable = has_role(worst, EntryRole::Later) && !overview.log_failures.do_requests_fail();
     let deferred_verdict = if overview.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
     let verdict = match past_verdict {
-        Some(verdict_if_past) => verdict_if_past,
+        Some(past_verdict) => past_verdict,
         None if is_deferrable => verdict.max(deferred_verdict),
         None => verdict,
     };
@@ -92,33 +72,7 @@ pub(super) fn add_log_finding(
         (_, Some(incident)) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
         (_, None) => (report.why.as_str(), report.avoid.as_ref(), repeated_parts(report.verdict)),
     };
-    // A log has addresses where a ring has names.
-    let peers = worst.into_iter().flat_map(|worst| &worst.peers).map(|peer| peer.name.as_str());
-    let address_note = PodNames::new(overview).explain(peers);
-    let (summary, consequence) = match report.headline_parts() {
-        // The Harmless verdict already says that no problem persists.
-        (_, detail)
-            if verdict == Verdict::Harmless
-                && report.verdict == Urgency::NothingFound
-                && !detail.is_empty() =>
-        {
-            (detail, "")
-        }
-        parts => parts,
-    };
-    let prefix =
-        if past_verdict.is_some() && !summary.starts_with(EARLIER_PREFIX) { EARLIER_PREFIX } else { "" };
-    // Use the past tense for a problem that is over.
-    let summary = if past_verdict.is_some() {
-        summary.replace(" and runs alone", " and ran alone")
-    } else {
-        summary.to_owned()
-    };
-    let headline =
-        Headline::new(format!("{prefix}{summary}"), &join_sentences([consequence, &*address_note]));
-    let brief = Some(&report.brief).filter(|brief| !brief.is_empty());
-    let brief = brief.map_or_else(String::new, |brief| format!("{prefix}{brief}"));
-    let headline = Headline { brief, quote: report.quote.clone(), ..headline };
+    let headline = log_headline(report, overview, verdict, past_verdict.is_some());
     let next_step = match awaiting_rings {
         Some(_) => fetch_all_rings_step(),
         // A problem that is over needs no next step.
@@ -141,6 +95,73 @@ pub(super) fn add_log_finding(
         scenario: worst.and_then(|worst| worst.scenario.clone()),
         ..Finding::new("log", verdict, headline, explanation, next_step)
     });
+}
+
+fn has_role(incident: Option<&Incident>, role: EntryRole) -> bool {
+    incident.is_some_and(|incident| Catalogue::embedded().has_role(&incident.id, role))
+}
+
+/// Returns the verdict that replaces `verdict` if the pages show that the log’s worst incident is over.
+fn verdict_if_past(
+    worst: Option<&Incident>,
+    verdict: Verdict,
+    have_recovered: bool,
+    overview: &ClusterEvidence<'_>,
+    findings: &[Finding],
+) -> Option<Verdict> {
+    let is_healthy =
+        findings.iter().any(|finding| finding.key == "service" && finding.verdict == Verdict::Healthy);
+    let last = worst.and_then(|worst| worst.last).map(unix_secs);
+    let is_over = overview
+        .log_failures
+        .newest_page_at
+        .zip(last)
+        .is_some_and(|(page_time, last)| page_time - last > MAX_LOG_AGE_SECS);
+    // Problems with joining are over once all ingesters are in one ring, and so are problems that only last
+    // until then.
+    let is_about_joining = worst.is_some_and(|worst| worst.asks_rings || worst.waits_for_rings)
+        || has_role(worst, EntryRole::UntilJoined);
+    let is_past = is_healthy
+        && (is_about_joining || have_recovered)
+        && matches!(verdict, Verdict::CantTell | Verdict::Wait);
+    match (is_past, is_over) {
+        _ if overview.log_failures.do_requests_fail() => None,
+        (true, _) => Some(Verdict::Healthy),
+        (false, true) => Some(Verdict::Harmless),
+        (false, false) => None,
+    }
+}
+
+fn log_headline(
+    report: &LogReport,
+    overview: &ClusterEvidence<'_>,
+    verdict: Verdict,
+    is_past: bool,
+) -> Headline {
+    // A log has addresses where a ring has names.
+    let peers =
+        report.incidents.first().into_iter().flat_map(|worst| &worst.peers).map(|peer| peer.name.as_str());
+    let address_note = PodNames::new(overview).explain(peers);
+    let (summary, consequence) = match report.headline_parts() {
+        // The Harmless verdict already says that no problem persists.
+        (_, detail)
+            if verdict == Verdict::Harmless
+                && report.verdict == Urgency::NothingFound
+                && !detail.is_empty() =>
+        {
+            (detail, "")
+        }
+        parts => parts,
+    };
+    let prefix = if is_past && !summary.starts_with(EARLIER_PREFIX) { EARLIER_PREFIX } else { "" };
+    // Use the past tense for a problem that is over.
+    let summary =
+        if is_past { summary.replace(" and runs alone", " and ran alone") } else { summary.to_owned() };
+    let headline =
+        Headline::new(format!("{prefix}{summary}"), &join_sentences([consequence, &*address_note]));
+    let brief = Some(&report.brief).filter(|brief| !brief.is_empty());
+    let brief = brief.map_or_else(String::new, |brief| format!("{prefix}{brief}"));
+    Headline { brief, quote: report.quote.clone(), ..headline }
 }
 
 /// Whether a log has only known messages, and the most urgent one looks worse than it is.

@@ -36,19 +36,7 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
     let frames = frames_at(sources, at);
     let newest = compare::newest_entries(frames.iter().copied().flatten());
 
-    let own_id = |source: usize| {
-        let Some(frame) = frames[source] else {
-            // A source that never responded is matched by its name.
-            return newest.iter().map(|newest| &newest.id).find(|id| ***id == *sources[source].name);
-        };
-        Some(&frame.roster.entries()[sources[source].own_index(frame)?].id)
-    };
-    // A second source of the same process stays a separate node.
-    let mut source_ids: Vec<Option<&Arc<str>>> = Vec::with_capacity(sources.len());
-    for source in 0..sources.len() {
-        let id = own_id(source).filter(|id| !source_ids.contains(&Some(*id)));
-        source_ids.push(id);
-    }
+    let source_ids = instance_ids(sources, &frames, &newest);
     snapshot.nodes.clear();
     snapshot.zones.clear();
     snapshot.zones.push("".into());
@@ -119,6 +107,28 @@ pub fn fill_beliefs(sources: &[&Source], at: WallTime, heartbeat_timeout: Durati
         node.member = belief.member;
     }
     snapshot.beliefs.truth_mut().copy_from_slice(&truth);
+}
+
+/// Returns the ID of each source’s own instance, if it has one.
+fn instance_ids<'a>(
+    sources: &[&Source],
+    frames: &[Option<&'a RingFrame>],
+    newest: &'a [compare::NewestEntry],
+) -> Vec<Option<&'a Arc<str>>> {
+    let own_id = |source: usize| {
+        let Some(frame) = frames[source] else {
+            // A source that never responded is matched by its name.
+            return newest.iter().map(|newest| &newest.id).find(|id| ***id == *sources[source].name);
+        };
+        Some(&frame.roster.entries()[sources[source].own_index(frame)?].id)
+    };
+    // A second source of the same process stays a separate node.
+    let mut source_ids: Vec<Option<&Arc<str>>> = Vec::with_capacity(sources.len());
+    for source in 0..sources.len() {
+        let id = own_id(source).filter(|id| !source_ids.contains(&Some(*id)));
+        source_ids.push(id);
+    }
+    source_ids
 }
 
 fn to_belief(

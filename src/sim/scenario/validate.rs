@@ -10,12 +10,21 @@ use crate::sim::{Options, OptionsError, Span, StoreKind};
 
 pub const MAX_PODS: usize = 10_000;
 
+fn invalid(field: &str, value: String, allowed: &str) -> Result<(), OptionsError> {
+    Err(OptionsError { field: format!("options.{field}"), value, allowed: allowed.into() })
+}
+
 impl Options {
     /// Returns the first invalid value, or an error if the combination is too expensive to run.
     pub fn check(&self) -> Result<(), OptionsError> {
-        let invalid = |field: &str, value: String, allowed: &str| {
-            Err(OptionsError { field: format!("options.{field}"), value, allowed: allowed.into() })
-        };
+        self.check_groups()?;
+        self.check_counts()?;
+        self.check_durations()?;
+        self.check_settled()?;
+        self.check_cost(Span::ZERO)
+    }
+
+    fn check_groups(&self) -> Result<(), OptionsError> {
         let pods: usize = self.groups.iter().map(|group| group.count).fold(0, usize::saturating_add);
         if pods == 0 || pods > MAX_PODS {
             return invalid("groups", format!("{pods} pods"), "1 to 10000 pods in total");
@@ -52,6 +61,10 @@ impl Options {
                 );
             }
         }
+        Ok(())
+    }
+
+    fn check_counts(&self) -> Result<(), OptionsError> {
         let positive = [
             ("replication_factor", self.replication_factor, 1, 100),
             ("lifecycler.num_tokens", self.lifecycler.num_tokens, 1, 4096),
@@ -81,6 +94,10 @@ impl Options {
                 return invalid(field, value.to_string(), &format!("0 to {high}"));
             }
         }
+        Ok(())
+    }
+
+    fn check_durations(&self) -> Result<(), OptionsError> {
         let spans = [
             ("lifecycler.heartbeat_period", self.lifecycler.heartbeat_period),
             ("lifecycler.heartbeat_timeout", self.lifecycler.heartbeat_timeout),
@@ -107,8 +124,7 @@ impl Options {
                 return invalid(field, high.to_string(), &format!("at least the minimum, {low}"));
             }
         }
-        self.check_settled()?;
-        self.check_cost(Span::ZERO)
+        Ok(())
     }
 
     /// Rejects a settled start for clusters that would never converge into one.

@@ -144,8 +144,6 @@ impl RunRecord {
 
     fn record_entry(&mut self, entry: &JournalEntry, simulation: &Simulation) {
         let at = entry.at;
-        let pod_name =
-            || entry.pod.map_or_else(|| Arc::from(""), |pod| Arc::clone(&simulation.pods[pod as usize].name));
         match &entry.what {
             JournalEvent::Log { line, clock } => {
                 let pod = entry.pod.unwrap_or(u32::MAX);
@@ -170,7 +168,11 @@ impl RunRecord {
             JournalEvent::Started { run } => {
                 self.enter_phase(entry.pod, at, Phase::Up);
                 if *run > 1 && !self.is_covered_by_command(entry) {
-                    self.add_milestone(entry, MilestoneTopic::Other, format!("{} restarted", pod_name()));
+                    self.add_milestone(
+                        entry,
+                        MilestoneTopic::Other,
+                        format!("{} restarted", pod_name(entry, simulation)),
+                    );
                 }
             }
             JournalEvent::Exited { reason } => {
@@ -182,12 +184,16 @@ impl RunRecord {
                     ExitReason::Failed => "crashed",
                 };
                 if !(*reason == ExitReason::Killed && self.is_covered_by_command(entry)) {
-                    self.add_milestone(entry, MilestoneTopic::Other, format!("{} {verb}", pod_name()));
+                    self.add_milestone(
+                        entry,
+                        MilestoneTopic::Other,
+                        format!("{} {verb}", pod_name(entry, simulation)),
+                    );
                 }
             }
             JournalEvent::Instance { ring, id, state } => {
                 self.ownership_spread = None;
-                if *ring == RingKind::Ingester.name() && *id == pod_name() {
+                if *ring == RingKind::Ingester.name() && *id == pod_name(entry, simulation) {
                     let phase = match state {
                         InstanceState::Pending => Phase::Pending,
                         InstanceState::Joining => Phase::Joining,
@@ -199,38 +205,9 @@ impl RunRecord {
                 }
             }
             JournalEvent::Member { name: member, state } => {
-                let is_new_state = match state {
-                    MemberState::Alive | MemberState::Left => {
-                        self.members.remove(member);
-                        return;
-                    }
-                    _ => self.members.insert(Arc::clone(member), *state) != Some(*state),
-                };
-                if is_new_state {
-                    let (name, other) = (pod_name(), member_display_name(member, simulation));
-                    let text = match state {
-                        MemberState::Suspect => format!("{name} suspects {other}"),
-                        _ => format!("{name} declares {other} dead"),
-                    };
-                    self.add_milestone(entry, MilestoneTopic::Detail, text);
-                    let pod = simulation.world.pod_of_member(member).map(|(pod, _)| pod);
-                    if let Some(milestone) = self.history.milestones.last_mut() {
-                        milestone.others.extend(pod);
-                    }
-                }
+                self.record_member_state(entry, member, *state, simulation)
             }
-            JournalEvent::Readiness { ready, .. } => {
-                // A pod without a process is obviously not ready, so that gets no milestone.
-                let lane = entry.pod.and_then(|pod| self.history.lanes.get(pod as usize));
-                if *ready || lane.is_none_or(|lane| lane.phase_at(at) != Phase::Down) {
-                    let (topic, status) = if *ready {
-                        (MilestoneTopic::Ready, "is ready")
-                    } else {
-                        (MilestoneTopic::Detail, "is not ready")
-                    };
-                    self.add_milestone(entry, topic, format!("{} {status}", pod_name()));
-                }
-            }
+            JournalEvent::Readiness { ready, .. } => self.record_readiness(entry, *ready, simulation),
             JournalEvent::Push { error: Some(error), .. } => {
                 self.record_refusal(ClientRequest::Push, error, at)
             }
@@ -241,6 +218,47 @@ impl RunRecord {
             | JournalEvent::Query { .. }
             | JournalEvent::Packet { .. }
             | JournalEvent::PushPull { .. } => {}
+        }
+    }
+
+    fn record_member_state(
+        &mut self,
+        entry: &JournalEntry,
+        member: &Arc<str>,
+        state: MemberState,
+        simulation: &Simulation,
+    ) {
+        let is_new_state = match state {
+            MemberState::Alive | MemberState::Left => {
+                self.members.remove(member);
+                return;
+            }
+            _ => self.members.insert(Arc::clone(member), state) != Some(state),
+        };
+        if is_new_state {
+            let (name, other) = (pod_name(entry, simulation), member_display_name(member, simulation));
+            let text = match state {
+                MemberState::Suspect => format!("{name} suspects {other}"),
+                _ => format!("{name} declares {other} dead"),
+            };
+            self.add_milestone(entry, MilestoneTopic::Detail, text);
+            let pod = simulation.world.pod_of_member(member).map(|(pod, _)| pod);
+            if let Some(milestone) = self.history.milestones.last_mut() {
+                milestone.others.extend(pod);
+            }
+        }
+    }
+
+    fn record_readiness(&mut self, entry: &JournalEntry, is_ready: bool, simulation: &Simulation) {
+        // A pod without a process is obviously not ready, so that gets no milestone.
+        let lane = entry.pod.and_then(|pod| self.history.lanes.get(pod as usize));
+        if is_ready || lane.is_none_or(|lane| lane.phase_at(entry.at) != Phase::Down) {
+            let (topic, status) = if is_ready {
+                (MilestoneTopic::Ready, "is ready")
+            } else {
+                (MilestoneTopic::Detail, "is not ready")
+            };
+            self.add_milestone(entry, topic, format!("{} {status}", pod_name(entry, simulation)));
         }
     }
 
@@ -333,6 +351,11 @@ fn member_display_name(member: &str, simulation: &Simulation) -> String {
     let Some((pod, epoch)) = simulation.world.pod_of_member(member) else { return member.to_owned() };
     let pod = &simulation.pods[pod as usize];
     if pod.is_up() && pod.epoch > epoch { format!("the old {}", pod.name) } else { pod.name.to_string() }
+}
+
+/// Empty if the entry isn’t about a pod.
+fn pod_name(entry: &JournalEntry, simulation: &Simulation) -> Arc<str> {
+    entry.pod.map_or_else(|| Arc::from(""), |pod| Arc::clone(&simulation.pods[pod as usize].name))
 }
 
 fn command_milestone(step: &TimedCommand, simulation: &Simulation) -> Milestone {

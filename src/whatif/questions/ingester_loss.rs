@@ -105,133 +105,24 @@ struct LossOutcome {
 }
 
 fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
-    let (replication_factor, ingesters) = (query.number("replication_factor"), query.number("ingesters"));
-    let (streams, is_zone_aware) = (query.number(STREAMS_PER_PUSH.name), query.number(ZONES.name) > 1);
-    // `jobs` has already rejected invalid zone sizes and unknown names.
-    let (zone_sizes, chosen) = (
-        zone_sizes::parse_zone_sizes(query).unwrap_or_default(),
-        chosen_ingesters(query).unwrap_or_default(),
-    );
-    let replica_map = match &query.ring {
-        Some(page) => ReplicaMap::from_page(page, replication_factor, is_zone_aware),
-        None => ReplicaMap::random(ingesters, replication_factor, &zone_sizes, is_zone_aware, query.seed),
-    };
-    let zone_unaware_map = query
-        .ring
-        .as_ref()
-        .filter(|_| is_zone_aware)
-        .map(|page| ReplicaMap::from_page(page, replication_factor, false));
-    let live = replica_map.live_ingesters();
-    let max_lost = if chosen.is_empty() { MAX_LOST.min(live.len()) } else { chosen.len() };
-    let marked = if chosen.is_empty() { query.number("lost").min(max_lost) } else { max_lost };
-    let is_generic_loss = query.ring.is_none() && chosen.is_empty();
-    let sample_size = (MAX_WORK / replica_map.replica_sets.len().max(1)).max(200);
-    let evaluate_loss = |lost: usize| {
-        let (loss_sets, is_exhaustive) = match chosen.get(..lost) {
-            Some(first) if !chosen.is_empty() => (vec![to_bit_set(first)], true),
-            _ => loss_combinations(
-                &live,
-                lost,
-                if is_generic_loss { sample_size } else { MAX_COMBINATIONS },
-                sample_size,
-                query.seed,
-            ),
-        };
-        let impacts: Vec<_> = loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)).collect();
-        let estimate = |samples: &mut dyn Iterator<Item = f64>| {
-            let mean = Estimate::mean(&samples.into_iter().collect::<Vec<_>>());
-            if is_exhaustive { Estimate::exact(mean.value) } else { mean }
-        };
-        let (failed_streams, without_copies) = if is_generic_loss {
-            // The mean over all losses is the same for every ring, so no sampling is needed.
-            let without_copies = share_without_copies(ingesters, lost, replica_map.copies_per_stream());
-            let unwritable = refused_share_with_replicas(
-                ingesters,
-                lost,
-                replica_map.copies_per_stream(),
-                replication_factor,
-            );
-            (Estimate::exact(unwritable), Estimate::exact(without_copies))
-        } else {
-            let unwritable = estimate(&mut impacts.iter().map(|(unwritable, _)| *unwritable));
-            (unwritable, estimate(&mut impacts.iter().map(|(_, without_copies)| *without_copies)))
-        };
-        let push_failure_share = |streams: usize, unwritable: f64| match streams {
-            1 => unwritable,
-            _ => probability_of_any(streams, unwritable),
-        };
-        let failed_pushes = match streams {
-            1 => failed_streams,
-            _ => {
-                estimate(&mut impacts.iter().map(|(unwritable, _)| probability_of_any(streams, *unwritable)))
-            }
-        };
-        let rare_losses =
-            if is_exhaustive { Vec::new() } else { losses_by_zone_count(&live, lost, &replica_map.zones) };
-        let cases_for = |streams: usize| {
-            let tried = loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
-            let rare_losses = rare_losses.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
-            group_into_cases(
-                &replica_map,
-                tried
-                    .chain(rare_losses)
-                    .map(|(lost, unwritable)| (lost, push_failure_share(streams, unwritable))),
-            )
-        };
-        let mut loss_cases = cases_for(streams);
-        if let [only] = &mut loss_cases[..]
-            && replica_map.zones.is_empty()
-        {
-            (only.failed_pushes, only.is_mean) =
-                (Estimate::exact(failed_pushes.value), is_generic_loss || loss_sets.len() > 1);
-        }
-        let worst_index = (0..loss_sets.len()).fold(0, |worst_index, index| {
-            if impacts[index].0 > impacts[worst_index].0 { index } else { worst_index }
-        });
-        let queries = loss_sets.iter().map(|lost| f64::from(u8::from(replica_map.queries_fail(*lost))));
-        let mut metrics = vec![
-            ("streams_failed", failed_streams),
-            ("pushes_failed", failed_pushes),
-            ("queries_failed", estimate(&mut queries.into_iter())),
-            ("streams_failed_worst", Estimate::exact(impacts[worst_index].0)),
-            ("streams_without_any_copy", without_copies),
-        ];
-        if let Some(worst_case) = loss_cases.last().filter(|_| !replica_map.zones.is_empty()) {
-            let queries = Estimate::exact(f64::from(u8::from(worst_case.queries_fail)));
-            metrics.extend([
-                ("queries_failed_apart", queries),
-                ("pushes_failed_apart", worst_case.failed_pushes),
-            ]);
-        }
-        let is_marked_single_stream = streams == 1 && lost == marked;
-        let typical_push_failures = if is_marked_single_stream {
-            cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst_case| worst_case.failed_pushes.value)
-        } else {
-            0.0
-        };
-        let zone_unaware = zone_unaware_map.as_ref().filter(|_| lost == marked).and_then(|zone_unaware| {
-            let with_failure_share =
-                |lost: &u128| (*lost, push_failure_share(streams, zone_unaware.unwritable_share(*lost)));
-            group_into_cases(zone_unaware, loss_sets.iter().map(with_failure_share)).pop()
-        });
-        LossOutcome {
-            point: DataPoint { at: lost.to_string(), metrics },
-            cases: loss_cases,
-            typical_push_failures,
-            zone_unaware_case: zone_unaware,
-            worst_loss: loss_sets[worst_index],
-            is_exhaustive,
-        }
-    };
-    let losses: Vec<_> = (0..=max_lost).map(evaluate_loss).collect();
+    let model = LossModel::new(query);
+    let LossModel {
+        ingesters,
+        replication_factor,
+        streams,
+        is_zone_aware,
+        is_generic_loss,
+        marked,
+        ref replica_map,
+        ref chosen,
+        ..
+    } = model;
+    let losses: Vec<_> = (0..=model.max_lost).map(|lost| model.evaluate(lost)).collect();
     let marked_loss = &losses[marked];
     let names = ingester_names(query);
-    let format_names = |indices: &[usize]| {
-        format_short_list(&indices.iter().map(|index| &names[*index]).collect::<Vec<_>>(), MAX_NAMES)
-    };
     let mut headline =
-        loss_headline(&replica_map, &marked_loss.cases, marked, streams, &format_names(&chosen));
-    let mut detail = describe_tolerance(&replica_map);
+        loss_headline(replica_map, &marked_loss.cases, marked, streams, &format_names(&names, chosen));
+    let mut detail = describe_tolerance(replica_map);
     let single_stream_failures =
         marked_loss.cases.last().map_or(0.0, |worst_case| worst_case.failed_pushes.value);
     let they_are = if marked == 1 { "the lost ingester is" } else { "the lost ingesters are" };
@@ -241,32 +132,11 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         case_condition(&marked_loss.cases, marked_loss.cases.len() - 1, marked, they_are),
     );
     if let Some(page) = &query.ring {
-        headline = real_ring_headline(page, &replica_map, &losses[0].cases, marked, streams, &headline);
-        let critical = live.iter().find(|ingester| {
-            let lost = 1 << **ingester;
-            replica_map.unwritable_share(lost) > replica_map.unwritable_share(0)
-                || replica_map.queries_fail(lost) && !replica_map.queries_fail(0)
-        });
-        if let Some(critical) = critical.filter(|_| chosen.is_empty()) {
-            let more = if losses[0].cases.iter().all(LossCase::is_harmless) { "" } else { "more " };
-            headline += &format!(" Losing {} alone is enough to make {more}requests fail.", names[*critical]);
-        }
-        let share = marked_loss.point.value("streams_failed_worst");
-        if chosen.is_empty() && marked > 0 && share > 0.0 {
-            let lost: Vec<_> =
-                live.iter().copied().filter(|ingester| marked_loss.worst_loss >> ingester & 1 == 1).collect();
-            let subject = if marked_loss.is_exhaustive { "The worst loss" } else { "The worst loss found" };
-            let failures = loss_cases::describe_push_failures(Estimate::exact(share), 1);
-            detail += &format!(" {subject} is {}: {failures}.", format_names(&lost));
-        }
-        let unaware_text = marked_loss.zone_unaware_case.map(|case| case.describe(streams));
-        let zone_awareness_matters = !matches!((&marked_loss.cases[..], &unaware_text), ([only], Some(other)) if only.describe(streams) == *other);
-        if let Some(unaware_text) = unaware_text.filter(|_| zone_awareness_matters) {
-            detail += &format!(
-                " This assumes that zone awareness is on, because the ingesters have zones. Without it (zones=0), {unaware_text}"
-            );
-        }
-        detail += &leaving_note(page, &chosen);
+        headline = real_ring_headline(page, replica_map, &losses[0].cases, marked, streams, &headline);
+        headline += &model.critical_ingester_note(&losses[0], &names);
+        detail += &model.worst_loss_note(marked_loss, &names);
+        detail += &zone_awareness_note(marked_loss, streams);
+        detail += &leaving_note(page, chosen);
     }
     let is_exact =
         losses.iter().all(|loss| loss.is_exhaustive) || is_generic_loss && streams == 1 && !is_zone_aware;
@@ -280,7 +150,7 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         None => format!("a ring with {TOKENS_PER_INGESTER} random tokens each"),
     };
     // The first pods are in different zones, which is the loss that the headline warns about.
-    let pods = if chosen.is_empty() { (0..marked).collect::<Vec<_>>() } else { chosen };
+    let pods = if chosen.is_empty() { (0..marked).collect::<Vec<_>>() } else { chosen.clone() };
     let pods: Vec<_> = pods.iter().map(|pod| format!("loki-{pod}")).collect();
     let cluster = LinkedCluster {
         ingesters,
@@ -305,6 +175,229 @@ fn lose_ingesters(query: &WhatIfQuery) -> WhatIfAnswer {
         unit: ChartUnit::Share,
         link: can_simulate.then(|| cluster.loss_link(&title, &pods)).flatten(),
     }
+}
+
+/// The ring of a query, and the losses to try on it.
+struct LossModel {
+    ingesters: usize,
+    replication_factor: usize,
+    streams: usize,
+    is_zone_aware: bool,
+    seed: u64,
+    replica_map: ReplicaMap,
+    /// Only set for a real ring with zones.
+    zone_unaware_map: Option<ReplicaMap>,
+    live: Vec<usize>,
+    chosen: Vec<usize>,
+    max_lost: usize,
+    /// The number of lost ingesters that the headline describes.
+    marked: usize,
+    /// Whether neither the ring nor the lost ingesters are given.
+    is_generic_loss: bool,
+}
+
+impl LossModel {
+    fn new(query: &WhatIfQuery) -> Self {
+        let (replication_factor, ingesters) = (query.number("replication_factor"), query.number("ingesters"));
+        let (streams, is_zone_aware) = (query.number(STREAMS_PER_PUSH.name), query.number(ZONES.name) > 1);
+        // `jobs` has already rejected invalid zone sizes and unknown names.
+        let (zone_sizes, chosen) = (
+            zone_sizes::parse_zone_sizes(query).unwrap_or_default(),
+            chosen_ingesters(query).unwrap_or_default(),
+        );
+        let replica_map = match &query.ring {
+            Some(page) => ReplicaMap::from_page(page, replication_factor, is_zone_aware),
+            None => ReplicaMap::random(ingesters, replication_factor, &zone_sizes, is_zone_aware, query.seed),
+        };
+        let zone_unaware_map = query
+            .ring
+            .as_ref()
+            .filter(|_| is_zone_aware)
+            .map(|page| ReplicaMap::from_page(page, replication_factor, false));
+        let live = replica_map.live_ingesters();
+        let max_lost = if chosen.is_empty() { MAX_LOST.min(live.len()) } else { chosen.len() };
+        let marked = if chosen.is_empty() { query.number("lost").min(max_lost) } else { max_lost };
+        let is_generic_loss = query.ring.is_none() && chosen.is_empty();
+        Self {
+            ingesters,
+            replication_factor,
+            streams,
+            is_zone_aware,
+            seed: query.seed,
+            replica_map,
+            zone_unaware_map,
+            live,
+            chosen,
+            max_lost,
+            marked,
+            is_generic_loss,
+        }
+    }
+
+    /// Returns the sets of `lost` ingesters to try, and whether there are no others.
+    fn loss_sets(&self, lost: usize) -> (Vec<u128>, bool) {
+        let Self { is_generic_loss, seed, ref replica_map, ref live, ref chosen, .. } = *self;
+        let sample_size = (MAX_WORK / replica_map.replica_sets.len().max(1)).max(200);
+        match chosen.get(..lost) {
+            Some(first) if !chosen.is_empty() => (vec![to_bit_set(first)], true),
+            _ => loss_combinations(
+                live,
+                lost,
+                if is_generic_loss { sample_size } else { MAX_COMBINATIONS },
+                sample_size,
+                seed,
+            ),
+        }
+    }
+
+    /// Returns the share of streams that can’t be written, and the share that has no copy left.
+    fn stream_shares(
+        &self,
+        lost: usize,
+        impacts: &[(f64, f64)],
+        is_exhaustive: bool,
+    ) -> (Estimate, Estimate) {
+        let Self { ingesters, replication_factor, is_generic_loss, ref replica_map, .. } = *self;
+        if is_generic_loss {
+            // The mean over all losses is the same for every ring, so no sampling is needed.
+            let without_copies = share_without_copies(ingesters, lost, replica_map.copies_per_stream());
+            let unwritable = refused_share_with_replicas(
+                ingesters,
+                lost,
+                replica_map.copies_per_stream(),
+                replication_factor,
+            );
+            (Estimate::exact(unwritable), Estimate::exact(without_copies))
+        } else {
+            let unwritable = estimate(is_exhaustive, impacts.iter().map(|(unwritable, _)| *unwritable));
+            (unwritable, estimate(is_exhaustive, impacts.iter().map(|(_, without_copies)| *without_copies)))
+        }
+    }
+
+    fn evaluate(&self, lost: usize) -> LossOutcome {
+        let Self { streams, marked, is_generic_loss, ref replica_map, ref live, .. } = *self;
+        let (loss_sets, is_exhaustive) = self.loss_sets(lost);
+        let impacts: Vec<_> = loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)).collect();
+        let (failed_streams, without_copies) = self.stream_shares(lost, &impacts, is_exhaustive);
+        let failed_pushes = match streams {
+            1 => failed_streams,
+            _ => estimate(
+                is_exhaustive,
+                impacts.iter().map(|(unwritable, _)| probability_of_any(streams, *unwritable)),
+            ),
+        };
+        let rare_losses =
+            if is_exhaustive { Vec::new() } else { losses_by_zone_count(live, lost, &replica_map.zones) };
+        let cases_for = |streams: usize| {
+            let tried = loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
+            let rare_losses = rare_losses.iter().map(|lost| (*lost, replica_map.unwritable_share(*lost)));
+            group_into_cases(
+                replica_map,
+                tried
+                    .chain(rare_losses)
+                    .map(|(lost, unwritable)| (lost, push_failure_share(streams, unwritable))),
+            )
+        };
+        let mut loss_cases = cases_for(streams);
+        if let [only] = &mut loss_cases[..]
+            && replica_map.zones.is_empty()
+        {
+            (only.failed_pushes, only.is_mean) =
+                (Estimate::exact(failed_pushes.value), is_generic_loss || loss_sets.len() > 1);
+        }
+        let worst_index = (0..loss_sets.len()).fold(0, |worst_index, index| {
+            if impacts[index].0 > impacts[worst_index].0 { index } else { worst_index }
+        });
+        let queries = loss_sets.iter().map(|lost| f64::from(u8::from(replica_map.queries_fail(*lost))));
+        let mut metrics = vec![
+            ("streams_failed", failed_streams),
+            ("pushes_failed", failed_pushes),
+            ("queries_failed", estimate(is_exhaustive, queries)),
+            ("streams_failed_worst", Estimate::exact(impacts[worst_index].0)),
+            ("streams_without_any_copy", without_copies),
+        ];
+        if let Some(worst_case) = loss_cases.last().filter(|_| !replica_map.zones.is_empty()) {
+            let queries = Estimate::exact(f64::from(u8::from(worst_case.queries_fail)));
+            metrics.extend([
+                ("queries_failed_apart", queries),
+                ("pushes_failed_apart", worst_case.failed_pushes),
+            ]);
+        }
+        let is_marked_single_stream = streams == 1 && lost == marked;
+        let typical_push_failures = if is_marked_single_stream {
+            cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst_case| worst_case.failed_pushes.value)
+        } else {
+            0.0
+        };
+        let zone_unaware =
+            self.zone_unaware_map.as_ref().filter(|_| lost == marked).and_then(|zone_unaware| {
+                let with_failure_share =
+                    |lost: &u128| (*lost, push_failure_share(streams, zone_unaware.unwritable_share(*lost)));
+                group_into_cases(zone_unaware, loss_sets.iter().map(with_failure_share)).pop()
+            });
+        LossOutcome {
+            point: DataPoint { at: lost.to_string(), metrics },
+            cases: loss_cases,
+            typical_push_failures,
+            zone_unaware_case: zone_unaware,
+            worst_loss: loss_sets[worst_index],
+            is_exhaustive,
+        }
+    }
+
+    /// Names an ingester whose loss alone makes more requests fail than in `current`.
+    fn critical_ingester_note(&self, current: &LossOutcome, names: &[String]) -> String {
+        let Self { replica_map, live, chosen, .. } = self;
+        let critical = live.iter().find(|ingester| {
+            let lost = 1 << **ingester;
+            replica_map.unwritable_share(lost) > replica_map.unwritable_share(0)
+                || replica_map.queries_fail(lost) && !replica_map.queries_fail(0)
+        });
+        let Some(critical) = critical.filter(|_| chosen.is_empty()) else { return String::new() };
+        let more = if current.cases.iter().all(LossCase::is_harmless) { "" } else { "more " };
+        format!(" Losing {} alone is enough to make {more}requests fail.", names[*critical])
+    }
+
+    fn worst_loss_note(&self, marked_loss: &LossOutcome, names: &[String]) -> String {
+        let share = marked_loss.point.value("streams_failed_worst");
+        if self.chosen.is_empty() && self.marked > 0 && share > 0.0 {
+            let lost: Vec<_> = self
+                .live
+                .iter()
+                .copied()
+                .filter(|ingester| marked_loss.worst_loss >> ingester & 1 == 1)
+                .collect();
+            let subject = if marked_loss.is_exhaustive { "The worst loss" } else { "The worst loss found" };
+            let failures = loss_cases::describe_push_failures(Estimate::exact(share), 1);
+            format!(" {subject} is {}: {failures}.", format_names(names, &lost))
+        } else {
+            String::new()
+        }
+    }
+}
+
+fn zone_awareness_note(marked_loss: &LossOutcome, streams: usize) -> String {
+    let Some(unaware_case) = marked_loss.zone_unaware_case else { return String::new() };
+    let unaware_text = unaware_case.describe(streams);
+    if matches!(&marked_loss.cases[..], [only] if only.describe(streams) == unaware_text) {
+        return String::new();
+    }
+    format!(
+        " This assumes that zone awareness is on, because the ingesters have zones. Without it (zones=0), {unaware_text}"
+    )
+}
+
+fn estimate(is_exhaustive: bool, samples: impl Iterator<Item = f64>) -> Estimate {
+    let mean = Estimate::mean(&samples.collect::<Vec<_>>());
+    if is_exhaustive { Estimate::exact(mean.value) } else { mean }
+}
+
+fn push_failure_share(streams: usize, unwritable: f64) -> f64 {
+    if streams == 1 { unwritable } else { probability_of_any(streams, unwritable) }
+}
+
+fn format_names(names: &[String], indices: &[usize]) -> String {
+    format_short_list(&indices.iter().map(|index| &names[*index]).collect::<Vec<_>>(), MAX_NAMES)
 }
 
 fn loss_headline(

@@ -74,42 +74,8 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
         (1, _) => "you can lose a whole zone and nothing fails".to_owned(),
         (tolerated, _) => format!("you can lose {tolerated} whole zones and nothing fails"),
     };
-    let describe_failure_time = |minutes: f64| match minutes {
-        MINUTES_PER_MONTH.. => "always fail".to_owned(),
-        0.02.. => format!("fail for {} a month", duration_in_words(minutes * 60.0)),
-        _ => "practically never fail".to_owned(),
-    };
-    let min_failing = cluster.query_tolerance().map_or(0, |tolerated| tolerated + 1);
-    let query_sentence = match (marked_point.value("query_minutes"), zone_sizes.len()) {
-        (MINUTES_PER_MONTH.., _) => "Queries for recent logs always fail.".to_owned(),
-        (minutes, zones) => {
-            let down = match zones {
-                0 => format!("{min_failing} or more are down"),
-                _ => format!("ingesters are down in {min_failing} or more zones"),
-            };
-            let time = match minutes {
-                0.02.. => format!("{} a month", duration_in_words(minutes * 60.0)),
-                _ => "practically never".to_owned(),
-            };
-            match min_failing {
-                1 => format!("Queries fail while any ingester is down: {time}."),
-                _ => format!("Queries fail only while {down}: {time}."),
-            }
-        }
-    };
-    let failure_time = describe_failure_time(marked_point.value("push_minutes"));
-    let push_sentence = match (
-        streams,
-        describe_failure_time(cluster.push_failure_rate(TYPICAL_STREAMS) * MINUTES_PER_MONTH),
-    ) {
-        (1, typical_time) if typical_time == failure_time => format!("Pushes {failure_time}."),
-        (1, typical_time) => {
-            format!(
-                "On average, pushes with 1 stream {failure_time}, and pushes with {TYPICAL_STREAMS} streams {typical_time}."
-            )
-        }
-        _ => format!("On average, pushes with {streams} streams {failure_time}."),
-    };
+    let query_sentence = describe_query_failures(&cluster, marked_point);
+    let push_sentence = describe_push_failures(&cluster, marked_point, streams);
     let simulated = LinkedCluster {
         ingesters,
         replication_factor,
@@ -142,5 +108,44 @@ fn conclude(query: &WhatIfQuery) -> WhatIfAnswer {
         unit: ChartUnit::Minutes,
         link: simulated
             .loss_link(&format!("{} lost with replication factor {replication_factor}", lost.len()), &lost),
+    }
+}
+
+fn describe_query_failures(cluster: &DowntimeModel<'_>, marked_point: &DataPoint) -> String {
+    let min_failing = cluster.query_tolerance().map_or(0, |tolerated| tolerated + 1);
+    match (marked_point.value("query_minutes"), cluster.zone_sizes.len()) {
+        (MINUTES_PER_MONTH.., _) => "Queries for recent logs always fail.".to_owned(),
+        (minutes, zones) => {
+            let down = match zones {
+                0 => format!("{min_failing} or more are down"),
+                _ => format!("ingesters are down in {min_failing} or more zones"),
+            };
+            let time = match minutes {
+                0.02.. => format!("{} a month", duration_in_words(minutes * 60.0)),
+                _ => "practically never".to_owned(),
+            };
+            match min_failing {
+                1 => format!("Queries fail while any ingester is down: {time}."),
+                _ => format!("Queries fail only while {down}: {time}."),
+            }
+        }
+    }
+}
+
+fn describe_push_failures(cluster: &DowntimeModel<'_>, marked_point: &DataPoint, streams: usize) -> String {
+    let describe_failure_time = |minutes: f64| match minutes {
+        MINUTES_PER_MONTH.. => "always fail".to_owned(),
+        0.02.. => format!("fail for {} a month", duration_in_words(minutes * 60.0)),
+        _ => "practically never fail".to_owned(),
+    };
+    let failure_time = describe_failure_time(marked_point.value("push_minutes"));
+    match (streams, describe_failure_time(cluster.push_failure_rate(TYPICAL_STREAMS) * MINUTES_PER_MONTH)) {
+        (1, typical_time) if typical_time == failure_time => format!("Pushes {failure_time}."),
+        (1, typical_time) => {
+            format!(
+                "On average, pushes with 1 stream {failure_time}, and pushes with {TYPICAL_STREAMS} streams {typical_time}."
+            )
+        }
+        _ => format!("On average, pushes with {streams} streams {failure_time}."),
     }
 }

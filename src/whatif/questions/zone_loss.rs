@@ -41,64 +41,8 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
     let sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
     let replica_map =
         ReplicaMap::random(ingesters, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
-    let zone_of = zone_sizes::assign_zones(&sizes);
-    let (lost_zone, others): (Vec<_>, Vec<_>) = (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
-    let lost_zone = to_bit_set(&lost_zone);
-    let evaluate_loss = |requested: usize| {
-        let extra_pods = requested.min(others.len());
-        let (extra_losses, _) = loss_combinations(&others, extra_pods, usize::MAX, 0, query.seed);
-        let losses: Vec<_> = extra_losses
-            .iter()
-            .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone)))
-            .collect();
-        let cases_for = |streams: usize| {
-            let push_failure_share =
-                |unwritable| if streams == 1 { unwritable } else { probability_of_any(streams, unwritable) };
-            group_into_cases(
-                &replica_map,
-                losses.iter().map(|(lost, unwritable)| (*lost, push_failure_share(*unwritable))),
-            )
-        };
-        let mean = |measure: &dyn Fn(u128, f64) -> f64| {
-            let values = losses.iter().map(|(lost, unwritable)| measure(*lost, *unwritable));
-            Estimate::exact(values.sum::<f64>() / losses.len().max(1) as f64)
-        };
-        // Without zone awareness, a zone is an arbitrary set of ingesters, so the mean over all rings has a
-        // closed form.
-        let failed_streams = if is_zone_aware {
-            mean(&|_, unwritable| unwritable)
-        } else {
-            Estimate::exact(refused_share(
-                ingesters,
-                lost_zone.count_ones() as usize + extra_pods,
-                DEFAULT_REPLICATION_FACTOR,
-            ))
-        };
-        let mut loss_cases = cases_for(streams);
-        let failed_pushes = match &mut loss_cases[..] {
-            [only] if is_zone_aware => only.failed_pushes,
-            all_cases => {
-                let failed_pushes = if streams == 1 {
-                    failed_streams
-                } else {
-                    mean(&|_, unwritable| probability_of_any(streams, unwritable))
-                };
-                all_cases
-                    .iter_mut()
-                    .for_each(|case| (case.failed_pushes, case.is_mean) = (failed_pushes, true));
-                failed_pushes
-            }
-        };
-        let typical_share = cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst| worst.failed_pushes.value);
-        let metrics = vec![
-            ("streams_failed", failed_streams),
-            ("pushes_failed", failed_pushes),
-            ("queries_failed", mean(&|lost, _| f64::from(u8::from(replica_map.queries_fail(lost))))),
-        ];
-        (DataPoint { at: requested.to_string(), metrics }, loss_cases, typical_share)
-    };
     let (points, outcomes): (Vec<_>, Vec<_>) = (0..=2)
-        .map(evaluate_loss)
+        .map(|requested| evaluate_loss(query, &replica_map, &sizes, is_zone_aware, requested))
         .map(|(point, cases, typical_share)| (point, (cases, typical_share)))
         .unzip();
     let marked = query.number("more");
@@ -164,4 +108,68 @@ fn lose_a_zone(query: &WhatIfQuery) -> WhatIfAnswer {
             .then(|| cluster.loss_link("A zone goes down", &lost.into_iter().collect::<Vec<_>>()))
             .flatten(),
     }
+}
+
+/// Loses the first zone and `requested` more pods. Returns the chart’s point, the cases, and the worst share of
+/// failed pushes with `TYPICAL_STREAMS` streams.
+fn evaluate_loss(
+    query: &WhatIfQuery,
+    replica_map: &ReplicaMap,
+    sizes: &[usize],
+    is_zone_aware: bool,
+    requested: usize,
+) -> (DataPoint, Vec<LossCase>, f64) {
+    let (ingesters, streams) = (query.number("ingesters"), query.number(STREAMS_PER_PUSH.name));
+    let zone_of = zone_sizes::assign_zones(sizes);
+    let (lost_zone, others): (Vec<_>, Vec<_>) = (0..ingesters).partition(|ingester| zone_of[*ingester] == 0);
+    let lost_zone = to_bit_set(&lost_zone);
+    let extra_pods = requested.min(others.len());
+    let (extra_losses, _) = loss_combinations(&others, extra_pods, usize::MAX, 0, query.seed);
+    let losses: Vec<_> = extra_losses
+        .iter()
+        .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone)))
+        .collect();
+    let cases_for = |streams: usize| {
+        let push_failure_share =
+            |unwritable| if streams == 1 { unwritable } else { probability_of_any(streams, unwritable) };
+        group_into_cases(
+            replica_map,
+            losses.iter().map(|(lost, unwritable)| (*lost, push_failure_share(*unwritable))),
+        )
+    };
+    let mean = |measure: &dyn Fn(u128, f64) -> f64| {
+        let values = losses.iter().map(|(lost, unwritable)| measure(*lost, *unwritable));
+        Estimate::exact(values.sum::<f64>() / losses.len().max(1) as f64)
+    };
+    // Without zone awareness, a zone is an arbitrary set of ingesters, so the mean over all rings has a
+    // closed form.
+    let failed_streams = if is_zone_aware {
+        mean(&|_, unwritable| unwritable)
+    } else {
+        Estimate::exact(refused_share(
+            ingesters,
+            lost_zone.count_ones() as usize + extra_pods,
+            DEFAULT_REPLICATION_FACTOR,
+        ))
+    };
+    let mut loss_cases = cases_for(streams);
+    let failed_pushes = match &mut loss_cases[..] {
+        [only] if is_zone_aware => only.failed_pushes,
+        all_cases => {
+            let failed_pushes = if streams == 1 {
+                failed_streams
+            } else {
+                mean(&|_, unwritable| probability_of_any(streams, unwritable))
+            };
+            all_cases.iter_mut().for_each(|case| (case.failed_pushes, case.is_mean) = (failed_pushes, true));
+            failed_pushes
+        }
+    };
+    let typical_share = cases_for(TYPICAL_STREAMS).last().map_or(0.0, |worst| worst.failed_pushes.value);
+    let metrics = vec![
+        ("streams_failed", failed_streams),
+        ("pushes_failed", failed_pushes),
+        ("queries_failed", mean(&|lost, _| f64::from(u8::from(replica_map.queries_fail(lost))))),
+    ];
+    (DataPoint { at: requested.to_string(), metrics }, loss_cases, typical_share)
 }

@@ -148,29 +148,6 @@ fn add_details(
     };
     insert_pod_name(analysis, incident);
     let is_about_peer = entry.peer.first().is_some_and(|name| name != "from");
-    // Collects the name at the start of each line. A word that ends with a colon is a label, not a name.
-    let leading_names = || {
-        let lines = incident.evidence.iter().map(|line| Fields::parse(&line.text));
-        let first_word =
-            |line: Fields<'_>| line.msg.split_whitespace().find(|word| *word != "|").map(str::to_owned);
-        let names: BTreeSet<_> = lines.filter_map(first_word).filter(|name| !name.ends_with(':')).collect();
-        (!names.is_empty())
-            .then(|| format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMED_MEMBERS))
-    };
-    let quoted = || {
-        match entry.quote.first().map(String::as_str) {
-            Some("^") => return leading_names(),
-            Some("@") => return addresses::describe_outcomes(analysis, incident),
-            _ => {}
-        }
-        let line = Fields::parse(&incident.evidence.first()?.text);
-        let text = entry.quote.iter().find_map(|name| match name.strip_prefix('~') {
-            Some(marker) => line.msg.rsplit_once(marker).map(|(_, rest)| rest),
-            None => line.get(name),
-        });
-        let text = text.or_else(|| (!line.is_structured).then_some(&*line.msg))?;
-        Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &line))
-    };
     if entry.by_error && incident.verdict > Urgency::Harmless {
         return explain_by_error(analysis, incident, rule);
     }
@@ -186,7 +163,9 @@ fn add_details(
     };
     let detail = match entry.mark {
         _ if peer_detail.is_some() => peer_detail,
-        _ if !entry.quote.is_empty() && incident.verdict > Urgency::Harmless => quoted(),
+        _ if !entry.quote.is_empty() && incident.verdict > Urgency::Harmless => {
+            quoted_detail(analysis, incident, entry)
+        }
         _ if entry.from == KUBERNETES_SOURCE => pods_of_events(incident),
         Some(LifecycleMark::Crashed) => reason().filter(|reason| {
             let reason = reason.to_lowercase();
@@ -222,6 +201,31 @@ fn add_details(
     }
     incident.add_quote(detail);
     incident.told = title_is_sentence;
+}
+
+/// Returns the part of the evidence that the catalogue entry asks to quote.
+fn quoted_detail(analysis: &LogAnalysis<'_>, incident: &Incident, entry: &CatalogueEntry) -> Option<String> {
+    match entry.quote.first().map(String::as_str) {
+        Some("^") => return leading_names(incident),
+        Some("@") => return addresses::describe_outcomes(analysis, incident),
+        _ => {}
+    }
+    let line = Fields::parse(&incident.evidence.first()?.text);
+    let text = entry.quote.iter().find_map(|name| match name.strip_prefix('~') {
+        Some(marker) => line.msg.rsplit_once(marker).map(|(_, rest)| rest),
+        None => line.get(name),
+    });
+    let text = text.or_else(|| (!line.is_structured).then_some(&*line.msg))?;
+    Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &line))
+}
+
+/// Lists the name at the start of each line. A word that ends with a colon is a label, not a name.
+fn leading_names(incident: &Incident) -> Option<String> {
+    let lines = incident.evidence.iter().map(|line| Fields::parse(&line.text));
+    let first_word =
+        |line: Fields<'_>| line.msg.split_whitespace().find(|word| *word != "|").map(str::to_owned);
+    let names: BTreeSet<_> = lines.filter_map(first_word).filter(|name| !name.ends_with(':')).collect();
+    (!names.is_empty()).then(|| format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMED_MEMBERS))
 }
 
 /// Replaces `this process` in a title with the name of the pod.

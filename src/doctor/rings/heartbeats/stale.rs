@@ -62,43 +62,7 @@ impl ClusterEvidence<'_> {
         let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
         let is_harmful = seconds.abs() * 2 >= timeout;
         if let Some((key, explanation)) = ambiguity {
-            let are_heartbeats_missing = skew.isolation == Isolation::HeartbeatsMissing;
-            // A log may be newer than the page.
-            let others = self.instance.iter().filter(|instance| instance.id != *id);
-            let silent_secs = others
-                .filter_map(|instance| self.heartbeat_age(instance))
-                .min()
-                .map_or(*seconds, |age| age.max(*seconds));
-            let silence_text = duration::format(Duration::from_secs(silent_secs.unsigned_abs()));
-            let has_own_page = self.views.iter().any(|view| view.own_id.as_ref() == Some(id));
-            let headline = if has_own_page {
-                Headline::new(
-                    format!("{id} hasn’t heard from any other ingester for {silence_text}."),
-                    explanation,
-                )
-            } else {
-                Headline::new(
-                    format!("Only {id} has sent a heartbeat in the last {silence_text}."),
-                    if are_heartbeats_missing {
-                        explanation
-                    } else {
-                        "If this is its own page, either its clock is ahead, or it’s cut off. Otherwise all others are \
-                         down."
-                    },
-                )
-            };
-            let reader = if has_own_page { &**id } else { "The process that shows this ring" };
-            return Finding::new(
-                key,
-                if are_heartbeats_missing && !is_harmful { Verdict::Harmless } else { Verdict::Act },
-                headline,
-                format!(
-                    "{reader} lost contact with all others at the same time. If they are running, requests through them may work."
-                ),
-                fetch_all_rings_step(),
-            )
-            .with_instances([id])
-            .with_warning("Don’t restart pods or remove ring entries until you know whether the others are running.");
+            return self.isolation_finding(skew, key, explanation, is_harmful);
         }
         let is_gone = self.instance.iter().any(|instance| instance.id == *id && instance.is_down());
         let others = self.instances_where(|instance| {
@@ -107,44 +71,8 @@ impl ClusterEvidence<'_> {
         if let ([other], false, false) = (&others[..], is_gone, has_third_clock(&self.views)) {
             return two_clocks_differ(id, &other.id, &offset_text, is_harmful);
         }
-        // Beyond the timeout, the heartbeats of one side always look expired to the other.
-        let exceeds_timeout = seconds.abs() > timeout;
-        let is_unready = self.views.iter().any(|view| {
-            view.own_id.as_ref() == Some(id) && view.process.readiness == Some(Readiness::NotYet)
-        });
-        let impact = match (exceeds_timeout, is_unready) {
-            (true, true) => {
-                format!("{id} sees the others as UNHEALTHY, so it isn’t ready and gets no pushes.")
-            }
-            (true, false) => format!("{id} sees the others as UNHEALTHY. Pushes through it fail."),
-            (false, _) => {
-                format!(
-                    "{id} marks the others UNHEALTHY {offset_text} too early. Pushes through it then fail."
-                )
-            }
-        };
-        let stale_entry_note = format!(
-            "its entry shows as ACTIVE for {offset_text} longer than usual, and can’t be forgotten before that."
-        );
-        let (direction, consequence) = if *seconds > 0 {
-            if is_gone {
-                (
-                    "ahead",
-                    format!("{id} is down, but its last heartbeat is in the future: {stale_entry_note}"),
-                )
-            } else {
-                ("ahead", format!("{impact} If it crashes, {stale_entry_note}"))
-            }
-        } else {
-            (
-                "behind",
-                if exceeds_timeout {
-                    format!("The others see {id} as UNHEALTHY, although it is running.")
-                } else {
-                    format!("The others mark {id} UNHEALTHY {offset_text} too early.")
-                } + " After a restart it may not get back into the ring.",
-            )
-        };
+        let direction = if *seconds > 0 { "ahead" } else { "behind" };
+        let consequence = self.skew_consequence(skew, &offset_text, is_gone);
         let scheduler_note = if *seconds > AUTO_FORGET_TIMEOUTS * timeout {
             format!(
                 " Because its clock is so far ahead, it also removes all other query schedulers from their ring. Queries then \
@@ -179,6 +107,92 @@ impl ClusterEvidence<'_> {
         } else {
             "Leave its entry in the ring, and don’t restart it."
         })
+    }
+
+    /// Reports a process that seems to be ahead of all others, and may be cut off from them instead.
+    fn isolation_finding(
+        &self,
+        skew: &ClockSkew,
+        key: &'static str,
+        explanation: &str,
+        is_harmful: bool,
+    ) -> Finding {
+        let ClockSkew { id, seconds, .. } = skew;
+        let are_heartbeats_missing = skew.isolation == Isolation::HeartbeatsMissing;
+        // A log may be newer than the page.
+        let others = self.instance.iter().filter(|instance| instance.id != *id);
+        let silent_secs = others
+            .filter_map(|instance| self.heartbeat_age(instance))
+            .min()
+            .map_or(*seconds, |age| age.max(*seconds));
+        let silence_text = duration::format(Duration::from_secs(silent_secs.unsigned_abs()));
+        let has_own_page = self.views.iter().any(|view| view.own_id.as_ref() == Some(id));
+        let headline = if has_own_page {
+            Headline::new(
+                format!("{id} hasn’t heard from any other ingester for {silence_text}."),
+                explanation,
+            )
+        } else {
+            Headline::new(
+                format!("Only {id} has sent a heartbeat in the last {silence_text}."),
+                if are_heartbeats_missing {
+                    explanation
+                } else {
+                    "If this is its own page, either its clock is ahead, or it’s cut off. Otherwise all others are \
+                         down."
+                },
+            )
+        };
+        let reader = if has_own_page { &**id } else { "The process that shows this ring" };
+        Finding::new(
+                key,
+                if are_heartbeats_missing && !is_harmful { Verdict::Harmless } else { Verdict::Act },
+                headline,
+                format!(
+                    "{reader} lost contact with all others at the same time. If they are running, requests through them may work."
+                ),
+                fetch_all_rings_step(),
+            )
+            .with_instances([id])
+            .with_warning("Don’t restart pods or remove ring entries until you know whether the others are running.")
+    }
+
+    fn skew_consequence(&self, skew: &ClockSkew, offset_text: &str, is_gone: bool) -> String {
+        let ClockSkew { id, seconds, .. } = skew;
+        let timeout = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
+        // Beyond the timeout, the heartbeats of one side always look expired to the other.
+        let exceeds_timeout = seconds.abs() > timeout;
+        let is_unready = self.views.iter().any(|view| {
+            view.own_id.as_ref() == Some(id) && view.process.readiness == Some(Readiness::NotYet)
+        });
+        let impact = match (exceeds_timeout, is_unready) {
+            (true, true) => {
+                format!("{id} sees the others as UNHEALTHY, so it isn’t ready and gets no pushes.")
+            }
+            (true, false) => format!("{id} sees the others as UNHEALTHY. Pushes through it fail."),
+            (false, _) => {
+                format!(
+                    "{id} marks the others UNHEALTHY {offset_text} too early. Pushes through it then fail."
+                )
+            }
+        };
+        let stale_entry_note = format!(
+            "its entry shows as ACTIVE for {offset_text} longer than usual, and can’t be forgotten before that."
+        );
+        if *seconds > 0 {
+            if is_gone {
+                format!("{id} is down, but its last heartbeat is in the future: {stale_entry_note}")
+            } else {
+                format!("{impact} If it crashes, {stale_entry_note}")
+            }
+        } else {
+            let effect = if exceeds_timeout {
+                format!("The others see {id} as UNHEALTHY, although it is running.")
+            } else {
+                format!("The others mark {id} UNHEALTHY {offset_text} too early.")
+            };
+            format!("{effect} After a restart it may not get back into the ring.")
+        }
     }
 
     /// For a process whose clock was so far ahead that it removed all other schedulers from their ring:
@@ -252,14 +266,9 @@ impl ClusterEvidence<'_> {
             DownSign::LateHeartbeat(age) => Some(*age),
             _ => None,
         });
-        let never_sent = first.heartbeat - first.registered < 5;
         let ids = format_names(&affected);
         let are = is_or_are(affected.len());
         let (its, it) = if affected.len() == 1 { ("its", "it") } else { ("their", "them") };
-        // A process's own copy of the ring has every heartbeat that it wrote.
-        let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&first.id));
-        let is_written = own_views
-            .any(|view| view.heartbeat_age(&first.id).is_some_and(|age| age < timeout.as_secs() as i64));
         let is_expired_everywhere = |instance: &InstanceEvidence| {
             self.views.iter().all(|view| view.marks_unhealthy(&instance.id, timeout))
         };
@@ -278,19 +287,7 @@ impl ClusterEvidence<'_> {
                 &format!("The ring shows {it} as UNHEALTHY."),
             ),
         };
-        let explanation = match (never_sent, is_written) {
-            (true, _) => {
-                "None has arrived since the ingester registered: either its heartbeat_period is 0, or it’s longer than \
-                 the heartbeat_timeout."
-            }
-            (false, true) => {
-                "The ingester sends heartbeats, but gossip doesn’t deliver them to the others. Check port 7946."
-            }
-            (false, false) => {
-                "The ingester hasn’t sent a heartbeat lately. Either its heartbeat_period is too long for the \
-                 heartbeat_timeout, or it was paused, is short of CPU or has only just started."
-            }
-        };
+        let explanation = self.explain_missing_heartbeats(first);
         let store_hint = if are_all_expired || affected.len() > 1 && affected.len() == self.instance.len() {
             "All ingesters are affected, so check whether the store of the ring (Consul, etcd) is up."
         } else {
@@ -318,6 +315,28 @@ impl ClusterEvidence<'_> {
         .with_instances(&affected)
         .with_warning("Never remove the entry of a running process from the ring.");
         Some(Finding { since: Some(WallTime::from_unix_secs(first.heartbeat)), ..finding })
+    }
+
+    fn explain_missing_heartbeats(&self, instance: &InstanceEvidence) -> &'static str {
+        let timeout = self.assumptions.ring.heartbeat_timeout;
+        let never_sent = instance.heartbeat - instance.registered < 5;
+        // A process's own copy of the ring has every heartbeat that it wrote.
+        let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
+        let is_written = own_views
+            .any(|view| view.heartbeat_age(&instance.id).is_some_and(|age| age < timeout.as_secs() as i64));
+        match (never_sent, is_written) {
+            (true, _) => {
+                "None has arrived since the ingester registered: either its heartbeat_period is 0, or it’s longer than \
+                 the heartbeat_timeout."
+            }
+            (false, true) => {
+                "The ingester sends heartbeats, but gossip doesn’t deliver them to the others. Check port 7946."
+            }
+            (false, false) => {
+                "The ingester hasn’t sent a heartbeat lately. Either its heartbeat_period is too long for the \
+                 heartbeat_timeout, or it was paused, is short of CPU or has only just started."
+            }
+        }
     }
 
     /// Whether the instance has just restarted. Its entry keeps the old heartbeat until it joins again.
