@@ -125,11 +125,16 @@ fn format_number(value: f64) -> String {
 /// Escapes text for HTML and SVG, including attribute values. Characters that XML forbids are replaced,
 /// because an SVG file that contains one doesn't open.
 pub fn escape_xml(text: &str) -> String {
+    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
+    replace_forbidden_chars(&text)
+}
+
+/// Replaces the characters that XML forbids even when they are escaped.
+pub(crate) fn replace_forbidden_chars(text: &str) -> String {
     let is_forbidden = |c: char| match c {
         '\t' | '\n' | '\r' => false,
         _ => c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'),
     };
-    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
     text.replace(is_forbidden, "\u{fffd}")
 }
 

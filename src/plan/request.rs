@@ -7,12 +7,11 @@
 //! | `{"plan": {"link": "…"}}` | the plan for the link's request, and that request in `asked` |
 //! | an invalid input | `{"error"}` |
 //!
-//! A response with a plan also contains the HTML fragments from `html::render_fragments`.
+//! A response with a plan also contains the HTML fragments from `Plan::to_html`.
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::report::html;
 use super::{PlanError, PlanRequest};
 
 #[derive(Deserialize)]
@@ -52,7 +51,7 @@ fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
     if is_from_link {
         response["asked"] = serde_json::to_value(&plan_request).unwrap_or_default();
     }
-    response["html"] = html::render_fragments(&response, &address);
+    response["html"] = plan.to_html(&address).to_json();
     response["error"] = Value::Null;
     Ok(response)
 }

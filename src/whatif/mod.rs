@@ -24,8 +24,8 @@ use std::sync::Arc;
 pub use chart::BarChart;
 pub use counting::estimate::Estimate;
 pub use parameter::{AllowedValues, Parameter, SuggestedValue};
-pub use request::respond;
-pub use share::SITE_PLACEHOLDER;
+pub use request::{AnswerRow, respond};
+pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
 
 use crate::cluster::endpoints::ring::{PageError, RingPage};

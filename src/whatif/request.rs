@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use super::chart::heat_map::HeatMap;
 use super::chart::{BarChart, ComparisonChart};
 use super::output::QueryJson;
-use super::{Samples, WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError};
+use super::{Estimate, Samples, WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError};
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
 use crate::draw::svg::{self, SvgColours};
@@ -97,6 +97,15 @@ fn try_conclude(
     (jobs.is_empty() || !samples.is_empty()).then(|| query.conclude(&samples))
 }
 
+/// A row of the table below an answer’s chart.
+#[derive(Debug, Clone, PartialEq)]
+pub struct AnswerRow<'a> {
+    /// The point’s value on each axis.
+    pub label: String,
+    pub tooltip: String,
+    pub metrics: &'a [(&'static str, Estimate)],
+}
+
 impl WhatIfAnswer {
     /// Renders the chart in the web UI's colours, for a column of about this width.
     pub fn svg(&self, width: f64) -> String {
@@ -114,16 +123,29 @@ impl WhatIfAnswer {
         svg::render_svg(&scene, size, &self.headline, SvgColours::OfPage)
     }
 
+    /// One row for each point, in the order of `points`.
+    pub fn table_rows(&self) -> Vec<AnswerRow<'_>> {
+        let bars = BarChart(self);
+        let rows = self.points_with_rows().map(|(point, row)| AnswerRow {
+            label: row.map_or_else(|| point.at.clone(), |row| format!("{}, {row}", point.at)),
+            tooltip: bars.tooltip(point),
+            metrics: &point.metrics,
+        });
+        rows.collect()
+    }
+
+    /// `link` without its instant: the simulation plays from the start, so the user sees the failure happen.
+    pub fn watch_link(&self) -> Option<String> {
+        self.link.as_deref().map(Permalink::without_instant)
+    }
+
     /// The answer as JSON for the web UI: the texts, the chart as SVG, the table, and a link to a simulation.
     pub fn to_web_json(&self, query: &WhatIfQuery, width: f64) -> Value {
-        let bars = BarChart(self);
-        let row = |(point, row): (&super::DataPoint, Option<&str>)| {
-            let label = row.map_or_else(|| point.at.clone(), |row| format!("{}, {row}", point.at));
-            let values = point
-                .metrics
-                .iter()
-                .map(|(name, estimate)| json!([name, estimate.value, estimate.low, estimate.high]));
-            json!({ "at": label, "says": bars.tooltip(point), "metrics": values.into_iter().collect::<Vec<_>>() })
+        let row = |row: &AnswerRow<'_>| {
+            let metrics = row.metrics.iter();
+            let values =
+                metrics.map(|(name, estimate)| json!([name, estimate.value, estimate.low, estimate.high]));
+            json!({ "at": row.label, "says": row.tooltip, "metrics": values.collect::<Vec<_>>() })
         };
         json!({
             "headline": self.headline,
@@ -131,10 +153,9 @@ impl WhatIfAnswer {
             "method": self.method,
             "svg": self.svg(width),
             "axis": self.axis_words,
-            "rows": self.points_with_rows().map(row).collect::<Vec<_>>(),
+            "rows": self.table_rows().iter().map(row).collect::<Vec<_>>(),
             "marked": self.marked,
-            // Without the instant, the simulation plays from the start, so the user sees the failure happen.
-            "link": self.link.as_deref().map(Permalink::without_instant),
+            "link": self.watch_link(),
             "share": self.share_snippets(query),
             "csv": self.to_csv(),
             "json": self.to_json(query),

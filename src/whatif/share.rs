@@ -1,6 +1,6 @@
 //! Sharing an answer: its link, and snippets that embed it in other pages.
 
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::{WhatIfAnswer, WhatIfQuery};
 use crate::base::markdown::escape;
@@ -10,9 +10,20 @@ use crate::draw::svg::escape_xml;
 /// A placeholder for the site's URL in the snippets. Only the web UI knows the real URL.
 pub const SITE_PLACEHOLDER: &str = "https://ringside.invalid/";
 
+/// The ways to share an answer, as text to paste.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct AnswerSnippets {
+    pub link: String,
+    /// An `<iframe>`.
+    pub frame: String,
+    /// The custom element, with its script.
+    pub element: String,
+    /// A linked image, in Markdown.
+    pub picture: String,
+}
+
 impl WhatIfAnswer {
-    /// The link, and snippets for an iframe, a custom element and a linked Markdown image.
-    pub(super) fn share_snippets(&self, whatif: &WhatIfQuery) -> Value {
+    pub fn share_snippets(&self, whatif: &WhatIfQuery) -> AnswerSnippets {
         let name = whatif.question.name;
         let non_empty = whatif
             .settings()
@@ -24,18 +35,18 @@ impl WhatIfAnswer {
         let (height, phone_extent) = if name == "restart" { (900, 1_780) } else { (740, 1_480) };
         let (title, escaped_link, escaped_settings) =
             (escape_xml(&self.headline), escape_xml(&link), escape_xml(&settings));
-        json!({
-            "frame": format!(
+        AnswerSnippets {
+            frame: format!(
                 "<iframe src=\"{escaped_link}&amp;embed=1&amp;theme=light\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
                  style=\"border: 0; height: max({height}px, {phone_extent}px - 100vw)\"></iframe>"
             ),
-            "element": format!(
+            element: format!(
                 "<script type=\"module\" src=\"{SITE_PLACEHOLDER}answer.js\"></script>\n\
                  <ringside-answer question=\"{name}\" settings=\"{escaped_settings}\"><a href=\"{escaped_link}\">{title}</a></ringside-answer>"
             ),
-            "picture": format!("[![{}]({name}.svg)]({link})", escape(&self.headline)),
-            "link": link,
-        })
+            picture: format!("[![{}]({name}.svg)]({link})", escape(&self.headline)),
+            link,
+        }
     }
 }
 
@@ -48,7 +59,7 @@ mod tests {
         let mut whatif = WhatIfQuery::new("lose-ingesters").unwrap();
         whatif.set("ingesters", "12").unwrap();
         let mut answer = whatif.answer().unwrap();
-        let link = answer.share_snippets(&whatif)["link"].as_str().unwrap().to_owned();
+        let link = answer.share_snippets(&whatif).link;
         assert!(!link.contains("=&") && !link.ends_with('='), "{link}");
         for url in [link.clone(), format!("{link}&embed=1&theme=light")] {
             let parsed = WhatIfQuery::from_link(&url).unwrap();
@@ -56,10 +67,9 @@ mod tests {
         }
 
         answer.headline = "\"><script>](x)".into();
-        let snippets = answer.share_snippets(&whatif);
-        let text = |form: &str| snippets[form].as_str().unwrap().to_owned();
-        assert!(text("frame").contains("title=\"&quot;&gt;&lt;script&gt;](x)\""), "{}", text("frame"));
-        assert!(text("element").contains(">&quot;&gt;&lt;script&gt;](x)</a>"), "{}", text("element"));
-        assert!(text("picture").starts_with("[![\"\\>\\<script\\>\\](x)](lose-ingesters.svg)]("));
+        let AnswerSnippets { frame, element, picture, .. } = answer.share_snippets(&whatif);
+        assert!(frame.contains("title=\"&quot;&gt;&lt;script&gt;](x)\""), "{frame}");
+        assert!(element.contains(">&quot;&gt;&lt;script&gt;](x)</a>"), "{element}");
+        assert!(picture.starts_with("[![\"\\>\\<script\\>\\](x)](lose-ingesters.svg)]("));
     }
 }

@@ -3,6 +3,7 @@
 use std::iter;
 use std::path::Path;
 
+use maud::{Markup, html};
 use ringside::draw::geometry::{Point, Size};
 use ringside::draw::palette::{self, Role};
 use ringside::draw::scene::{Anchor, Scene};
@@ -99,15 +100,12 @@ fn find_quote(figure: &Figure, words: &str) -> Option<String> {
 }
 
 /// The `<img>` tags for a thumbnail in both themes. The style sheet shows the one that fits.
-pub(crate) fn thumbnail_html(name: &str) -> String {
-    let [light, dark] = themed_file_names(name);
-    let picture = |class: &str, file: &str| {
-        let Size { width, height } = CARD_SIZE;
-        format!(
-            "<img class=\"{class}\" src=\"{file}\" width=\"{width}\" height=\"{height}\" loading=\"lazy\" alt=\"\">"
-        )
-    };
-    picture("by-day", &light) + &picture("by-night", &dark)
+pub(crate) fn thumbnail_html(name: &str) -> Markup {
+    html! {
+        @for (class, file) in ["by-day", "by-night"].into_iter().zip(themed_file_names(name)) {
+            img class=(class) src=(file) width=(CARD_SIZE.width) height=(CARD_SIZE.height) loading="lazy" alt="";
+        }
+    }
 }
 
 /// A scenario at the moment that shows the most about it.

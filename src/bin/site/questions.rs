@@ -2,9 +2,8 @@
 //! engines.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 
-use ringside::draw::svg::escape_xml;
+use maud::{Markup, html};
 use ringside::whatif::QUESTIONS;
 
 use crate::learn::page_layout::{PageHead, PageLayout};
@@ -29,40 +28,44 @@ pub(crate) fn title(name: &str) -> &'static str {
 }
 
 /// Links to all questions, for a page's sidebar; `current` is the page's own.
-pub(crate) fn sidebar_links(current: &str) -> String {
-    let mut html = String::new();
-    for (group, names) in GROUPS {
-        let _ = write!(html, "<li><span>{group}</span><ul>");
-        for name in names {
-            let current_attribute = if *name == current { " aria-current=\"page\"" } else { "" };
-            let _ = write!(
-                html,
-                "<li><a href=\"{name}.html\"{current_attribute}>{}</a></li>",
-                escape_xml(title(name))
-            );
+pub(crate) fn sidebar_links(current: &str) -> Markup {
+    html! {
+        ul {
+            @for (group, names) in GROUPS {
+                li {
+                    span { (group) }
+                    ul {
+                        @for name in names {
+                            @let current = (*name == current).then_some("page");
+                            li { a href={ (name) ".html" } aria-current=[current] { (title(name)) } }
+                        }
+                    }
+                }
+            }
         }
-        html.push_str("</ul></li>");
     }
-    html
 }
 
 /// The page at `whatif/`: each question with the answer that its page opens with.
 pub(crate) fn index_page(layout: &PageLayout, answers: &BTreeMap<&str, String>) -> String {
-    let mut main = "<main class=\"questions\" id=\"main\" tabindex=\"-1\"><h1>What if…</h1>".to_owned();
-    for (group, names) in GROUPS {
-        let _ = write!(main, "<section><h2>{group}</h2><ul>");
-        for name in names {
-            let answer = answers.get(name).map_or("", String::as_str);
-            let _ = write!(
-                main,
-                "<li><a href=\"{name}.html\">{}</a><p>{}</p></li>",
-                escape_xml(title(name)),
-                escape_xml(answer)
-            );
+    let main = html! {
+        main class="questions" id="main" tabindex="-1" {
+            h1 { "What if…" }
+            @for (group, names) in GROUPS {
+                section {
+                    h2 { (group) }
+                    ul {
+                        @for name in names {
+                            li {
+                                a href={ (name) ".html" } { (title(name)) }
+                                p { (answers.get(name).map_or("", String::as_str)) }
+                            }
+                        }
+                    }
+                }
+            }
         }
-        main.push_str("</ul></section>");
-    }
-    main.push_str("</main>");
+    };
     let head = PageHead {
         file: "index.html",
         title: "What if: what can a Loki cluster lose?",
@@ -75,6 +78,7 @@ pub(crate) fn index_page(layout: &PageLayout, answers: &BTreeMap<&str, String>) 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::learn::page_layout::Section;
 
     #[test]
     fn every_question_is_in_one_group() {
@@ -87,7 +91,7 @@ mod tests {
 
     #[test]
     fn the_index_has_an_answer_for_each_question() {
-        let layout = PageLayout::from_index("", None, "nav-whatif", "whatif");
+        let layout = PageLayout::from_index("", None, Section::WhatIf);
         let answers = BTreeMap::from([("size", "In <1 s.".to_owned())]);
         let page = index_page(&layout, &answers);
         assert!(page.contains("<a href=\"size.html\">") && page.contains("<p>In &lt;1 s.</p>"), "{page}");

@@ -1,188 +1,201 @@
 //! Renders a plan as HTML fragments for the web UI. The site build renders the example with this code and the
 //! worker renders every other plan, so that both look the same.
 
-use std::fmt::Write as _;
+use std::time::Duration;
 
+use maud::{Markup, PreEscaped, html};
 use serde_json::{Value, json};
 
+use super::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary, ValueChange};
+use super::table::PlanRow;
 use crate::base::text::capitalize;
-use crate::draw::svg::escape_xml;
+use crate::base::time::Instant;
+use crate::draw::svg::replace_forbidden_chars;
+use crate::plan::Remedy;
 
-/// The HTML of each fragment, keyed by the ID of the element that holds it. `site` is the URL that copied
-/// texts link to.
-pub(crate) fn render_fragments(plan: &Value, site: &str) -> Value {
-    let sections = [
-        render_advice(&plan["fix"], &plan["order"]),
-        rollout(&plan["rollout"]),
-        render_table(plan),
-        render_key_settings(&plan["files"]),
-        unknowns(&plan["unknown"]),
-        render_actions(plan, site),
-    ];
-    json!({
-        "headline": escaped_text(&plan["headline"]),
-        "reason": escaped_text(&plan["reason"]),
-        "old-what": escaped_text(&plan["files"][0]["what"]),
-        "new-what": new_file_summary(&plan["files"]),
-        "changes": render_changes(&plan["files"]),
-        "assumed": assumptions(&plan["assumed"]),
-        "found": sections.concat(),
-    })
+/// The parts of the page "Before you merge" that depend on the plan.
+#[derive(Debug, Clone)]
+pub struct PlanHtml {
+    pub headline: Markup,
+    pub reason: Markup,
+    pub old_summary: Markup,
+    pub new_summary: Markup,
+    /// List items, one for each changed value.
+    pub changes: Markup,
+    pub assumptions: Markup,
+    /// Everything below the reason: the fix, the rollout, the table and the buttons.
+    pub findings: Markup,
 }
 
-/// Escapes a string from the plan, since it may come from an input file.
-fn escaped_text(value: &Value) -> String {
-    escape_xml(value.as_str().unwrap_or_default())
-}
-
-fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
-
-/// Summarizes the new file: the cluster that it deploys if that differs, and otherwise the number of changes.
-fn new_file_summary(files: &Value) -> String {
-    let [old, new] = items(files) else { return String::new() };
-    if old["what"] != new["what"] {
-        return escaped_text(&new["what"]);
-    }
-    match items(&new["changes"]).len() {
-        0 => "no change".into(),
-        1 => "1 change".into(),
-        count => format!("{count} changes"),
+impl PlanHtml {
+    /// The fragments, keyed by the ID of the element that holds each.
+    pub(crate) fn to_json(&self) -> Value {
+        json!({
+            "headline": self.headline.0,
+            "reason": self.reason.0,
+            "old-what": self.old_summary.0,
+            "new-what": self.new_summary.0,
+            "changes": self.changes.0,
+            "assumed": self.assumptions.0,
+            "found": self.findings.0,
+        })
     }
 }
 
-fn render_changes(files: &Value) -> String {
-    let [_, new] = items(files) else { return String::new() };
-    let change = |change: &Value| {
-        let (key, was, is) =
-            (escaped_text(&change["key"]), escaped_text(&change["was"]), escaped_text(&change["is"]));
-        let html = match (change["was"].is_null(), change["is"].is_null()) {
-            (false, false) if was == is => format!("{key} <span>changed</span>"),
-            (false, false) => format!("{key}: {is} <span>(was {was})</span>"),
-            (true, false) => format!("{key}: {is} <span>(new)</span>"),
-            (_, true) => format!("{key} <span>removed (was {was})</span>"),
-        };
-        format!("<li>{}</li>", line_button(&change["line"], &html, ""))
-    };
-    items(&new["changes"]).iter().map(change).collect()
-}
-
-/// Renders the key settings of a single file.
-fn render_key_settings(files: &Value) -> String {
-    let [file] = items(files) else { return String::new() };
-    let render_row = |value: &Value| {
-        let source =
-            value["line"].as_u64().map_or_else(|| "default".to_owned(), |line| format!("line {line}"));
-        format!(
-            "<tr><th scope=\"row\"><code>{}</code></th><td><code>{}</code></td><td>{}</td></tr>",
-            escaped_text(&value["key"]),
-            escaped_text(&value["is"]),
-            line_button(&value["line"], &source, "")
-        )
-    };
-    let rows = items(&file["changes"]).iter().map(render_row).collect::<String>();
-    if rows.is_empty() {
-        rows
-    } else {
-        format!(
-            "<table class=\"decisions\"><caption>What makes the cluster</caption><tbody>{rows}</tbody></table>"
-        )
-    }
-}
-
-/// A button that jumps to a line of the new file, or just `html` if the line is unknown.
-fn line_button(line: &Value, html: &str, title: &str) -> String {
-    match line.as_u64() {
-        Some(line) => {
-            format!("<button type=\"button\" class=\"line\" value=\"{line}\"{title}>{html}</button>")
-        }
-        None => html.to_owned(),
-    }
-}
-
-/// Renders the lines of the fix and the steps to take.
-fn render_advice(fix: &Value, order: &Value) -> String {
-    let steps =
-        items(order).iter().map(|step| format!("<li>{}</li>", escaped_text(step))).collect::<String>();
-    let steps = if steps.is_empty() { steps } else { format!("<ol>{steps}</ol>") };
-    if fix.is_null() {
-        return if steps.is_empty() {
-            steps
-        } else {
-            format!("<section class=\"fix\"><h2>What to do, in this order</h2>{steps}</section>")
-        };
-    }
-    let lines = items(&fix["lines"]).iter().map(escaped_text).collect::<Vec<_>>().join("\n");
-    format!(
-        "<section class=\"fix\"><h2>{}</h2><pre tabindex=\"0\"><code>{lines}</code></pre>{steps}{}</section>",
-        escaped_text(&fix["headline"]),
-        copy_button("patch", "Copy the patch", &escaped_text(&fix["patch"])),
-    )
-}
-
-/// A button that copies `value`, which must already be escaped.
-fn copy_button(id: &str, label: &str, value: &str) -> String {
-    format!("<button type=\"button\" class=\"copy\" id=\"copy-{id}\" value=\"{value}\">{label}</button>")
-}
-
-/// Formats seconds as `m:ss` or `h:mm:ss`.
-fn format_clock(seconds: f64) -> String {
-    let seconds = seconds.round() as u64;
-    match seconds / 3600 {
-        0 => format!("{}:{:02}", seconds / 60, seconds % 60),
-        hours => format!("{hours}:{:02}:{:02}", seconds / 60 % 60, seconds % 60),
-    }
-}
-
-/// Renders a timeline of the rollout for each kind of request that fails.
-fn rollout(rollout: &Value) -> String {
-    let Some(total_secs) = rollout["seconds"].as_f64().filter(|seconds| *seconds > 0.0) else {
-        return String::new();
-    };
-    let mut lanes = String::new();
-    for requests in ["queries", "pushes"] {
-        let failing: Vec<_> =
-            items(&rollout["failing"]).iter().filter(|period| period["what"] == requests).collect();
-        if !failing.is_empty() {
-            let html = format!("<p class=\"bad\">{}</p>", describe_failures(requests, &failing));
-            lanes += &(html + &render_bar(total_secs, &failing));
+impl Plan {
+    /// `site_url` ends with a slash; copied texts link to it.
+    pub fn to_html(&self, site_url: &str) -> PlanHtml {
+        // maud lets control characters through, and an input file may contain them.
+        let printable = |markup: Markup| PreEscaped(replace_forbidden_chars(&markup.0));
+        PlanHtml {
+            headline: printable(html! { (self.headline) }),
+            reason: printable(html! { (self.reason) }),
+            old_summary: printable(html! { @if let Some(file) = self.files.first() { (file.what) } }),
+            new_summary: printable(new_file_summary(&self.files)),
+            changes: printable(changes(&self.files)),
+            assumptions: printable(assumptions(&self.assumed)),
+            findings: printable(findings(self, site_url)),
         }
     }
-    if lanes.is_empty() {
-        lanes = format!("<p>Nothing fails during the rollout.</p>{}", render_bar(total_secs, &[]));
+}
+
+fn findings(plan: &Plan, site_url: &str) -> Markup {
+    html! {
+        (advice(plan.fix.as_ref(), &plan.order))
+        @if let Some(rollout) = plan.rollout.as_ref().filter(|rollout| rollout.seconds > 0) {
+            (timeline(rollout))
+        }
+        (table(plan))
+        @if let [file] = plan.files.as_slice() { (key_settings(&file.changes)) }
+        @if !plan.unknown.is_empty() { p class="note" { (plan.unknown.join(" ")) } }
+        @if !plan.is_first { (actions(plan, site_url)) }
     }
-    format!(
-        "<div class=\"rollout\">{lanes}<p class=\"ends\"><span>0:00</span><span>{}</span></p></div>",
-        format_clock(total_secs)
-    )
+}
+
+/// The cluster that the new file deploys if that differs, and otherwise the number of changes.
+fn new_file_summary(files: &[PlanFile]) -> Markup {
+    let [old, new] = files else { return html! {} };
+    html! {
+        @if old.what == new.what {
+            @match new.changes.len() {
+                0 => { "no change" }
+                1 => { "1 change" }
+                count => { (count) " changes" }
+            }
+        } @else { (new.what) }
+    }
+}
+
+fn changes(files: &[PlanFile]) -> Markup {
+    let [_, new] = files else { return html! {} };
+    html! {
+        @for change in &new.changes { li { (line_button(change.line, None, describe_change(change))) } }
+    }
+}
+
+fn describe_change(ValueChange { key, was, is, .. }: &ValueChange) -> Markup {
+    match (was, is) {
+        (Some(was), Some(is)) if was == is => html! { (key) " " span { "changed" } },
+        (Some(was), Some(is)) => html! { (key) ": " (is) " " span { "(was " (was) ")" } },
+        (None, Some(is)) => html! { (key) ": " (is) " " span { "(new)" } },
+        (was, None) => html! { (key) " " span { "removed (was " (was.as_deref().unwrap_or_default()) ")" } },
+    }
+}
+
+fn key_settings(settings: &[ValueChange]) -> Markup {
+    html! {
+        @if !settings.is_empty() {
+            table class="decisions" {
+                caption { "What makes the cluster" }
+                tbody {
+                    @for setting in settings {
+                        tr {
+                            th scope="row" { code { (setting.key) } }
+                            td { code { (setting.is.as_deref().unwrap_or_default()) } }
+                            td { @if let Some(line) = setting.line { (line_number(line, None)) } @else { "default" } }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// A button that jumps to a line of the new file, or just its label if the line is unknown.
+fn line_button(line: Option<usize>, title: Option<&str>, label: Markup) -> Markup {
+    match line {
+        Some(line) => html! { button type="button" class="line" value=(line) title=[title] { (label) } },
+        None => label,
+    }
+}
+
+fn line_number(line: usize, title: Option<&str>) -> Markup {
+    line_button(Some(line), title, html! { "line " (line) })
+}
+
+/// The lines of the fix and the steps to take.
+fn advice(fix: Option<&Remedy>, steps: &[String]) -> Markup {
+    let list = html! { @if !steps.is_empty() { ol { @for step in steps { li { (step) } } } } };
+    html! {
+        @if let Some(fix) = fix {
+            section class="fix" {
+                h2 { (fix.headline) }
+                pre tabindex="0" { code { (fix.lines.join("\n")) } }
+                (list)
+                (copy_button("copy-patch", "Copy the patch", &fix.patch))
+            }
+        } @else if !steps.is_empty() {
+            section class="fix" { h2 { "What to do, in this order" } (list) }
+        }
+    }
+}
+
+fn copy_button(id: &str, label: &str, text: &str) -> Markup {
+    html! { button type="button" class="copy" id=(id) value=(text) { (label) } }
+}
+
+/// One bar for each kind of request that fails.
+fn timeline(rollout: &RolloutSummary) -> Markup {
+    let end = Instant::START + Duration::from_secs(rollout.seconds);
+    html! {
+        div class="rollout" {
+            @for requests in ["queries", "pushes"] {
+                @let failing = rollout.failing.iter().filter(|period| period.what == requests).collect::<Vec<_>>();
+                @if !failing.is_empty() {
+                    p class="bad" { (describe_failures(requests, &failing)) }
+                    (bar(rollout.seconds, &failing))
+                }
+            }
+            @if rollout.failing.is_empty() {
+                p { "Nothing fails during the rollout." }
+                (bar(rollout.seconds, &[]))
+            }
+            p class="ends" { span { "0:00" } span { (end.format_stopwatch(0)) } }
+        }
+    }
 }
 
 /// The bar is as wide as the page, so positions are in percent.
-fn render_bar(total_secs: f64, failing: &[&Value]) -> String {
-    let mut bar =
-        "<svg width=\"100%\" height=\"12\" aria-hidden=\"true\"><rect width=\"100%\" height=\"12\" rx=\"3\" fill=\"var(--line)\"/>"
-            .to_owned();
-    for period in failing {
-        let percent = |name: &str| {
-            period[name].as_f64().unwrap_or_default().clamp(0.0, total_secs) / total_secs * 100.0
-        };
-        // Even one second of an hour must be visible.
-        let width = (percent("to") - percent("from")).max(0.6);
-        let from = percent("from").min(100.0 - width);
-        let _ = write!(
-            bar,
-            "<rect x=\"{from:.2}%\" width=\"{width:.2}%\" height=\"12\" rx=\"3\" fill=\"var(--bad)\"/>"
-        );
+fn bar(total_secs: u64, failing: &[&PlanFailurePeriod]) -> Markup {
+    // Even one second of an hour must be visible.
+    const MIN_WIDTH: f64 = 0.6;
+
+    let percent = |seconds: u64| seconds.min(total_secs) as f64 / total_secs as f64 * 100.0;
+    html! {
+        svg width="100%" height="12" aria-hidden="true" {
+            rect width="100%" height="12" rx="3" fill="var(--line)" {}
+            @for period in failing {
+                @let width = (percent(period.to) - percent(period.from)).max(MIN_WIDTH);
+                @let from = percent(period.from).min(100.0 - width);
+                rect x=(format!("{from:.2}%")) width=(format!("{width:.2}%")) height="12" rx="3" fill="var(--bad)" {}
+            }
+        }
     }
-    bar + "</svg>"
 }
 
-/// Describes how often and for how long one kind of request fails. The table gives the share that fails.
-fn describe_failures(requests: &str, failing: &[&Value]) -> String {
-    let number = |period: &Value, name: &str| period[name].as_f64().unwrap_or_default();
-    let seconds =
-        failing.iter().map(|period| number(period, "to") - number(period, "from")).sum::<f64>().round();
+/// How often and for how long one kind of request fails. The table gives the share that fails.
+fn describe_failures(requests: &str, failing: &[&PlanFailurePeriod]) -> String {
+    let seconds: u64 = failing.iter().map(|period| period.to.saturating_sub(period.from)).sum();
     let subject = capitalize(requests);
     match failing.len() {
         1 => format!("{subject} fail for {seconds}\u{a0}s."),
@@ -190,169 +203,200 @@ fn describe_failures(requests: &str, failing: &[&Value]) -> String {
     }
 }
 
-fn render_table(plan: &Value) -> String {
-    let is_empty = |row: &Value| row["now"].is_null() && row["after"].is_null();
+fn table(plan: &Plan) -> Markup {
+    let is_pending = |row: &PlanRow| row.now.is_none() && row.after.is_none();
     // A preliminary plan keeps the rows that the simulation will fill.
-    let is_preliminary = plan["is_first"] == true;
-    let rows: Vec<_> = items(&plan["rows"]).iter().filter(|row| is_preliminary || !is_empty(row)).collect();
+    let rows: Vec<_> = plan.rows.iter().filter(|row| plan.is_first || !is_pending(row)).collect();
     if rows.is_empty() {
-        return String::new();
+        return html! {};
     }
     // A single file only has one column of values.
-    let columns =
-        ["now", "after"].map(|name| (name, rows.iter().any(|row| !escaped_text(&row[name]).is_empty())));
-    let columns: Vec<_> = columns.into_iter().filter(|(_, is_used)| *is_used).map(|(name, _)| name).collect();
-    let is_single = items(&plan["files"]).len() == 1;
-    let header_cell =
-        |name: &&str| format!("<th scope=\"col\">{}</th>", if is_single { "now" } else { name });
-    let header = columns.iter().map(header_cell).collect::<String>();
-    let row = |row: &&Value| {
-        let placeholder = if is_preliminary && is_empty(row) { "…" } else { "–" };
-        let cell = |name: &&str| {
-            let class = match *name {
-                "now" => "",
-                _ if row["is_worse"] == true => " class=\"bad\"",
-                _ if row["now"] == row["after"] => " class=\"same\"",
-                _ => "",
-            };
-            let value = Some(escaped_text(&row[*name])).filter(|value| !value.is_empty());
-            format!("<td{class}>{}</td>", value.unwrap_or_else(|| placeholder.into()))
-        };
-        format!(
-            "<tr><th scope=\"row\">{}</th>{}<td>{}</td></tr>",
-            escaped_text(&row["what"]),
-            columns.iter().map(cell).collect::<String>(),
-            render_source(row)
-        )
-    };
-    format!(
-        "<table><thead><tr><td></td>{header}<td></td></tr></thead><tbody>{}</tbody></table>",
-        rows.iter().map(row).collect::<String>()
-    )
-}
-
-/// Renders where a row comes from: the line that decides it, and the run that demonstrates it.
-fn render_source(row: &Value) -> String {
-    let because = escaped_text(&row["because"]);
-    let line = match row["line"].as_u64() {
-        Some(line) => line_button(&row["line"], &format!("line {line}"), &format!(" title=\"{because}\"")),
-        // The key of a setting is too long for a column.
-        None if because.ends_with("default") => format!("<span title=\"{because}\">default</span>"),
-        None => because,
-    };
-    let watch_link = row["watch"].as_str().map(|query| {
-        format!(
-            "<a href=\"../#/simulate?{}\" aria-label=\"watch: {}\">watch</a>",
-            escape_xml(query),
-            escaped_text(&row["what"])
-        )
-    });
-    let parts = [Some(line).filter(|line| !line.is_empty()), watch_link];
-    parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
-}
-
-/// Renders the assumptions that can be edited in place, followed by the others.
-fn assumptions(assumptions: &Value) -> String {
-    let (editable, others): (Vec<_>, Vec<_>) =
-        items(assumptions).iter().partition(|assumption| assumption["key"].is_string());
-    let render_input = |assumption: &&Value| {
-        let (value, label) = (escaped_text(&assumption["value"]), escaped_text(&assumption["label"]));
-        let field = format!(
-            "<input name=\"{0}\" id=\"assume-{0}\" value=\"{value}\" size=\"{1}\" placeholder=\"?\" autocomplete=\"off\">",
-            escaped_text(&assumption["key"]),
-            value.chars().count().max(1),
-        );
-        // A number goes before its label (30 seconds), and anything else after it (release 18.11.0).
-        let is_number = value.chars().all(|c| c.is_ascii_digit());
-        let html = if is_number { format!("{field} {label}") } else { format!("{label} {field}") };
-        format!("<label>{html}</label>")
-    };
-    let inputs = editable.iter().map(render_input).collect::<Vec<_>>().join(", ");
-    let others = others.iter().map(|assumption| escaped_text(&assumption["label"]));
-    let inputs = Some(inputs).filter(|inputs| !inputs.is_empty()).map(|inputs| format!("{inputs}."));
-    let html = inputs.into_iter().chain(others).collect::<Vec<_>>().join(" ");
-    if html.is_empty() { html } else { format!("Assumed: {html}") }
-}
-
-fn unknowns(unknowns: &Value) -> String {
-    let html = items(unknowns).iter().map(escaped_text).collect::<Vec<_>>().join(" ");
-    if html.is_empty() { html } else { format!("<p class=\"note\">{html}</p>") }
-}
-
-/// Renders the buttons for a complete plan: watch the rollout, copy as Markdown, copy a link.
-fn render_actions(plan: &Value, site: &str) -> String {
-    if plan["is_first"] == true {
-        return String::new();
+    let has_now = rows.iter().any(|row| row.now.is_some());
+    let has_after = rows.iter().any(|row| row.after.is_some());
+    html! {
+        table {
+            thead {
+                tr {
+                    td {}
+                    @if has_now { th scope="col" { "now" } }
+                    @if has_after { th scope="col" { @if plan.files.len() == 1 { "now" } @else { "after" } } }
+                    td {}
+                }
+            }
+            tbody {
+                @for row in rows {
+                    @let placeholder = if is_pending(row) { "…" } else { "–" };
+                    tr {
+                        th scope="row" { (row.what) }
+                        @if has_now { td { (row.now.as_deref().unwrap_or(placeholder)) } }
+                        @if has_after { td class=[after_class(row)] { (row.after.as_deref().unwrap_or(placeholder)) } }
+                        td { (source(row)) }
+                    }
+                }
+            }
+        }
     }
-    let watch_link = plan["rollout"]["watch"].as_str().map(|query| {
-        format!(
-            "<a class=\"button primary\" href=\"../#/simulate?{}\">Watch the rollout</a>",
-            escape_xml(query)
-        )
-    });
-    let markdown = plan["markdown"].as_str().filter(|markdown| !markdown.is_empty());
-    let markdown =
-        markdown.map(|markdown| copy_button("markdown", "Copy as Markdown", &escape_xml(markdown)));
-    let link = plan["link"].as_str();
-    let link = link.map(|link| {
-        copy_button("link", "Copy a link", &escape_xml(&format!("{site}whatif/plan.html#{link}")))
-    });
-    let html = [watch_link, markdown, link].into_iter().flatten().collect::<String>();
-    if html.is_empty() { html } else { format!("<p class=\"row actions\">{html}</p>") }
+}
+
+fn after_class(row: &PlanRow) -> Option<&'static str> {
+    if row.is_worse {
+        Some("bad")
+    } else if row.now == row.after {
+        Some("same")
+    } else {
+        None
+    }
+}
+
+/// Where a row comes from: the line that decides it, and the run that demonstrates it.
+fn source(row: &PlanRow) -> Markup {
+    let cause = match row.line {
+        Some(line) => line_number(line, Some(&row.because)),
+        // The key of a setting is too long for a column.
+        None if row.is_default => html! { span title=(row.because) { "default" } },
+        None => html! { (row.because) },
+    };
+    html! {
+        (cause)
+        @if let Some(query) = &row.watch {
+            @if !cause.0.is_empty() { " · " }
+            a href={ "../#/simulate?" (query) } aria-label={ "watch: " (row.what) } { "watch" }
+        }
+    }
+}
+
+/// The assumptions that can be edited in place, followed by the others.
+fn assumptions(assumed: &[Assumption]) -> Markup {
+    let fields: Vec<_> = assumed.iter().filter_map(assumption_field).collect();
+    html! {
+        @if !assumed.is_empty() { "Assumed:" }
+        @for (index, field) in fields.iter().enumerate() {
+            " " (field) @if index + 1 < fields.len() { "," } @else { "." }
+        }
+        @for assumption in assumed.iter().filter(|assumption| assumption.key.is_none()) {
+            " " (assumption.label)
+        }
+    }
+}
+
+fn assumption_field(assumption: &Assumption) -> Option<Markup> {
+    let key = assumption.key?;
+    let value = assumption.value.as_deref().unwrap_or_default();
+    let input = html! {
+        input name=(key) id={ "assume-" (key) } value=(value) size=(value.chars().count().max(1))
+            placeholder="?" autocomplete="off";
+    };
+    // A number goes before its label (30 seconds), and anything else after it (release 18.11.0).
+    let is_number = value.chars().all(|c| c.is_ascii_digit());
+    Some(html! {
+        label { @if is_number { (input) " " (assumption.label) } @else { (assumption.label) " " (input) } }
+    })
+}
+
+fn actions(plan: &Plan, site_url: &str) -> Markup {
+    html! {
+        p class="row actions" {
+            @if let Some(query) = plan.rollout.as_ref().and_then(|rollout| rollout.watch.as_ref()) {
+                a class="button primary" href={ "../#/simulate?" (query) } { "Watch the rollout" }
+            }
+            (copy_button("copy-markdown", "Copy as Markdown", &plan.to_markdown(site_url)))
+            @if let Some(link) = &plan.link {
+                (copy_button("copy-link", "Copy a link", &format!("{site_url}whatif/plan.html#{link}")))
+            }
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::plan::PlanVerdict;
 
     const SITE: &str = "https://x.example/";
 
-    fn sample_plan() -> Value {
-        json!({
-            "headline": "Don't merge yet: this upgrade stops all queries for 76 seconds.",
-            "reason": "One ingester of each zone restarts at the same time.",
-            "files": [
-                { "name": "values.yaml", "what": "Distributed · 6 ingesters", "changes": [] },
-                { "name": "new.yaml", "what": "Distributed · 6 ingesters",
-                  "changes": [{ "key": "loki.image.tag", "was": "3.7.2", "is": "3.7.6", "line": 4 }] },
-            ],
-            "fix": { "headline": "With this line nothing fails.", "lines": ["a: <b>"], "patch": "-a\n+\"b\"" },
-            "rollout": { "seconds": 128.0, "watch": "scenario=rolling-restart", "failing": [
-                { "what": "queries", "from": 12, "to": 50, "share": 1.0 },
-                { "what": "queries", "from": 70, "to": 108, "share": 1.0 },
-                { "what": "pushes", "from": 12, "to": 50, "share": 0.5 },
-            ] },
-            "rows": [
-                { "key": "failing", "what": "Failing during the rollout", "now": null, "after": "76 s", "is_worse": true,
-                  "line": 7, "because": "enabled: false", "watch": "s=abc" },
-                { "key": "noticed", "what": "A dead ingester is noticed after", "now": "60 s", "after": "60 s",
-                  "is_worse": false, "line": null, "because": "heartbeat_timeout: 1m0s, by default", "watch": null },
-            ],
-            "assumed": [
-                { "key": "wal_replay", "label": "seconds to replay the WAL", "value": "30" },
-                { "key": null, "label": "The cluster is healthy now.", "value": null },
-            ],
-            "unknown": ["Limits of machines are not in the values."],
-            "markdown": "**Don't merge yet**", "link": "eJx",
-        })
+    fn sample_rows() -> Vec<PlanRow> {
+        let failing = PlanRow {
+            key: "failing",
+            what: "Failing during the rollout",
+            now: None,
+            after: Some("76 s".into()),
+            is_worse: true,
+            line: Some(7),
+            because: "enabled: false".into(),
+            is_default: false,
+            watch: Some("s=abc".into()),
+        };
+        let noticed = PlanRow {
+            key: "noticed",
+            what: "A dead ingester is noticed after",
+            now: Some("60 s".into()),
+            after: Some("60 s".into()),
+            is_worse: false,
+            line: None,
+            because: "heartbeat_timeout: 1m0s, by default".into(),
+            is_default: true,
+            watch: None,
+        };
+        vec![failing, noticed]
     }
 
-    fn fragment(plan: &Value, name: &str) -> String {
-        render_fragments(plan, SITE)[name].as_str().unwrap().to_owned()
+    fn sample_plan() -> Plan {
+        let file = |changes| PlanFile { name: "values.yaml".into(), what: "6 ingesters".into(), changes };
+        let change = ValueChange {
+            key: "loki.image.tag".into(),
+            was: Some("3.7.2".into()),
+            is: Some("3.7.6".into()),
+            line: Some(4),
+        };
+        let period = |what, from, to| PlanFailurePeriod { what, from, to, share: 1.0 };
+        Plan {
+            verdict: PlanVerdict::Worse,
+            is_first: false,
+            headline: "Don’t merge yet: this upgrade stops all queries for 76 seconds.".into(),
+            reason: "One ingester of each zone restarts at the same time.".into(),
+            files: vec![file(Vec::new()), file(vec![change])],
+            fix: Some(Remedy {
+                headline: "With this line nothing fails.".into(),
+                lines: vec!["a: <b>\u{7}".into()],
+                patch: "-a\n+\"b\"".into(),
+                order: Vec::new(),
+            }),
+            order: Vec::new(),
+            rollout: Some(RolloutSummary {
+                seconds: 128,
+                failing: vec![
+                    period("queries", 12, 50),
+                    period("queries", 70, 108),
+                    period("pushes", 12, 50),
+                ],
+                watch: Some("scenario=rolling-restart".into()),
+            }),
+            rows: sample_rows(),
+            assumed: vec![
+                Assumption {
+                    key: Some("wal_replay"),
+                    label: "seconds to replay the WAL".into(),
+                    value: Some("30".into()),
+                },
+                Assumption { key: None, label: "The cluster is healthy now.".into(), value: None },
+            ],
+            unknown: vec!["Limits of machines are not in the values.".into()],
+            link: Some("eJx".into()),
+        }
+    }
+
+    fn findings_of(plan: &Plan) -> String {
+        plan.to_html(SITE).findings.0
     }
 
     #[test]
     fn every_part_of_a_plan_is_rendered() {
-        let plan = sample_plan();
-        assert_eq!(fragment(&plan, "new-what"), "1 change");
+        let html = sample_plan().to_html(SITE);
+        assert_eq!(html.new_summary.0, "1 change");
+        assert!(html.changes.0.contains("value=\"4\">loki.image.tag: 3.7.6 <span>(was 3.7.2)</span>"));
         assert!(
-            fragment(&plan, "changes").contains("value=\"4\">loki.image.tag: 3.7.6 <span>(was 3.7.2)</span>")
+            html.assumptions.0.ends_with("seconds to replay the WAL</label>. The cluster is healthy now.")
         );
-        assert!(
-            fragment(&plan, "assumed")
-                .ends_with("seconds to replay the WAL</label>. The cluster is healthy now.")
-        );
-        let html = fragment(&plan, "found");
         for text in [
             "Queries fail 2 times, 76\u{a0}s in all.",
             "Pushes fail for 38\u{a0}s.",
@@ -362,51 +406,47 @@ mod tests {
             "<span>2:08</span>",
             "value=\"https://x.example/whatif/plan.html#eJx\"",
         ] {
-            assert!(html.contains(text), "{text}: {html}");
+            assert!(html.findings.0.contains(text), "{text}: {html:?}");
         }
     }
 
     #[test]
     fn text_from_files_is_escaped() {
-        let html = fragment(&sample_plan(), "found");
-        assert!(html.contains("a: &lt;b&gt;") && html.contains("value=\"-a\n+&quot;b&quot;\""), "{html}");
+        let html = findings_of(&sample_plan());
+        assert!(html.contains("<code>a: &lt;b&gt;\u{fffd}</code>"), "{html}");
+        assert!(html.contains("value=\"-a\n+&quot;b&quot;\""), "{html}");
     }
 
     #[test]
     fn missing_parts_render_nothing() {
-        let mut plan = sample_plan();
-        for name in ["fix", "rollout", "markdown", "link", "unknown", "assumed"] {
-            plan[name] = Value::Null;
+        let (unknown, assumed) = (Vec::new(), Vec::new());
+        let mut plan = Plan { is_first: true, fix: None, rollout: None, unknown, assumed, ..sample_plan() };
+        plan.files.remove(0);
+        for row in &mut plan.rows {
+            row.now = None;
         }
-        plan["files"].as_array_mut().unwrap().remove(0);
-        for row in plan["rows"].as_array_mut().unwrap() {
-            row["now"] = Value::Null;
-        }
-        let html = fragment(&plan, "found");
+        let html = findings_of(&plan);
         assert!(html.starts_with("<table><thead>") && html.ends_with("</table>"), "{html}");
         assert!(html.contains("<code>loki.image.tag</code></th><td><code>3.7.6</code>"), "{html}");
-        assert_eq!((fragment(&plan, "changes"), fragment(&plan, "new-what")), (String::new(), String::new()));
         assert!(!html.contains("\"col\">after"), "a single file has no change: {html}");
-        assert_eq!(fragment(&plan, "assumed"), "");
-        assert_eq!(fragment(&json!({ "headline": "x" }), "found"), "");
+        let PlanHtml { changes, new_summary, assumptions, .. } = plan.to_html(SITE);
+        assert_eq!([changes.0, new_summary.0, assumptions.0], ["", "", ""]);
+        assert_eq!(findings_of(&Plan { files: Vec::new(), rows: Vec::new(), ..plan }), "");
     }
 
     #[test]
     fn a_row_that_awaits_the_simulation_gets_a_placeholder() {
         let mut plan = sample_plan();
-        plan["rows"][0]["after"] = Value::Null;
-        assert!(!fragment(&plan, "found").contains("Failing during"));
-        plan["is_first"] = true.into();
-        assert!(fragment(&plan, "found").contains("Failing during the rollout</th><td>…</td>"));
-        assert!(
-            !fragment(&plan, "found").contains("Copy as Markdown"),
-            "a first answer is not for a pull request"
-        );
+        plan.rows[0].after = None;
+        assert!(!findings_of(&plan).contains("<th scope=\"row\">Failing during"));
+        plan.is_first = true;
+        assert!(findings_of(&plan).contains("Failing during the rollout</th><td>…</td>"));
+        assert!(!findings_of(&plan).contains("Copy as Markdown"), "a first answer is not for a pull request");
     }
 
     #[test]
     fn a_rollout_without_failures_says_so() {
-        let rollout = rollout(&json!({ "seconds": 3700, "failing": [] }));
-        assert!(rollout.contains("Nothing fails") && rollout.contains(">1:01:40<"), "{rollout}");
+        let html = timeline(&RolloutSummary { seconds: 3700, failing: Vec::new(), watch: None }).0;
+        assert!(html.contains("Nothing fails") && html.contains(">1:01:40<"), "{html}");
     }
 }

@@ -1,14 +1,13 @@
 //! The gallery page: all built-in scenarios, listed by the question that each one answers, with an image of
 //! its decisive moment.
 
-use std::fmt::Write as _;
-
+use maud::{Markup, html};
 use ringside::sim::experiment::catalog;
 use ringside::simulator::narration::ending;
 
-use super::html::{anchor_id, escape_xml, render_plain};
+use super::html::{anchor_id, render_plain};
 use super::page_layout::{PageHead, PageLayout};
-use super::source::{ContentPart, LessonSource};
+use super::source::{LessonSource, texts};
 use crate::pictures::{self, ScenarioMoment};
 
 /// The file's name in `learn/`.
@@ -20,7 +19,7 @@ pub(super) struct Gallery {
     title: String,
     heading: String,
     description: String,
-    lead: String,
+    lead: Markup,
     groups: Vec<QuestionGroup>,
 }
 
@@ -46,15 +45,8 @@ impl Gallery {
     /// contains these words.
     pub(super) fn from_source(source: &LessonSource) -> Result<Self, String> {
         let metadata = |key| source.required_field(key).map(str::to_owned);
-        let lead = source.lead.iter().filter_map(|part| match part {
-            ContentPart::Text(text) => Some(render_plain(text)),
-            ContentPart::Block { .. } => None,
-        });
         let groups = source.steps.iter().map(|step| {
-            let lines = step.parts.iter().flat_map(|part| match part {
-                ContentPart::Text(text) => text.lines(),
-                ContentPart::Block { .. } => "".lines(),
-            });
+            let lines = texts(&step.parts).flat_map(str::lines);
             let questions = lines.filter(|line| !line.trim().is_empty()).map(ScenarioQuestion::parse);
             Ok(QuestionGroup {
                 heading: step.heading.clone(),
@@ -65,7 +57,7 @@ impl Gallery {
             title: metadata("title")?,
             heading: metadata("heading")?,
             description: metadata("description")?,
-            lead: lead.collect(),
+            lead: html! { @for text in texts(&source.lead) { (render_plain(text)) } },
             groups: groups.collect::<Result<_, String>>()?,
         })
     }
@@ -76,22 +68,23 @@ impl Gallery {
     }
 
     pub(super) fn render_page(&self, layout: &PageLayout) -> String {
-        let mut main = format!(
-            "<main class=\"gallery\" id=\"main\" tabindex=\"-1\"><h1>{}</h1>{}<nav aria-label=\"On this page\"><ul>",
-            escape_xml(&self.heading),
-            self.lead
-        );
-        for QuestionGroup { heading, .. } in &self.groups {
-            let _ = write!(main, "<li><a href=\"#{}\">{}</a></li>", anchor_id(heading), escape_xml(heading));
-        }
-        main.push_str("</ul></nav>");
-        for QuestionGroup { heading, questions } in &self.groups {
-            let _ =
-                write!(main, "<section id=\"{}\"><h2>{}</h2><ul>", anchor_id(heading), escape_xml(heading));
-            questions.iter().for_each(|question| main += &question.to_html());
-            main.push_str("</ul></section>");
-        }
-        main.push_str("</main>");
+        let main = html! {
+            main class="gallery" id="main" tabindex="-1" {
+                h1 { (self.heading) }
+                (self.lead)
+                nav aria-label="On this page" {
+                    ul {
+                        @for group in &self.groups { li { a href={ "#" (anchor_id(&group.heading)) } { (group.heading) } } }
+                    }
+                }
+                @for group in &self.groups {
+                    section id=(anchor_id(&group.heading)) {
+                        h2 { (group.heading) }
+                        ul { @for question in &group.questions { (question.to_html()) } }
+                    }
+                }
+            }
+        };
         let head =
             PageHead { file: GALLERY_FILE, title: &self.title, description: &self.description, scripts: &[] };
         layout.render_page(&head, &main)
@@ -111,14 +104,16 @@ impl ScenarioQuestion {
         Ok(Self { moment, text: scenario.title, answer: ending.shown, description: scenario.about })
     }
 
-    fn to_html(&self) -> String {
-        format!(
-            "<li><a href=\"../#/simulate?scenario={}\">{}<strong>{}</strong> <span>{}</span></a></li>",
-            self.moment.scenario,
-            pictures::thumbnail_html(&format!("../{}", pictures::card_path(&self.moment.scenario))),
-            escape_xml(&self.text),
-            escape_xml(self.answer)
-        )
+    fn to_html(&self) -> Markup {
+        let scenario = &self.moment.scenario;
+        html! {
+            li {
+                a href={ "../#/simulate?scenario=" (scenario) } {
+                    (pictures::thumbnail_html(&format!("../{}", pictures::card_path(scenario))))
+                    strong { (self.text) } " " span { (self.answer) }
+                }
+            }
+        }
     }
 }
 
@@ -156,7 +151,7 @@ mod tests {
     #[test]
     fn a_card_links_to_its_scenario_in_the_simulator() {
         let question = ScenarioQuestion::parse("- second-ghost at 4m").unwrap();
-        let html = ScenarioQuestion { text: "What is \"<ring>\"?".into(), ..question }.to_html();
+        let html = ScenarioQuestion { text: "What is \"<ring>\"?".into(), ..question }.to_html().0;
         assert!(html.contains("href=\"../#/simulate?scenario=second-ghost\""), "{html}");
         assert!(html.contains("&lt;ring&gt;") && html.contains("loading=\"lazy\""), "{html}");
     }

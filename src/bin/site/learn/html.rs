@@ -2,24 +2,24 @@
 
 use std::collections::BTreeMap;
 
-use pulldown_cmark::{CowStr, Event, Options, Parser, Tag, TagEnd, html};
-pub(super) use ringside::draw::svg::escape_xml;
+use maud::{Markup, PreEscaped, html};
+use pulldown_cmark::{CowStr, Event, Options, Parser, Tag, TagEnd};
 
-/// The definition of each term, as HTML.
-pub(super) type Glossary = BTreeMap<String, String>;
+/// The definition of each term.
+pub(super) type Glossary = BTreeMap<String, Markup>;
 
 /// The terms that a page has explained so far.
 #[derive(Debug, Default)]
 pub(super) struct ExplainedTerms(Vec<String>);
 
 /// Renders Markdown without glossary buttons.
-pub(super) fn render_plain(markdown: &str) -> String {
+pub(super) fn render_plain(markdown: &str) -> Markup {
     render(markdown, &Glossary::new(), &mut ExplainedTerms::default())
 }
 
 /// Renders Markdown. The first time that a page uses a term, the term becomes a button that opens its
 /// definition.
-pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut ExplainedTerms) -> String {
+pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut ExplainedTerms) -> Markup {
     // Terms inside links, code blocks and headings are left alone.
     let mut skip_depth = 0_u32;
     let events = Parser::new_ext(markdown, Options::ENABLE_TABLES).flat_map(|event| {
@@ -32,9 +32,9 @@ pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut Explai
         vec![event]
     });
     let mut out = String::new();
-    html::push_html(&mut out, events);
+    pulldown_cmark::html::push_html(&mut out, events);
     // Wide code must also be scrollable by keyboard.
-    out.replace("<pre>", "<pre tabindex=\"0\">")
+    PreEscaped(out.replace("<pre>", "<pre tabindex=\"0\">"))
 }
 
 impl ExplainedTerms {
@@ -46,29 +46,24 @@ impl ExplainedTerms {
         // A line may break next to a button, so a plural's "s" goes inside the button.
         let rest = text[offset + term.len()..].trim_start_matches('s');
         let end = text.len() - rest.len();
-        let button = format!(
-            "<button type=\"button\" class=\"word\" popovertarget=\"word-{0}\">{1}</button>",
-            anchor_id(term),
-            escape_xml(&text[offset..end])
-        );
+        let button = html! {
+            button type="button" class="word" popovertarget={ "word-" (anchor_id(term)) } { (&text[offset..end]) }
+        };
         let mut events = vec![
             Event::Text(CowStr::from(text[..offset].to_owned())),
-            Event::InlineHtml(CowStr::from(button)),
+            Event::InlineHtml(CowStr::from(button.into_string())),
         ];
         events.extend(self.link_terms(rest, glossary));
         events
     }
 
     /// The popovers with the definitions of the terms that the page uses.
-    pub(super) fn render_popovers(&self, glossary: &Glossary) -> String {
-        let popover = |term: &String| {
-            format!(
-                "<div popover id=\"word-{}\" class=\"meaning\"><strong>{term}</strong> {}</div>",
-                anchor_id(term),
-                glossary[term]
-            )
-        };
-        self.0.iter().map(popover).collect()
+    pub(super) fn render_popovers(&self, glossary: &Glossary) -> Markup {
+        html! {
+            @for term in &self.0 {
+                div popover id={ "word-" (anchor_id(term)) } class="meaning" { strong { (term) } " " (glossary[term]) }
+            }
+        }
     }
 }
 
@@ -103,12 +98,12 @@ mod tests {
 
     #[test]
     fn a_term_is_explained_once_and_never_in_code_links_or_headings() {
-        let glossary = Glossary::from([("ring".to_owned(), "Who owns <b>what</b>.".to_owned())]);
+        let glossary = Glossary::from([("ring".to_owned(), render_plain("Who owns **what**."))]);
         let mut explained = ExplainedTerms::default();
-        let html = render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained);
+        let html = render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained).0;
         assert_eq!(html.matches("popovertarget").count(), 1, "{html}");
         assert!(html.contains("strings, <button") && html.contains(">rings</button> and ring"), "{html}");
-        assert!(explained.render_popovers(&glossary).contains("id=\"word-ring\""));
+        assert!(explained.render_popovers(&glossary).0.contains("id=\"word-ring\""));
         assert_eq!(anchor_id("too many unhealthy…  rings!"), "too-many-unhealthy-rings");
         let reworded = "The states {#who-is-asked}";
         assert_eq!((heading_text(reworded), &*anchor_id(reworded)), ("The states", "who-is-asked"));

@@ -1,17 +1,17 @@
 //! Builds one lesson: a text in steps, and the figure that follows along.
 
-use std::fmt::Write as _;
-
+use maud::{Markup, PreEscaped, html};
 use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::scene::Scene as Shapes;
 use ringside::draw::svg::{self, SvgColours};
-use serde_json::Value;
+use ringside::figure::Figure;
+use serde_json::json;
 
-use super::html::{ExplainedTerms, Glossary, anchor_id, escape_xml, heading_text, render};
-use super::lesson_scene::{LessonScene, Prediction};
+use super::html::{ExplainedTerms, Glossary, anchor_id, heading_text, render};
+use super::lesson_scene::{FigureAttributes, LessonScene, Prediction};
 use super::page_layout::{PageHead, PageLayout};
-use super::source::{ContentPart, LessonSource};
+use super::source::{ContentPart, LessonSource, LessonStep, texts};
 use super::{lesson_scene, losses};
 use crate::pictures::{self, CARD_SIZE};
 
@@ -34,18 +34,15 @@ pub(super) struct Lesson {
     pub(super) is_urgent: bool,
     loki_versions: String,
     takeaway: String,
-    lead: String,
+    lead: Markup,
     pub(super) step_headings: Vec<String>,
-    content: String,
+    content: Markup,
     /// The initial state of the figure.
-    initial_state: Value,
+    initial_state: FigureAttributes,
     /// The file name and SVG of each still image, for print and for readers without JavaScript.
     pub(super) stills: Vec<(String, String)>,
-    /// The step whose figure represents the lesson in the list; the last one unless the front matter has
-    /// `picture`.
-    cover_step: Option<usize>,
-    /// That step's figure as SVG, in the light and the dark theme.
-    pub(super) cover: Option<[String; 2]>,
+    /// The figure that represents the lesson in the list, as SVG in the light and the dark theme.
+    pub(super) cover: [String; 2],
 }
 
 impl Lesson {
@@ -54,12 +51,23 @@ impl Lesson {
     pub(super) fn build(file: &str, source: &LessonSource, glossary: &Glossary) -> Result<Self, String> {
         let name = file.split_once('-').ok_or("its file begins with its number: `1-name.md`")?.1;
         let metadata = |key| source.required_field(key).map(str::to_owned);
-        let mut explained = ExplainedTerms::default();
-        let lead = source.lead.iter().filter_map(|part| match part {
-            ContentPart::Text(text) => Some(render(text, glossary, &mut explained)),
-            ContentPart::Block { .. } => None,
-        });
-        let mut lesson = Self {
+        let cover_step = source.front_matter.get("picture").map(|step| step.parse()).transpose();
+        let cover_step = cover_step.map_err(|_| "`picture` is the number of a step, such as 2")?;
+        if !(4..=7).contains(&source.steps.len()) {
+            return Err(format!("a lesson needs 4 to 7 steps, not {}", source.steps.len()));
+        }
+        let mut renderer = LessonRenderer::new(name, glossary, cover_step);
+        let lead = html! { @for text in texts(&source.lead) { (renderer.render_text(text)) } };
+        let content = html! {
+            @for (index, step) in source.steps.iter().enumerate() {
+                (renderer.render_step(index + 1, step).map_err(|why| format!("step \"{}\": {why}", step.heading))?)
+            }
+            (renderer.explained.render_popovers(glossary))
+        };
+        if renderer.prediction_count == 0 {
+            return Err("the lesson has no prediction".into());
+        }
+        Ok(Self {
             name: name.to_owned(),
             title: metadata("title")?,
             heading: metadata("heading")?,
@@ -68,154 +76,40 @@ impl Lesson {
             is_urgent: source.front_matter.contains_key("urgent"),
             loki_versions: metadata("loki")?,
             takeaway: metadata("take home")?,
-            lead: lead.collect(),
-            step_headings: Vec::new(),
-            content: String::new(),
-            initial_state: Value::Null,
-            stills: Vec::new(),
-            cover_step: source
-                .front_matter
-                .get("picture")
-                .map(|step| step.parse())
-                .transpose()
-                .map_err(|_| "`picture` is the number of a step, such as 2".to_owned())?,
-            cover: None,
-        };
-        if !(4..=7).contains(&source.steps.len()) {
-            return Err(format!("a lesson needs 4 to 7 steps, not {}", source.steps.len()));
-        }
-        // A step without a figure continues with the previous one.
-        let mut figure: Vec<String> = Vec::new();
-        let mut predictions = 0;
-        for step in &source.steps {
-            let own_figure = step.parts.iter().find_map(|part| match part {
-                ContentPart::Block { kind: "figure", lines } => Some(lines),
-                _ => None,
-            });
-            if let Some(own_figure) = own_figure {
-                figure.clone_from(own_figure);
-            }
-            let mut add_step = || {
-                let mut scene = LessonScene::from_lines(&figure)?;
-                let mut body = String::new();
-                let mut word_count = 0;
-                for part in &step.parts {
-                    match part {
-                        ContentPart::Text(text) => {
-                            let text = scene.fill_placeholders(text)?;
-                            word_count += count_words(&text);
-                            body += &render(&text, glossary, &mut explained);
-                        }
-                        ContentPart::Block { kind: "predict", lines } => {
-                            predictions += 1;
-                            body += &Prediction::parse(lines)?.to_html(&figure, predictions)?;
-                        }
-                        ContentPart::Block { kind: "log", lines } => {
-                            body += &lesson_scene::render_log(lines)?
-                        }
-                        ContentPart::Block { kind: "losses", .. } => body += &losses::render(),
-                        ContentPart::Block { kind: "stream", lines } => {
-                            body += &stream_form(lines.first().map_or("", |line| line))
-                        }
-                        ContentPart::Block { .. } => {}
-                    }
-                }
-                if word_count > MAX_STEP_WORDS {
-                    return Err(format!("{word_count} words are too many: the limit is {MAX_STEP_WORDS}"));
-                }
-                lesson.push_step(&step.heading, own_figure.is_some(), &mut scene, &body)
-            };
-            add_step().map_err(|message| format!("step \"{}\": {message}", step.heading))?;
-        }
-        if predictions == 0 {
-            return Err("the lesson has no prediction".into());
-        }
-        if lesson.cover.is_none() {
-            return Err("the step that `picture` names has no figure of its own".into());
-        }
-        lesson.content += &explained.render_popovers(glossary);
-        Ok(lesson)
-    }
-
-    fn push_step(
-        &mut self,
-        heading: &str,
-        has_figure: bool,
-        scene: &mut LessonScene,
-        body: &str,
-    ) -> Result<(), String> {
-        let state = scene.to_attributes()?;
-        if self.initial_state.is_null() {
-            self.initial_state = state.clone();
-        }
-        let mut figure = String::new();
-        let mut attribute = String::new();
-        if has_figure {
-            let (file, sentence) = (
-                format!("{}-{}.svg", self.name, self.step_headings.len() + 1),
-                scene.figure_mut().narration(),
-            );
-            let mut shapes = Shapes::default();
-            scene.figure_mut().paint(STILL_SIZE, &mut shapes);
-            let still = svg::render_svg(
-                &shapes,
-                STILL_SIZE,
-                &sentence,
-                SvgColours::Table(&palette::theme_colours(false)),
-            );
-            attribute = format!(" data-figure=\"{}\"", escape_xml(&state.to_string()));
-            figure = format!(
-                "<img class=\"still\" src=\"{file}\" width=\"560\" height=\"520\" loading=\"lazy\" alt=\"{}\">",
-                escape_xml(&sentence)
-            );
-            self.stills.push((file, still));
-            if self.cover_step.is_none_or(|step| step == self.step_headings.len() + 1) {
-                self.cover = Some(pictures::draw_themed(scene.figure_mut(), CARD_SIZE));
-            }
-        }
-        let _ = write!(
-            self.content,
-            "<section class=\"lesson-step\" id=\"{}\"{attribute}><h2>{}</h2>{body}{figure}</section>",
-            anchor_id(heading),
-            escape_xml(heading_text(heading))
-        );
-        self.step_headings.push(heading.to_owned());
-        Ok(())
+            lead,
+            step_headings: source.steps.iter().map(|step| step.heading.clone()).collect(),
+            content,
+            initial_state: renderer.initial_state.unwrap_or_default(),
+            stills: renderer.stills,
+            cover: renderer.cover.ok_or("the step that `picture` names has no figure of its own")?,
+        })
     }
 
     /// Renders the page of the lesson at `index` in `lessons`.
     pub(super) fn render_page(&self, layout: &PageLayout, index: usize, lessons: &[Self]) -> String {
-        let state = self.initial_state.as_object().into_iter().flatten();
-        let attributes = state
-            .map(|(name, value)| format!(" {name}=\"{}\"", escape_xml(value.as_str().unwrap_or_default())));
-        let next = match lessons.get(index + 1) {
-            Some(next) => {
-                format!(
-                    "<a class=\"next\" href=\"{}.html\">Next: {}</a>",
-                    next.name,
-                    escape_xml(&next.heading)
-                )
+        let main = html! {
+            main class="lesson" id="main" tabindex="-1" data-lesson=(self.name) {
+                header {
+                    p class="note" { "Lesson " (index + 1) " of " (lessons.len()) " · " (self.minutes) " minutes" }
+                    h1 { (self.heading) }
+                    (self.lead)
+                }
+                div class="beside" {
+                    (figure_element(&self.initial_state))
+                    p class="note" { a href="words.html#the-picture" { "What the picture shows" } }
+                }
+                (self.content)
+                footer {
+                    p class="take-home" { (self.takeaway) }
+                    p class="note" { "Applies to " (self.loki_versions) ". " a href="words.html" { "Glossary" } }
+                    @if let Some(next) = lessons.get(index + 1) {
+                        a class="next" href={ (next.name) ".html" } { "Next: " (next.heading) }
+                    } @else {
+                        a class="next" href="../#/simulate" { "Now break a cluster of your own" }
+                    }
+                }
             }
-            None => "<a class=\"next\" href=\"../#/simulate\">Now break a cluster of your own</a>".into(),
         };
-        let main = format!(
-            "<main class=\"lesson\" id=\"main\" tabindex=\"-1\" data-lesson=\"{}\"><header><p \
-             class=\"note\">Lesson {} of {} · {} minutes</p><h1>{}</h1>{}</header><div \
-             class=\"beside\"><ringside-figure controls=\"time\"{}></ringside-figure><p class=\"note\"><a \
-             href=\"words.html#the-picture\">What the picture shows</a></p></div>{}<footer><p \
-             class=\"take-home\">{}</p><p class=\"note\">Applies to {}. <a \
-             href=\"words.html\">Glossary</a></p>{next}</footer></main>",
-            self.name,
-            index + 1,
-            lessons.len(),
-            escape_xml(&self.minutes),
-            escape_xml(&self.heading),
-            self.lead,
-            attributes.collect::<String>(),
-            self.content,
-            escape_xml(&self.takeaway),
-            escape_xml(&self.loki_versions),
-        );
         let file = format!("{}.html", self.name);
         let head = PageHead {
             file: &file,
@@ -227,13 +121,128 @@ impl Lesson {
     }
 }
 
+/// Renders the parts of a lesson in order, and keeps what carries over from one step to the next.
+struct LessonRenderer<'l> {
+    name: &'l str,
+    glossary: &'l Glossary,
+    explained: ExplainedTerms,
+    /// The lines of the latest figure block: a step without one continues with it.
+    figure: &'l [String],
+    prediction_count: usize,
+    initial_state: Option<FigureAttributes>,
+    stills: Vec<(String, String)>,
+    /// The step that the cover shows; without it, the last one that has a figure.
+    cover_step: Option<usize>,
+    cover: Option<[String; 2]>,
+}
+
+impl<'l> LessonRenderer<'l> {
+    fn new(name: &'l str, glossary: &'l Glossary, cover_step: Option<usize>) -> Self {
+        Self {
+            name,
+            glossary,
+            explained: ExplainedTerms::default(),
+            figure: &[],
+            prediction_count: 0,
+            initial_state: None,
+            stills: Vec::new(),
+            cover_step,
+            cover: None,
+        }
+    }
+
+    fn render_text(&mut self, markdown: &str) -> Markup {
+        render(markdown, self.glossary, &mut self.explained)
+    }
+
+    /// `number` starts at 1.
+    fn render_step(&mut self, number: usize, step: &'l LessonStep) -> Result<Markup, String> {
+        let own_figure = step.parts.iter().find_map(|part| match part {
+            ContentPart::Block { kind: "figure", lines } => Some(lines.as_slice()),
+            _ => None,
+        });
+        self.figure = own_figure.unwrap_or(self.figure);
+        let mut scene = LessonScene::from_lines(self.figure)?;
+        let body = self.render_body(&step.parts, &scene)?;
+        let state = scene.to_attributes()?;
+        let state_json = own_figure.map(|_| json!(state).to_string());
+        self.initial_state.get_or_insert(state);
+        Ok(html! {
+            section class="lesson-step" id=(anchor_id(&step.heading)) data-figure=[state_json] {
+                h2 { (heading_text(&step.heading)) }
+                (body)
+                @if own_figure.is_some() { (self.draw_still(number, scene.figure_mut())) }
+            }
+        })
+    }
+
+    fn render_body(&mut self, parts: &[ContentPart], scene: &LessonScene) -> Result<Markup, String> {
+        let mut word_count = 0;
+        let mut rendered = Vec::new();
+        for part in parts {
+            rendered.push(match part {
+                ContentPart::Text(text) => {
+                    let text = scene.fill_placeholders(text)?;
+                    word_count += count_words(&text);
+                    self.render_text(&text)
+                }
+                ContentPart::Block { kind, lines } => self.render_block(kind, lines)?,
+            });
+        }
+        if word_count > MAX_STEP_WORDS {
+            return Err(format!("{word_count} words are too many: the limit is {MAX_STEP_WORDS}"));
+        }
+        Ok(html! { @for part in rendered { (part) } })
+    }
+
+    fn render_block(&mut self, kind: &str, lines: &[String]) -> Result<Markup, String> {
+        match kind {
+            "predict" => {
+                self.prediction_count += 1;
+                Prediction::parse(lines)?.to_html(self.figure, self.prediction_count)
+            }
+            "log" => lesson_scene::render_log(lines),
+            "losses" => Ok(losses::render()),
+            "stream" => Ok(stream_form(lines.first().map_or("", String::as_str))),
+            _ => Ok(html! {}),
+        }
+    }
+
+    /// Draws a step’s still image, and the cover if it shows this step. Returns the image’s element.
+    fn draw_still(&mut self, number: usize, figure: &mut Figure) -> Markup {
+        let (file, narration) = (format!("{}-{number}.svg", self.name), figure.narration());
+        let mut shapes = Shapes::default();
+        figure.paint(STILL_SIZE, &mut shapes);
+        let colours = palette::theme_colours(false);
+        let still = svg::render_svg(&shapes, STILL_SIZE, &narration, SvgColours::Table(&colours));
+        self.stills.push((file.clone(), still));
+        if self.cover_step.is_none_or(|step| step == number) {
+            self.cover = Some(pictures::draw_themed(figure, CARD_SIZE));
+        }
+        html! {
+            img class="still" src=(file) width=(STILL_SIZE.width) height=(STILL_SIZE.height) loading="lazy" alt=(narration);
+        }
+    }
+}
+
+/// The tag is spelled out because a lesson chooses the names of the attributes, and maud wants them fixed.
+fn figure_element(attributes: &FigureAttributes) -> Markup {
+    html! {
+        (PreEscaped("<ringside-figure controls=\"time\""))
+        @for (name, value) in attributes { " " (name) (PreEscaped("=\"")) (value) (PreEscaped("\"")) }
+        (PreEscaped("></ringside-figure>"))
+    }
+}
+
 /// A form in which readers can enter their own stream labels.
-fn stream_form(labels: &str) -> String {
-    format!(
-        "<form class=\"stream\"><label for=\"stream-labels\">Your own labels</label><input id=\"stream-labels\" type=\"text\" class=\"mono\" \
-         spellcheck=\"false\" autocomplete=\"off\" value=\"{}\"><p role=\"status\"></p></form>",
-        escape_xml(labels)
-    )
+fn stream_form(labels: &str) -> Markup {
+    html! {
+        form class="stream" {
+            label for="stream-labels" { "Your own labels" }
+            input id="stream-labels" type="text" class="mono" spellcheck="false" autocomplete="off" value=(labels);
+            p role="status" {}
+        }
+    }
 }
 
 /// Counts the words of a text without its code blocks.

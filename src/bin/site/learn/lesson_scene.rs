@@ -1,21 +1,26 @@
 //! The simulated clusters of a lesson. Every state that a text shows is simulated here first, so its numbers,
 //! log lines and correct answers come from the run.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use maud::{Markup, html};
 use ringside::base::go::duration;
 use ringside::doctor::logs::LogDecoder;
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::figure::{Figure, FigureOptions, FigureProbe};
 use ringside::sim::Command;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::html::{escape_xml, render_plain};
+use super::html::render_plain;
 
 /// The element's attributes that a link doesn't encode, and that are set in addition to it.
 const NON_LINK_ATTRIBUTES: [&str; 3] = ["stream", "follow", "speed"];
 /// Tokens per ingester: few enough that readers see their owners.
 const DEFAULT_TOKENS: (&str, &str) = ("tokens", "8");
+
+/// The attributes of a `<ringside-figure>` element, by name.
+pub(super) type FigureAttributes = BTreeMap<String, String>;
 
 /// A cluster in the state that a step of a lesson shows.
 #[derive(Debug)]
@@ -65,15 +70,14 @@ impl LessonScene {
 
     /// The state as attributes of the element. Commands can only be encoded in a link, in the `state`
     /// attribute.
-    pub(super) fn to_attributes(&self) -> Result<Value, String> {
-        let mut state = json!({});
+    pub(super) fn to_attributes(&self) -> Result<FigureAttributes, String> {
+        let mut state = FigureAttributes::new();
         if self.has_changed {
-            state["state"] = json!(self.figure.link().ok_or("this state has too many commands for a link")?);
+            let link = self.figure.link().ok_or("this state has too many commands for a link")?;
+            state.insert("state".into(), link);
         }
         let is_needed = |name: &str| !self.has_changed || NON_LINK_ATTRIBUTES.contains(&name);
-        for (name, value) in self.attributes.iter().filter(|(name, _)| is_needed(name)) {
-            state[name] = json!(value);
-        }
+        state.extend(self.attributes.iter().filter(|(name, _)| is_needed(name)).cloned());
         Ok(state)
     }
 
@@ -199,9 +203,30 @@ impl Prediction {
 
     /// Renders the question as a form, with the answer for readers without JavaScript. `scene` is the state
     /// that it starts from.
-    pub(super) fn to_html(&self, scene: &[String], number: usize) -> Result<String, String> {
+    pub(super) fn to_html(&self, scene: &[String], number: usize) -> Result<Markup, String> {
         let correct = &self.choices[self.correct_choice(scene)?];
-        let mut choices = String::new();
+        Ok(html! {
+            form class="predict" data-plan=(self.plan_json()?) {
+                fieldset {
+                    legend { (self.question) }
+                    @for choice in &self.choices {
+                        label { input type="radio" name={ "predict-" (number) }; " " span { (choice.text) } }
+                        div class="reason" hidden { (render_plain(&choice.reason)) }
+                    }
+                }
+                button type="submit" class="primary" disabled { (self.button) }
+                p role="status" {}
+            }
+            details class="answer" {
+                summary { "What the run says" }
+                p { strong { (correct.text) "." } }
+                (render_plain(&correct.reason))
+            }
+        })
+    }
+
+    /// What the page’s script needs to run the prediction and to judge each choice.
+    fn plan_json(&self) -> Result<String, String> {
         let mut claims = Vec::new();
         for choice in &self.choices {
             let state = choice
@@ -210,12 +235,6 @@ impl Prediction {
                 .map(|lines| LessonScene::from_lines(lines)?.to_attributes())
                 .transpose()?;
             claims.push(json!({ "is": choice.claim, "scene": state }));
-            let _ = write!(
-                choices,
-                "<label><input type=\"radio\" name=\"predict-{number}\"> <span>{}</span></label><div class=\"reason\" hidden>{}</div>",
-                escape_xml(&choice.text),
-                render_plain(&choice.reason),
-            );
         }
         let actions = |kind: &str| {
             let actions = self.actions.iter().filter(|(key, _)| key == kind);
@@ -225,21 +244,12 @@ impl Prediction {
             actions("wait").iter().filter_map(|time| duration::parse(time).ok()).sum::<std::time::Duration>();
         let plan =
             json!({ "ask": self.query, "do": actions("do"), "wait": waits.as_secs_f64(), "claims": claims });
-        Ok(format!(
-            "<form class=\"predict\" data-plan=\"{}\"><fieldset><legend>{}</legend>{choices}</fieldset>\
-             <button type=\"submit\" class=\"primary\" disabled>{}</button><p role=\"status\"></p></form>\
-             <details class=\"answer\"><summary>What the run says</summary><p><strong>{}.</strong></p>{}</details>",
-            escape_xml(&plan.to_string()),
-            escape_xml(&self.question),
-            escape_xml(&self.button),
-            escape_xml(&correct.text),
-            render_plain(&correct.reason),
-        ))
+        Ok(plan.to_string())
     }
 }
 
 /// Renders the lines that a pod logs, each with its explanation from the catalogue.
-pub(super) fn render_log(lines: &[String]) -> Result<String, String> {
+pub(super) fn render_log(lines: &[String]) -> Result<Markup, String> {
     let mut scenario = Vec::new();
     let (mut pod, mut filters) = ("", Vec::new());
     for line in lines {
@@ -261,19 +271,17 @@ pub(super) fn render_log(lines: &[String]) -> Result<String, String> {
         LogDecoder::with_observer(|line_match| entries[line_match.line as usize - 1] = line_match.entry);
     matching.iter().for_each(|(_, text)| decoder.feed(format!("{text}\n").as_bytes()));
     decoder.finish();
-    let mut html = "<ol class=\"log\">".to_owned();
-    for ((at, text), entry) in matching.iter().zip(entries) {
-        let catalogue_entry = entry.map(|entry| &Catalogue::embedded().entries[entry as usize]);
-        let meaning =
-            catalogue_entry.map(|found| format!("<p>{}</p>", escape_xml(&found.title))).unwrap_or_default();
-        let time = format!("{:.1} s", at.as_secs_f64());
-        let _ = write!(
-            html,
-            "<li><time>{time}</time><code>{}</code>{meaning}</li>",
-            escape_xml(&strip_time_and_caller(text))
-        );
-    }
-    Ok(html + "</ol>")
+    Ok(html! {
+        ol class="log" {
+            @for ((at, text), entry) in matching.iter().zip(entries) {
+                li {
+                    time { (format!("{:.1} s", at.as_secs_f64())) }
+                    code { (strip_time_and_caller(text)) }
+                    @if let Some(entry) = entry { p { (Catalogue::embedded().entries[entry as usize].title) } }
+                }
+            }
+        }
+    })
 }
 
 /// Removes the `ts` and `caller` fields from a log line.
@@ -318,7 +326,7 @@ mod tests {
 
     #[test]
     fn log_lines_come_from_the_run_with_their_meaning() {
-        let html = render_log(&lines("scenario: healthy-3\nt: 20s\npod: loki-1\nonly: fast-join")).unwrap();
+        let html = render_log(&lines("scenario: healthy-3\nt: 20s\npod: loki-1\nonly: fast-join")).unwrap().0;
         assert!(
             html.contains("failed to fast-join the memberlist cluster at startup") && html.contains("<p>"),
             "{html}"

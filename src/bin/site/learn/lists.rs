@@ -1,45 +1,48 @@
 //! Renders the list pages (lessons, glossary, Loki's messages), the search index and the site map.
 
-use std::fmt::Write as _;
-
+use maud::{Markup, html};
 use ringside::base::text::join_sentences;
 use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry, Rating};
 use serde_json::json;
 
 use super::gallery::{self, Gallery};
-use super::html::{Glossary, anchor_id, escape_xml, heading_text};
+use super::html::{Glossary, anchor_id, heading_text};
 use super::lesson::Lesson;
 use super::page_layout::{PageHead, PageLayout};
 use crate::{pictures, questions};
 
 /// The page at `learn/`.
 pub(super) fn index_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
-    let item = |lesson: &Lesson| {
-        format!(
-            "<li>{4}<a href=\"{0}.html\" data-lesson=\"{0}\"><span>{1}</span> <span class=\"note\">{2} min</span></a><p class=\"note\">{3}</p></li>",
-            lesson.name,
-            escape_xml(&lesson.heading),
-            escape_xml(&lesson.minutes),
-            escape_xml(&lesson.description),
-            pictures::thumbnail_html(&lesson.name)
-        )
+    let list = |is_urgent: bool| {
+        let lessons = lessons.iter().filter(|lesson| lesson.is_urgent == is_urgent);
+        html! { ol { @for lesson in lessons { (lesson_item(lesson)) } } }
     };
-    let list =
-        |predicate: &dyn Fn(&&Lesson) -> bool| lessons.iter().filter(predicate).map(item).collect::<String>();
-    let main = format!(
-        "<main class=\"lessons\" id=\"main\" tabindex=\"-1\"><h1>How the ring works</h1><form \
-         class=\"search\" role=\"search\"><label for=\"search\">A word, or a message from your \
-         log</label><input id=\"search\" type=\"search\" autocomplete=\"off\" spellcheck=\"false\"><ul \
-         id=\"found\" aria-live=\"polite\"></ul></form><div class=\"paths\"><section><h2>It’s 03:00, \
-         and Loki reports errors</h2><ol>{}</ol></section><section><h2>When you have \
-         time</h2><ol>{}</ol><p><a href=\"../#/drill\">Drills: could you handle this at \
-         night?</a></p></section><section><h2>Reference</h2><ul><li><a href=\"{gallery}\">Scenarios, by \
-         question</a></li><li><a href=\"messages.html\">What Loki logs, and what it \
-         means</a></li><li><a href=\"words.html\">Glossary</a></li></ul></section></div></main>",
-        list(&|lesson| lesson.is_urgent),
-        list(&|lesson| !lesson.is_urgent),
-        gallery = gallery::GALLERY_FILE,
-    );
+    let main = html! {
+        main class="lessons" id="main" tabindex="-1" {
+            h1 { "How the ring works" }
+            form class="search" role="search" {
+                label for="search" { "A word, or a message from your log" }
+                input id="search" type="search" autocomplete="off" spellcheck="false";
+                ul id="found" aria-live="polite" {}
+            }
+            div class="paths" {
+                section { h2 { "It’s 03:00, and Loki reports errors" } (list(true)) }
+                section {
+                    h2 { "When you have time" }
+                    (list(false))
+                    p { a href="../#/drill" { "Drills: could you handle this at night?" } }
+                }
+                section {
+                    h2 { "Reference" }
+                    ul {
+                        li { a href=(gallery::GALLERY_FILE) { "Scenarios, by question" } }
+                        li { a href="messages.html" { "What Loki logs, and what it means" } }
+                        li { a href="words.html" { "Glossary" } }
+                    }
+                }
+            }
+        }
+    };
     let head = PageHead {
         file: "index.html",
         title: "How the hash ring of Loki works",
@@ -49,14 +52,25 @@ pub(super) fn index_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
     layout.render_page(&head, &main)
 }
 
+fn lesson_item(lesson: &Lesson) -> Markup {
+    html! {
+        li {
+            (pictures::thumbnail_html(&lesson.name))
+            a href={ (lesson.name) ".html" } data-lesson=(lesson.name) {
+                span { (lesson.heading) } " " span class="note" { (lesson.minutes) " min" }
+            }
+            p class="note" { (lesson.description) }
+        }
+    }
+}
+
 pub(super) fn glossary(layout: &PageLayout, glossary: &Glossary) -> String {
-    let item = |(term, definition): (&String, &String)| {
-        format!("<section id=\"{}\"><h2>{}</h2>{definition}</section>", anchor_id(term), escape_xml(term))
+    let main = html! {
+        main class="list" id="main" tabindex="-1" {
+            h1 { "Glossary" }
+            @for (term, definition) in glossary { section id=(anchor_id(term)) { h2 { (term) } (definition) } }
+        }
     };
-    let main = format!(
-        "<main class=\"list\" id=\"main\" tabindex=\"-1\"><h1>Glossary</h1>{}</main>",
-        glossary.iter().map(item).collect::<String>()
-    );
     let head = PageHead {
         file: "words.html",
         title: "Glossary of Loki's hash ring",
@@ -84,29 +98,16 @@ fn message_text(entry: &CatalogueEntry) -> &str {
 
 /// A page with every message of the catalogue. What a message means in a log also depends on the lines around it.
 pub(super) fn messages_page(layout: &PageLayout) -> String {
-    let item = |entry: &CatalogueEntry| {
-        let (class, label) = rating_badge(entry.verdict);
-        let advice = [entry.check.as_str(), &entry.fix].into_iter().chain(entry.avoid.as_deref());
-        let advice = join_sentences(advice);
-        let scenario_link = entry
-            .scenario
-            .as_ref()
-            .map(|name| format!("<p><a href=\"../#/simulate?scenario={name}\">See it happen</a></p>"));
-        format!(
-            "<section id=\"{}\"><h2><code>{}</code></h2><p><strong class=\"{class}\">{label}.</strong> {}. {}</p>{}{}</section>",
-            entry.id.to_lowercase(),
-            escape_xml(message_text(entry)),
-            escape_xml(entry.title.trim_end_matches('.')),
-            escape_xml(&entry.why),
-            if advice.is_empty() { advice } else { format!("<p>{}</p>", escape_xml(&advice)) },
-            scenario_link.unwrap_or_default()
-        )
+    let main = html! {
+        main class="list" id="main" tabindex="-1" {
+            h1 { "What Loki logs about its ring, and what it means" }
+            p {
+                "A message alone rarely tells whether something is wrong: the lines around it do. "
+                a href="../#/cluster" { "Paste your log" } " to have it read as a whole."
+            }
+            @for entry in &Catalogue::embedded().entries { (message_section(entry)) }
+        }
     };
-    let main = format!(
-        "<main class=\"list\" id=\"main\" tabindex=\"-1\"><h1>What Loki logs about its ring, and what it means</h1>\
-         <p>A message alone rarely tells whether something is wrong: the lines around it do. <a href=\"../#/cluster\">Paste your log</a> to have it read as a whole.</p>{}</main>",
-        Catalogue::embedded().entries.iter().map(item).collect::<String>()
-    );
     let head = PageHead {
         file: "messages.html",
         title: "Loki's ring and memberlist messages: what each one means",
@@ -114,6 +115,21 @@ pub(super) fn messages_page(layout: &PageLayout) -> String {
         scripts: &[],
     };
     layout.render_page(&head, &main)
+}
+
+fn message_section(entry: &CatalogueEntry) -> Markup {
+    let (class, label) = rating_badge(entry.verdict);
+    let advice = join_sentences([entry.check.as_str(), &entry.fix].into_iter().chain(entry.avoid.as_deref()));
+    html! {
+        section id=(entry.id.to_lowercase()) {
+            h2 { code { (message_text(entry)) } }
+            p { strong class=(class) { (label) "." } " " (entry.title.trim_end_matches('.')) ". " (entry.why) }
+            @if !advice.is_empty() { p { (advice) } }
+            @if let Some(scenario) = &entry.scenario {
+                p { a href={ "../#/simulate?scenario=" (scenario) } { "See it happen" } }
+            }
+        }
+    }
 }
 
 /// The catalogue as JSON, for explaining log lines on other sites: pattern, title, and the fields that the
@@ -156,14 +172,15 @@ pub(super) fn search_index(lessons: &[Lesson], glossary: &Glossary, gallery: &Ga
 
 /// The site map for search engines.
 pub(super) fn sitemap(base_url: &str, files: impl Iterator<Item = String>) -> String {
-    let base_url = escape_xml(base_url.trim_end_matches('/'));
-    let mut map = format!(
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<urlset xmlns=\"http://www.sitemaps.org/schemas/sitemap/0.9\">\n<url><loc>{base_url}/</loc></url>\n"
-    );
-    for file in files.filter(|file| file.ends_with(".html")) {
-        let _ = writeln!(map, "<url><loc>{base_url}/{file}</loc></url>");
-    }
-    map + "</urlset>\n"
+    let base_url = base_url.trim_end_matches('/');
+    let pages = [String::new()].into_iter().chain(files.filter(|file| file.ends_with(".html")));
+    let urls = html! {
+        urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9" {
+            "\n"
+            @for page in pages { url { loc { (base_url) "/" (page) } } "\n" }
+        }
+    };
+    format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{}\n", urls.0)
 }
 
 #[cfg(test)]

@@ -1,43 +1,49 @@
 //! Renders the widget that shows how many streams fail when ingesters are lost, for each ring size: two
 //! sliders and the full table.
 
-use std::fmt::Write as _;
+use std::ops::RangeInclusive;
 
+use maud::{Markup, html};
 use ringside::base::text::format_percent;
 use ringside::loki::odds::refused_share;
 
 const REPLICATION_FACTOR: usize = 3;
-const RING_SIZES: std::ops::RangeInclusive<usize> = 3..=30;
-const MAX_LOST: usize = 6;
+const RING_SIZES: RangeInclusive<usize> = 3..=30;
+const LOSSES: RangeInclusive<usize> = 1..=6;
 
 /// The sliders, a placeholder for their result, and the table that the script reads it from.
-pub(super) fn render() -> String {
-    let mut rows = String::new();
-    for ingesters in RING_SIZES {
-        let _ = write!(rows, "<tr><th scope=\"row\">{ingesters}</th>");
-        for lost in 1..=MAX_LOST {
-            if lost <= ingesters {
-                let share = format_percent(refused_share(ingesters, lost, REPLICATION_FACTOR) * 100.0);
-                let _ = write!(rows, "<td>{share}</td>");
-            } else {
-                rows.push_str("<td></td>")
+pub(super) fn render() -> Markup {
+    let share = |ingesters, lost| format_percent(refused_share(ingesters, lost, REPLICATION_FACTOR) * 100.0);
+    html! {
+        form class="losses" {
+            (slider("ingesters", "Ingesters", RING_SIZES, 6))
+            (slider("lost", "Lost at once", LOSSES, 2))
+            p role="status" {}
+        }
+        details class="losses-table" {
+            summary { "Streams whose pushes fail, as a table" }
+            table {
+                thead {
+                    tr { th scope="col" { "ingesters" } @for lost in LOSSES { th scope="col" { (lost) " lost" } } }
+                }
+                tbody {
+                    @for ingesters in RING_SIZES {
+                        tr {
+                            th scope="row" { (ingesters) }
+                            @for lost in LOSSES { td { @if lost <= ingesters { (share(ingesters, lost)) } } }
+                        }
+                    }
+                }
             }
         }
-        rows.push_str("</tr>");
     }
-    let headers = (1..=MAX_LOST).map(|lost| format!("<th scope=\"col\">{lost} lost</th>"));
-    let slider = |name: &str, label: &str, min: usize, max: usize, value: usize| {
-        format!(
-            "<label>{label} <output>{value}</output><input type=\"range\" name=\"{name}\" min=\"{min}\" max=\"{max}\" value=\"{value}\"></label>"
-        )
-    };
-    format!(
-        "<form class=\"losses\">{}{}<p role=\"status\"></p></form><details \
-         class=\"losses-table\"><summary>Streams whose pushes fail, as a \
-         table</summary><table><thead><tr><th \
-         scope=\"col\">ingesters</th>{}</tr></thead><tbody>{rows}</tbody></table></details>",
-        slider("ingesters", "Ingesters", *RING_SIZES.start(), *RING_SIZES.end(), 6),
-        slider("lost", "Lost at once", 1, MAX_LOST, 2),
-        headers.collect::<String>(),
-    )
+}
+
+fn slider(name: &str, label: &str, range: RangeInclusive<usize>, value: usize) -> Markup {
+    html! {
+        label {
+            (label) " " output { (value) }
+            input type="range" name=(name) min=(range.start()) max=(range.end()) value=(value);
+        }
+    }
 }

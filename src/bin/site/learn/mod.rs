@@ -16,7 +16,8 @@ use std::thread;
 use gallery::Gallery;
 use html::Glossary;
 use lesson::Lesson;
-use page_layout::PageLayout;
+use maud::PreEscaped;
+use page_layout::{PageLayout, Section};
 use source::LessonSource;
 
 use crate::pack::{self, PackError};
@@ -39,8 +40,8 @@ struct OutputFile {
     content: String,
 }
 
-/// Writes `learn/` into the built site in `dist`. `base_url` is the site's URL, for link previews. Returns
-/// the scenarios of which the pages show an image.
+/// Writes `learn/` into the built site in `dist`, and completes its home page. `base_url` is the site's URL,
+/// for link previews. Returns the scenarios of which the pages show an image.
 pub(crate) fn write(
     dist: &Path,
     content: &Path,
@@ -48,7 +49,7 @@ pub(crate) fn write(
 ) -> Result<Vec<ScenarioMoment>, LearnError> {
     let index = dist.join("index.html");
     let home = pack::read(&index)?;
-    let layout = PageLayout::from_index(&home, base_url, "nav-learn", "learn");
+    let layout = PageLayout::from_index(&home, base_url, Section::Learn);
     let gallery = parse(&content.join("scenarios.md"), |_, source| Gallery::from_source(&source))?;
     let pages = build_pages(content, &layout, &gallery)?;
     if let Some(base_url) = base_url {
@@ -57,8 +58,8 @@ pub(crate) fn write(
         let lessons = pages.iter().map(|page| format!("learn/{}", page.file));
         let map = lists::sitemap(base_url, lessons.chain(questions));
         pack::write(&dist.join("sitemap.xml"), map)?;
-        pack::write(&index, layout.add_preview_tags(&home))?;
     }
+    pack::write(&index, layout.complete_home_page(&home))?;
     pack::write(&dist.join("messages.json"), lists::messages_json())?;
     for OutputFile { file, content } in pages {
         pack::write(&dist.join("learn").join(file), content)?;
@@ -103,9 +104,7 @@ fn build_pages(
             file: format!("{}.html", lesson.name),
             content: lesson.render_page(layout, index, &lessons),
         });
-        let covers = pictures::themed_file_names(&lesson.name)
-            .into_iter()
-            .zip(lesson.cover.clone().into_iter().flatten());
+        let covers = pictures::themed_file_names(&lesson.name).into_iter().zip(lesson.cover.clone());
         let pictures = lesson.stills.iter().cloned().chain(covers);
         pages.extend(pictures.map(|(file, content)| OutputFile { file, content }));
     }
@@ -126,14 +125,11 @@ fn lesson_number(path: &Path) -> Option<u32> {
 
 /// The terms of `content/words.md`, each with its definition.
 fn parse_glossary(source: &LessonSource) -> Glossary {
-    let text = |parts: &[source::ContentPart]| {
-        let texts = parts.iter().map(|part| match part {
-            source::ContentPart::Text(text) => html::render_plain(text),
-            source::ContentPart::Block { .. } => String::new(),
-        });
-        texts.collect::<String>().trim().to_owned()
+    let definition = |parts| {
+        let html: String = source::texts(parts).map(|text| html::render_plain(text).into_string()).collect();
+        PreEscaped(html.trim().to_owned())
     };
-    source.steps.iter().map(|step| (step.heading.clone(), text(&step.parts))).collect()
+    source.steps.iter().map(|step| (step.heading.clone(), definition(&step.parts))).collect()
 }
 
 #[cfg(test)]
@@ -142,7 +138,7 @@ mod tests {
 
     use super::*;
 
-    const INDEX: &str = "<head><link rel=\"stylesheet\" href=\"./tokens-1.css\"></head><body><header class=\"top\"><a href=\"#/\">x</a><a href=\"learn/index.html\" id=\"nav-learn\">Learn</a></header></body>";
+    const INDEX: &str = "<head><link rel=\"stylesheet\" href=\"./tokens-1.css\"></head>";
 
     /// All texts between `from` and `to`.
     fn between<'t>(text: &'t str, from: &str, to: &str) -> Vec<&'t str> {
@@ -162,8 +158,7 @@ mod tests {
         let gallery =
             parse(&content.join("scenarios.md"), |_, source| Gallery::from_source(&source)).unwrap();
         let pages =
-            build_pages(&content, &PageLayout::from_index(INDEX, None, "nav-learn", "learn"), &gallery)
-                .unwrap();
+            build_pages(&content, &PageLayout::from_index(INDEX, None, Section::Learn), &gallery).unwrap();
         let mut targets = BTreeSet::new();
         for page in pages.iter().filter(|page| page.file.ends_with(".html")) {
             targets.insert(page.file.clone());

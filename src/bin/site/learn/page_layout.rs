@@ -1,17 +1,32 @@
-//! The header and the styles that the pages of `learn/` share with the `index.html` that Trunk built.
+//! What surrounds the content of every generated page. The home page gets its header from here too.
 
-use super::html::escape_xml;
+use maud::{DOCTYPE, Markup, html};
 
 /// The HTML that surrounds a page's main content.
 #[derive(Debug)]
 pub(crate) struct PageLayout {
-    /// Links to style sheets and the icon.
-    links: String,
-    header: String,
-    /// The folder of the pages, which is also the name of their own style sheet.
-    folder: &'static str,
+    /// The paths of the icon and the shared style sheets.
+    assets: Vec<String>,
+    section: Section,
     /// The base URL of the site, with a trailing slash.
     base_url: Option<String>,
+}
+
+/// A folder of generated pages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Section {
+    Learn,
+    WhatIf,
+}
+
+impl Section {
+    /// Also the name of the section’s own style sheet.
+    const fn folder(self) -> &'static str {
+        match self {
+            Self::Learn => "learn",
+            Self::WhatIf => "whatif",
+        }
+    }
 }
 
 /// The contents of a page's `<head>`.
@@ -26,87 +41,117 @@ pub(crate) struct PageHead<'p> {
 
 /// The style sheets that these pages share with the web UI.
 const SHARED_STYLE_SHEETS: [&str; 2] = ["tokens", "main"];
+/// Stands in `index.html` where the header belongs.
+const HEADER_PLACEHOLDER: &str = "<header class=\"top\"></header>";
 
 impl PageLayout {
-    /// Extracts the header and styles from the built `index.html`. `nav_id` is the ID of the header's link to
-    /// these pages.
-    pub(crate) fn from_index(
-        index: &str,
-        base_url: Option<&str>,
-        nav_id: &str,
-        folder: &'static str,
-    ) -> Self {
+    /// Trunk puts hashes into the names of the icon and the style sheets, and tells them only in the
+    /// `index.html` that it built.
+    pub(crate) fn from_index(index: &str, base_url: Option<&str>, section: Section) -> Self {
         let hrefs = index.split("<link").skip(1).filter_map(|link| {
             let (_, href) = link.split('>').next()?.split_once("href=\"")?;
             Some(href.split_once('"')?.0.trim_start_matches("./"))
         });
-        let links = hrefs.filter_map(|href| match href.rsplit_once('.')? {
-            (name, "css") if SHARED_STYLE_SHEETS.iter().any(|sheet| name.starts_with(sheet)) => {
-                Some(format!("<link rel=\"stylesheet\" href=\"../{href}\">"))
-            }
-            (_, "svg") => Some(format!("<link rel=\"icon\" href=\"../{href}\" type=\"image/svg+xml\">")),
-            _ => None,
-        });
-        let header = index.find("<header").zip(index.find("</header>"));
-        let header = header.map_or("", |(from, to)| &index[from..to + "</header>".len()]);
+        let is_shared = |href: &&str| match href.rsplit_once('.') {
+            Some((name, "css")) => SHARED_STYLE_SHEETS.iter().any(|sheet| name.starts_with(sheet)),
+            Some((_, "svg")) => true,
+            _ => false,
+        };
         Self {
-            links: links.collect(),
-            header: header
-                .replace("href=\"", "href=\"../")
-                // The skip link must stay on the current page.
-                .replace("class=\"skip\" href=\"../#/\"", "class=\"skip\" href=\"#main\"")
-                .replace(&format!("id=\"{nav_id}\""), &format!("id=\"{nav_id}\" aria-current=\"page\"")),
-            folder,
+            assets: hrefs.filter(is_shared).map(str::to_owned).collect(),
+            section,
             base_url: base_url.map(|base_url| format!("{}/", base_url.trim_end_matches('/'))),
         }
     }
 
     /// Renders a complete page around `main`.
-    pub(crate) fn render_page(&self, head: &PageHead<'_>, main: &str) -> String {
-        let PageHead { file, title, description, scripts } = head;
-        let scripts =
-            scripts.iter().map(|script| format!("<script type=\"module\" src=\"../{script}\"></script>"));
-        format!(
-            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>{} · Ringside</title>\
-             <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"><meta name=\"color-scheme\" content=\"light dark\">\
-             <meta name=\"description\" content=\"{}\">{}{}<link rel=\"stylesheet\" href=\"../{}.css\"><script src=\"../theme.js\"></script>{}</head><body>{}{main}</body></html>\n",
-            escape_xml(title),
-            escape_xml(description),
-            self.preview_tags(&format!("{}/{file}", self.folder), title, description),
-            self.links,
-            self.folder,
-            scripts.collect::<String>(),
-            self.header,
-        )
+    pub(crate) fn render_page(&self, head: &PageHead<'_>, main: &Markup) -> String {
+        let PageHead { file, title, description, scripts } = *head;
+        let folder = self.section.folder();
+        let page = html! {
+            (DOCTYPE)
+            html lang="en" {
+                head {
+                    meta charset="utf-8";
+                    title { (title) " · Ringside" }
+                    meta name="viewport" content="width=device-width, initial-scale=1";
+                    meta name="color-scheme" content="light dark";
+                    meta name="description" content=(description);
+                    (self.preview_tags(&format!("{folder}/{file}"), title, description))
+                    @for asset in &self.assets {
+                        @if asset.ends_with(".svg") {
+                            link rel="icon" href={ "../" (asset) } type="image/svg+xml";
+                        } @else {
+                            link rel="stylesheet" href={ "../" (asset) };
+                        }
+                    }
+                    link rel="stylesheet" href={ "../" (folder) ".css" };
+                    script src="../theme.js" {}
+                    @for script in scripts { script type="module" src={ "../" (script) } {} }
+                }
+                body { (header(Some(self.section))) (main) }
+            }
+        };
+        page.into_string() + "\n"
     }
 
     /// The Open Graph tags for a link preview. Image and canonical URLs must be absolute.
-    fn preview_tags(&self, path: &str, title: &str, description: &str) -> String {
-        let (title, description) = (escape_xml(title), escape_xml(description));
-        let mut tags = format!(
-            "<meta property=\"og:title\" content=\"{title}\">\
-             <meta property=\"og:description\" content=\"{description}\"><meta property=\"og:type\" content=\"article\">"
-        );
-        if let Some(base_url) = &self.base_url {
-            let base_url = escape_xml(base_url);
-            tags += &format!(
-                "<link rel=\"canonical\" href=\"{base_url}{path}\"><meta property=\"og:url\" content=\"{base_url}{path}\">\
-                 <meta property=\"og:image\" content=\"{base_url}preview.png\"><meta name=\"twitter:card\" content=\"summary_large_image\">"
-            );
+    fn preview_tags(&self, path: &str, title: &str, description: &str) -> Markup {
+        html! {
+            meta property="og:title" content=(title);
+            meta property="og:description" content=(description);
+            meta property="og:type" content="article";
+            @if let Some(base_url) = &self.base_url {
+                link rel="canonical" href={ (base_url) (path) };
+                meta property="og:url" content={ (base_url) (path) };
+                meta property="og:image" content={ (base_url) "preview.png" };
+                meta name="twitter:card" content="summary_large_image";
+            }
         }
-        tags
     }
 
-    /// Adds the link preview tags to the home page.
-    pub(crate) fn add_preview_tags(&self, index: &str) -> String {
+    /// Adds the header to the home page, and the link preview tags if the site’s URL is known. A second call
+    /// changes nothing.
+    pub(crate) fn complete_home_page(&self, index: &str) -> String {
+        let index = index.replacen(HEADER_PLACEHOLDER, &header(None).0, 1);
+        if self.base_url.is_none() || index.contains("og:title") {
+            return index;
+        }
         let title = "Is my Loki ring broken?";
         let description =
             "See, break and understand the hash ring of Grafana Loki, and the gossip that keeps it in sync.";
-        if index.contains("og:title") {
-            return index.to_owned();
-        }
-        let tags = self.preview_tags("", title, description);
+        let tags = self.preview_tags("", title, description).into_string();
         index.replacen("</head>", &format!("{tags}</head>"), 1)
+    }
+}
+
+/// The header of a page in `section`, or of the home page.
+fn header(section: Option<Section>) -> Markup {
+    // On the home page, a fragment is a route.
+    let (root, skip_target) = if section.is_some() { ("../", "#main") } else { ("", "#/") };
+    let current = |link: Section| (section == Some(link)).then_some("page");
+    html! {
+        header class="top" {
+            a class="skip" href=(skip_target) { "Skip to the content" }
+            a class="brand" href={ (root) "#/" } {
+                svg viewBox="0 0 24 24" width="22" height="22" fill="none" stroke-width="4" aria-hidden="true" {
+                    path d="M12 3.5 A8.5 8.5 0 0 1 19.4 16.3" stroke="var(--owner-1)" {}
+                    path d="M19.4 16.3 A8.5 8.5 0 0 1 4.6 16.3" stroke="var(--owner-5)" {}
+                    path d="M4.6 16.3 A8.5 8.5 0 0 1 12 3.5" stroke="var(--owner-2)" {}
+                }
+                "Ringside"
+            }
+            nav aria-label="Pages" {
+                a href={ (root) "learn/index.html" } id="nav-learn" aria-current=[current(Section::Learn)] { "Learn" }
+                a href={ (root) "#/simulate" } id="nav-simulate" { "Simulate" }
+                a href={ (root) "whatif/index.html" } id="nav-whatif" aria-current=[current(Section::WhatIf)] { "What if" }
+                a href={ (root) "#/cluster" } id="nav-cluster" { "My cluster" }
+            }
+            button id="theme-switch" class="quiet" type="button" {
+                span id="theme-word" { "Dark" }
+                span class="unseen" { " theme" }
+            }
+        }
     }
 }
 
@@ -116,16 +161,29 @@ mod tests {
 
     #[test]
     fn pages_share_the_sites_header_and_styles_at_any_base_url() {
-        let index = "<link rel=\"stylesheet\" href=\"./main-1.css\"/><link rel=\"stylesheet\" href=\"./lab-1.css\"><header class=\"top\"><a class=\"skip\" href=\"#/\">S</a><a href=\"#/live\">L</a></header>";
+        let index =
+            "<link rel=\"stylesheet\" href=\"./main-1.css\"/><link rel=\"stylesheet\" href=\"./lab-1.css\">";
         let head = PageHead { file: "a.html", title: "A <b>", description: "c", scripts: &["lesson.js"] };
-        let page =
-            PageLayout::from_index(index, None, "nav-learn", "learn").render_page(&head, "<main></main>");
+        let page = PageLayout::from_index(index, None, Section::Learn).render_page(&head, &html! {});
         assert!(page.contains("href=\"../main-1.css\"") && !page.contains("lab-1"), "{page}");
-        assert!(page.contains("href=\"#main\">S") && page.contains("href=\"../learn.css\""), "{page}");
-        assert!(page.contains("href=\"../#/live\"") && page.contains("A &lt;b&gt;"), "{page}");
+        assert!(page.contains("href=\"#main\">Skip") && page.contains("href=\"../learn.css\""), "{page}");
+        assert!(page.contains("href=\"../#/simulate\"") && page.contains("A &lt;b&gt;"), "{page}");
+        assert!(page.contains("aria-current=\"page\">Learn"), "{page}");
         assert!(!page.contains("og:image"), "no address, no picture");
-        let page = PageLayout::from_index(index, Some("https://x.example/ring"), "nav-learn", "learn")
-            .render_page(&head, "");
+        let page = PageLayout::from_index(index, Some("https://x.example/ring"), Section::Learn)
+            .render_page(&head, &html! {});
         assert!(page.contains("https://x.example/ring/learn/a.html"), "{page}");
+    }
+
+    #[test]
+    fn the_home_page_gets_its_header_and_preview_once() {
+        let index = include_str!("../../../../index.html");
+        let layout = PageLayout::from_index(index, Some("https://x.example/"), Section::Learn);
+        let home = layout.complete_home_page(index);
+        assert!(
+            home.contains("<a href=\"#/simulate\" id=\"nav-simulate\">") && home.contains("og:image"),
+            "{home}"
+        );
+        assert_eq!(layout.complete_home_page(&home), home);
     }
 }

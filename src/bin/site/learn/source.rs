@@ -36,6 +36,14 @@ pub(super) enum ContentPart {
     },
 }
 
+/// The Markdown among `parts`.
+pub(super) fn texts(parts: &[ContentPart]) -> impl Iterator<Item = &str> {
+    parts.iter().filter_map(|part| match part {
+        ContentPart::Text(text) => Some(text.as_str()),
+        ContentPart::Block { .. } => None,
+    })
+}
+
 impl LessonSource {
     /// Errors name the line.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
