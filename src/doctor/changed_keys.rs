@@ -85,7 +85,9 @@ mod tests {
             if key.trim().is_empty() {
                 errors.push(format!("an entry of {release} has no key"));
             }
-            if !matches!(change.version()[..], [Some(_), Some(_)]) {
+            let written =
+                change.version().map(Version::major_minor).map(|(major, minor)| format!("{major}.{minor}"));
+            if written.as_ref() != Some(release) {
                 errors.push(format!("{key}: the release {release:?} is not one such as 3.0"));
             }
             if find_change(table, key, type_name).is_some_and(|first| !std::ptr::eq(first, change)) {
